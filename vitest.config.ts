@@ -23,10 +23,14 @@ const excludedKinds: Record<string, string[]> = {
 };
 const excluded = excludedKinds[suite];
 
-// Many tests start the program itself, and the tests are modules too: with their code compiled once, both start sooner.
+// Share Node's compile cache, so that the test files and the many Lastro processes that they spawn start
+// faster.
 process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/node');
 
-/** Chromium's tests take minutes in one file: begun last, they would run alone while the other workers have nothing left. */
+/**
+ * Runs the Chromium test file first. It takes minutes, so if it started last it would run alone while the
+ * other workers sat idle.
+ */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification): number => Number(moduleId.includes('.chromium.'));
@@ -40,22 +44,23 @@ export default defineConfig({
     exclude: ['**/node_modules/**', ...(excluded ?? []).map(filesOf)],
     globalSetup: [suite === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
     setupFiles: excluded ? ['test/services/file-setup.ts'] : [],
-    // Far more than any test needs: the limit is for tests that hang, not for machines that are busy.
+    // Far longer than any test needs, so that the timeout catches hung tests but not slow runs on a busy
+    // machine.
     testTimeout: excluded ? 180_000 : 1_800_000,
     hookTimeout: suite === 'package' ? 1_200_000 : 180_000,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 60_000 } },
-    // Tests wait for half of their time: three keep two processors busy.
-    // The package tests share their installations, in one worker.
+    // Tests spend half of their time waiting, so three workers keep two processors busy. The package tests
+    // run in one worker, because they share their installations.
     maxWorkers: suite === 'package' ? 1 : 3,
     sequence: { sequencer: LongestFirst },
-    // Tests make much and keep little: with more room for what is new, a tenth less CPU goes by.
+    // Tests allocate many short-lived objects, so a larger V8 young generation saves a tenth of the CPU time.
     execArgv: ['--max-semi-space-size=64'],
-    // Modules are loaded once a worker and not once a file, which was a third of the run. A test that changes
-    // what a module keeps puts it back.
+    // Load modules once per worker instead of once per test file, which would take a third of the run time. A
+    // test that changes a module's state must restore it.
     isolate: false,
-    // Node runs TypeScript by itself, as it runs the program: a quarter less work than through Vite. No test replaces
-    // modules, so none has to be searched for that.
+    // Let Node run the TypeScript directly, as it runs the product, which is a quarter less work than going
+    // through Vite. No test mocks modules, so Vitest's loader for module mocks is off too.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     coverage: {
       include: ['src/**/*.ts'],

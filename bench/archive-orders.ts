@@ -32,8 +32,8 @@ const basisOf = (sizeOf: SizeOf): Item[] => {
 };
 
 /**
- * Sets a timestamp in the list's first map, so that every JSON column except the rules differs between
- * orders.
+ * Sets a timestamp in the first map of a DynamoDB list attribute, so that every JSON column except the
+ * signing rules differs between the generated orders.
  */
 const shifted = (value: AttributeValue | undefined, name: string, at: string): AttributeValue => {
   const [first, ...others] = value !== undefined && 'L' in value ? value.L : [];
@@ -70,7 +70,8 @@ const nthOrder = (basis: readonly Item[], at: number, prefix: string): Item => {
 };
 
 /**
- * A nearly free in-memory table, so that only the archive is measured. Its orders span eight archive windows.
+ * An in-memory orders table with almost no overhead, so that only archiving is measured. Its orders span
+ * eight archive windows (a window is one bank department and creation month).
  */
 const costlessTable = (basis: readonly Item[], count: number, prefix: string): OrdersTable => ({
   describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, index: null }),

@@ -44,7 +44,10 @@ const pool = openPool({ url: server.url });
 
 type Measured = { seconds: number; own: number; postgres: number; memory: number[] };
 
-/** Wall seconds, seconds of CPU of this process (all threads) and of PostgreSQL, and resident megabytes each 100 ms. */
+/**
+ * Runs `work` and returns its wall time and the CPU time of this process (all threads) and of PostgreSQL, in
+ * seconds, with this process's resident memory in MB, sampled every 100 ms.
+ */
 const measured = async (work: () => Promise<void>): Promise<Measured> => {
   const database = await postmasterPid(pool);
   const memory: number[] = [];

@@ -21,7 +21,10 @@ const words = [
   'conta',
 ];
 
-/** One event of 0.5 to 3 KB: nested, and of a shape that drifts (fields that come and go, numbers that become text). */
+/**
+ * Returns a nested JSON event of 0.5 to 3 KB. The schema varies between events: some fields are optional, and
+ * some numbers are written as strings.
+ */
 const event = (index: number, next: () => number): string => {
   const pick = (): string => words[Math.floor(next() * words.length)] ?? '';
   const items = Array.from({ length: 2 + Math.floor(next() * 14) }, () => ({

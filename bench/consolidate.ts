@@ -14,9 +14,10 @@ import { smallFiles } from './consolidate-data.ts';
 import { machine } from './machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from './processes.ts';
 
-// npm run bench:consolidate [-- --files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts compare,linear,s3]
-// [-- --parts shared --shared-sizes 500000,1000000]: a run and one assistant
-// [-- --parts release]: this checkout beside release 0.2.0
+// npm run bench:consolidate [-- --files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts
+// compare,linear,s3]
+// [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
+// [-- --parts release]: compares this checkout with release 0.2.0
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '70000' },
@@ -141,11 +142,11 @@ const fromS3 = async (): Promise<void> => {
   const [port] = (await once(standIn.stdout, 'data')) as [Buffer];
   const origin = `http://127.0.0.1:${String(port).trim()}`;
   const keysOf = { AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test', AWS_REGION: 'us-east-1' };
-  // The lake stays a folder: only the small files come from the stand-in.
+  // Only the input files come from the S3 stand-in. The lake is still written to a local folder.
   const s3Env = { ...env, ...keysOf, AWS_ENDPOINT_URL: origin };
   /**
-   * Measures `work` and reports the server's CPU time separately, because the server shares the reader's
-   * cores.
+   * Measures `work` and reports the S3 stand-in's CPU time separately, because it runs on the same cores as
+   * the measured process.
    */
   const beside = async (name: string, work: () => Promise<Measured>): Promise<Measured> => {
     const before = cpuSecondsOf(standIn.pid as number);
@@ -190,7 +191,7 @@ const fromS3 = async (): Promise<void> => {
 };
 
 /**
- * Measures two processes sharing one run.
+ * Measures two processes that share one consolidation run.
  * @throws Error unless both processed batches and the table has each document exactly once
  */
 const shared = async (): Promise<void> => {
@@ -202,7 +203,8 @@ const shared = async (): Promise<void> => {
     const running = lastro(folder, { ...env, LAKE_ASSISTANTS: '1' }).finally(() => {
       isOver = true;
     });
-    // Start an assistant once the run has claimed a task, as a worker would on receiving the run's job.
+    // Start the second process (`consolidate assist`) once the first has claimed a task, as a worker would on
+    // receiving the job to assist.
     const jobs = `SELECT run_id FROM runs WHERE state = 'running' AND EXISTS (SELECT FROM run_tasks WHERE claim IS NOT NULL)`;
     let runId: string | undefined;
     while (runId === undefined && !isOver) {
@@ -216,7 +218,8 @@ const shared = async (): Promise<void> => {
     );
     const run = await running;
     const { batches } = JSON.parse(assistant.stdout) as { batches: number };
-    // A measurement includes every child that exits during it, so the later one has the CPU time of both.
+    // A measurement counts every child process that exits during it, so the measurement that ends last has
+    // the CPU time of both processes.
     const cpu = Math.max(run.cpuSeconds, assistant.cpuSeconds);
     row(`${files} files, the run`, run, `CPU of both ${cpu.toFixed(1)} s`);
     row(`${files} files, its assistant`, assistant, `${batches} batches`);

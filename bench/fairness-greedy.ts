@@ -7,8 +7,8 @@ import { newRandom } from '../test/quorum/random.ts';
 import { cnpjNumber, cpfNumber } from '../test/services/document-numbers.ts';
 import type { Greedy } from './fairness.ts';
 
-// The greedy client of `bench/fairness.ts`. It has its own thread, so that building its bodies does not delay
-// the other client.
+// The greedy client of `bench/fairness.ts`. It has its own thread, so that building its request bodies does
+// not delay the client whose latency is measured.
 
 const { url, token, staffToken, attack, orderKey, simpleOrder } = workerData as Greedy;
 const dispatcher = new Agent({ headersTimeout: 0, bodyTimeout: 0 });
@@ -46,7 +46,10 @@ const sheet = [
   ),
 ].join('\n');
 
-/** A company of 500 people and 200 rules. Each has other amounts, so that no analysis is reused. */
+/**
+ * Returns a request body for a company with 500 people and 200 rules. The rules' amounts depend on `index`,
+ * so that the API cannot reuse a cached analysis.
+ */
 const largeCompany = (index: number): string => {
   const people = Array.from({ length: 500 }, (_, n) => ({
     cpf: cpfNumber(n),
@@ -63,7 +66,7 @@ const largeCompany = (index: number): string => {
   });
 };
 
-/** The request that each attack repeats continuously, and its number of connections. */
+/** The load scenarios: the request that each repeats continuously, and its number of connections. */
 const attacks: Record<string, { connections: number; ask: (index: number) => Promise<number> }> = {
   simulations: {
     connections: 64,

@@ -10,8 +10,9 @@ import { largeOrder } from '../test/quorum/large-order.ts';
 import { openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
 
-// Measures how much one client can slow another. The greedy client uses area CRD01 up to its limits; the
-// modest client reads and places an order in CRD02 every 100 ms.
+// Measures how much one API client can slow another. The greedy client sends as much as its limits allow for
+// one bank department (area CRD01). The modest client reads and places an order for another (CRD02) every 100
+// ms.
 
 const { values } = parseArgs({
   options: {
@@ -163,7 +164,8 @@ const measure = async (attack: string, orderKey: string) => {
     order: Math.round(quantile(decided, 0.99)),
     samples: gets.length,
     greedy: statuses,
-    // Without a response, nothing shows that the API worked on the load.
+    // The measurement is valid only if the greedy client got a response, which shows that the API processed
+    // its requests.
     isLoaded: attack === 'nothing' || Object.keys(statuses).some((status) => status !== 'no answer'),
     load: loadavg()[0] ?? 0,
   };

@@ -6,7 +6,10 @@ import { allRows, openDuckDb, quoteText } from '../src/platform/duckdb/session.t
 
 const bytesPerRow = 109;
 
-/** A made-up loan portfolio of about this many megabytes, the same each time. Returns its path and number of rows. */
+/**
+ * Writes a deterministic CSV file of fictitious loans, of about `megabytes` MB. Returns its path and number
+ * of rows.
+ */
 export const portfolioCsv = async (
   folder: string,
   megabytes: number,
@@ -33,8 +36,9 @@ export const portfolioCsv = async (
 const oddEvery = 10_000;
 
 /**
- * The rows of a `portfolioCsv` as a bank exports them: Windows-1252, CRLF, title lines, decimal commas, the day first, a
- * total row, and one odd row in 10,000. Half of the odd rows have a padded name; the others have an impossible date.
+ * Rewrites a `portfolioCsv` file as a bank would export it: Windows-1252, CRLF, title lines, decimal commas,
+ * day-first dates, a total row, and one irregular row in 10,000. Half of the irregular rows have a padded
+ * name; the others have an impossible date.
  */
 export const bankCsv = async (clean: {
   path: string;

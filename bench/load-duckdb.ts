@@ -1,6 +1,8 @@
 import { DuckDBInstance } from '@duckdb/node-api';
 
-// DuckDB's own copy from CSV to Parquet, with the lake's compression and number of threads: load-duckdb.ts CSV PARQUET
+// The baseline: DuckDB converts CSV to Parquet, with the same compression and number of threads as Lastro's
+// lake.
+// Usage: load-duckdb.ts CSV PARQUET
 const [csv, parquet] = process.argv.slice(2);
 const connection = await (
   await DuckDBInstance.create(':memory:', { threads: '2', preserve_insertion_order: 'false' })

@@ -8,7 +8,8 @@ import { bankCsv, portfolioCsv } from './load-data.ts';
 import { measure } from './processes.ts';
 
 // node bench/load-upgrade.ts CHECKOUT_OF_AN_EARLIER_RELEASE
-// Both releases must make the same table of one file, and this one must continue the table that the other wrote.
+// Checks that both releases load a file into identical tables, and that this release can update the table
+// that the earlier release wrote.
 const [earlier] = process.argv.slice(2);
 if (earlier === undefined) throw new Error('expected the folder of an earlier release');
 const current = join(import.meta.dirname, '..');

@@ -10,7 +10,8 @@ import { machine } from './machine.ts';
 import { type Measured, measure, median } from './processes.ts';
 
 // npm run bench:load [-- --sizes 100,1000 --runs 1 --parts clean,bank,key,upsert,dlt]
-// Whole processes are timed, from start to exit. dlt runs at the first size only, and the upsert at the last.
+// Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
+// only for the last.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '100,1000' },

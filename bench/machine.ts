@@ -1,6 +1,6 @@
 import { cpus, totalmem } from 'node:os';
 
-/** The machine that a figure was measured on, in one line. */
+/** Describes the machine that runs the benchmark, in one line. */
 export const machine = (): string => {
   const processors = cpus();
   const memory = Math.round(totalmem() / 2 ** 30);

@@ -14,13 +14,19 @@ const trades = words(
 
 const pick = (list: readonly string[], n: number): string => list[n % list.length] ?? '';
 
-/** Terms end on a day within two years, a company's directors together, so an eighth lapse within 90 days. */
+/**
+ * Returns the last day of a person's term of office. The dates are spread over two years, so an eighth of the
+ * terms end within 90 days. All directors of a company have the same date.
+ */
 const lastDayOf = (company: number, person: number): string => {
   const days = 2 + ((person % 5 < 3 ? company : person * 37) % 730);
   return new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
 };
 
-/** Returns company `n`, with five people. Names repeat, so a common search word matches tens of thousands. */
+/**
+ * Returns company `n`, with five people. Names repeat, so a search for a common word matches tens of
+ * thousands of records.
+ */
 export const companyOf = (n: number) => ({
   cnpj: cnpjNumber(n),
   name: `${pick(trades, n)} ${pick(surnames, n)} ${n.toString(36)} Ltda`,

@@ -15,7 +15,8 @@ import { machine, quantile } from './machine.ts';
 import { writeMandates } from './mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from './processes.ts';
 
-// Stored mandates at scale: import, search, the work list, and orders compared with the desk of bench:orders.
+// Benchmarks Lastro with many stored mandates: import, search and the work list. Also compares order
+// throughput with that of bench:orders, where the data comes from partner systems.
 
 const { values } = parseArgs({
   options: {
@@ -43,7 +44,7 @@ const round = (value: number, digits = 1): number => Number(value.toFixed(digits
 const report = (name: string, result: unknown): void =>
   void process.stdout.write(`${name}: ${JSON.stringify(result)}\n`);
 
-/** Spreads consecutive numbers over all companies, so caches do not help. */
+/** Maps consecutive indexes to companies spread over the whole data set, so that caches do not help. */
 const scattered = (index: number): number => (index * 7_919) % companies;
 
 type Bench = Desk & { http: HttpPool; postgresPid: number; token: string; cnpjOf: (index: number) => string };
@@ -154,7 +155,8 @@ const open = async (name: string, cnpjOf: Bench['cnpjOf'], env = {}): Promise<Be
   return { ...desk, http, token, cnpjOf, postgresPid: await postmasterPid(desk.db) };
 };
 
-// Notifications go to the sandbox on both desks, so only the source of the data differs.
+// Both installations send notifications to the sandbox. They differ only in whether orders use stored
+// mandates or partner systems.
 const stored = await open('mandates', (index) => cnpjNumber(scattered(index)), {
   MANDATES_SERVE: 'parameters,domains,powers,people,registry',
 });
@@ -165,7 +167,7 @@ if ((await countOf(stored, "mandatos WHERE tipo = 'companies'")) < companies) {
   const onFailure = (_: string, error: unknown): never => {
     throw error;
   };
-  // The worker does the same each minute; this saves waiting for it.
+  // Analyse the imported companies now, instead of waiting for the worker, which does so every minute.
   while ((await countOf(stored, "mandate_analyses WHERE due = '-infinity'")) > 0)
     await analyseCompanies({ db: stored.db, clock: () => new Date(), onFailure });
   report('first analysis for the work list', {
@@ -190,7 +192,7 @@ if (Number(values.rounds) > 0) {
   await flood(partners, 500);
   await flood(stored, 500);
   const ratios: number[] = [];
-  // The desks take turns, so other load on the machine affects both.
+  // Alternate between the two installations, so that other load on the machine affects both.
   for (let turn = 0; turn < Number(values.rounds); turn++) {
     const theirs = await flood(partners, Number(values.orders));
     const ours = await flood(stored, Number(values.orders));

@@ -20,8 +20,8 @@ import { machine } from './machine.ts';
 import { instalmentColumns } from './migrate-source.ts';
 
 // npm run bench:migrate [-- --rows 1000000 --runs 3]
-// Compares Lastro's reader with the driver's row parsing and with draining the socket, and validation with a
-// COPY whose output is discarded.
+// Compares Lastro's SQL Server reader with two baselines: the driver's row parsing, and only draining the
+// socket. Also compares Lastro's validation of migrated rows with a COPY whose output is discarded.
 
 const { values } = parseArgs({
   options: { rows: { type: 'string', default: '1000000' }, runs: { type: 'string', default: '3' } },

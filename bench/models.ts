@@ -116,7 +116,8 @@ const decisions = async (): Promise<void> => {
     );
     const body = JSON.stringify({
       applicationId: 'p-1',
-      // Complete, because an application with missing values is referred to a person instead of being decided.
+      // Every variable is set, because an application with missing values goes to human review instead of
+      // being decided automatically.
       variables: {
         pontuacao_bureau: 640,
         atrasos_12m: 1,

@@ -10,7 +10,7 @@ import { companyOf } from './mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from './processes.ts';
 
 // Benchmarks a mandate change that re-evaluates many open orders, and measures the read latency of another
-// area during it.
+// bank department (area) during the change.
 
 const { values } = parseArgs({
   options: { orders: { type: 'string', default: '10000' }, help: { type: 'boolean', default: false } },
@@ -94,7 +94,8 @@ await Promise.all(
 await untilNone('envelopes WHERE decidido_em IS NULL');
 
 /**
- * Alternately fetches the other area's order and its order list until `work` ends, and returns the latencies.
+ * Until `work` ends, alternately fetches one order and the order list of the unaffected department (area).
+ * Returns the latencies.
  */
 const readDuring = async (work: Promise<unknown>) => {
   let isDone = false;

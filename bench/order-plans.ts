@@ -83,7 +83,10 @@ const queries: [string, () => Promise<unknown>][] = [
   ['What is past its retention: keys, evidence, messages', () => removeExpired({ db, clock, log })],
 ];
 
-/** The plan without the statement's text, which is in the source. */
+/**
+ * Extracts the plan from an `auto_explain` message, without the SQL text, which can be read in the source
+ * code.
+ */
 const planOf = (message: string): string => {
   const lines = message.split('\n');
   return lines.slice(lines.findIndex((line) => /^\S.*\(cost=/.test(line))).join('\n');

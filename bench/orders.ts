@@ -208,12 +208,12 @@ const measureMemory = async (desk: Bench, count: number) => {
   return samples;
 };
 
-/** Spreads copies over twenty areas. */
+/** SQL expression that spreads the copied orders over twenty bank departments (areas). */
 const areaOfCopy = "'A' || (('x' || substr(md5(envelope_id || '$copy'), 1, 4))::bit(16)::int % 20)";
 
 /**
- * Columns to regenerate in a copy, besides the order key. `''` uses the column's default; `$copy` is the
- * copy's number.
+ * By table, the columns that get new values when an order is copied, besides the order key. `''` uses the
+ * column's default; `$copy` is the copy's number.
  */
 const copied: Record<string, Record<string, string>> = {
   envelopes: { area_id: areaOfCopy },
@@ -230,7 +230,7 @@ const copied: Record<string, Record<string, string>> = {
   },
 };
 
-/** Copies decided orders, with all that belongs to them, until the tables hold `count` more. */
+/** Copies decided orders, with their related rows, until the database holds at least `count` copies. */
 const store = async (db: pg.Pool, count: number): Promise<void> => {
   const { rows } = await db.query<{ decided: number; kept: number }>(
     `SELECT count(*) FILTER (WHERE envelope_id NOT LIKE 'ord_01D%')::int AS decided,
@@ -238,7 +238,8 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
   );
   const { decided = 1, kept = 0 } = rows[0] ?? {};
   for (let copy = 1; copy <= Math.ceil((count - kept) / decided); copy++) {
-    // A ULID of 2020 and after: older than the orders that are measured, spread over the key's range.
+    // Give the copy a ULID from about 2019, so that it sorts before the measured orders. The hash spreads the
+    // copies over the index.
     const envelope_id = `'ord_01D' || upper(substr(md5(envelope_id || '${copy}'), 1, 23))`;
     // Write all tables in one transaction, as real orders do, because the lake export may read at any time.
     await transaction(db, async (tx) => {
@@ -260,8 +261,8 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
       }
     });
   }
-  // Otherwise the measured orders would pay for the copy's deferred work: flushing pages, freezing and
-  // autovacuum.
+  // Otherwise the measurement would include work left over from copying the orders: flushing pages, freezing
+  // and autovacuum.
   await db.query('VACUUM (FREEZE, ANALYZE)');
   await db.query('CHECKPOINT');
 };

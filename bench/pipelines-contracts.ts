@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import type { Pipeline } from '../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../src/pipelines/definition/define.ts';
 
-/** A table of loan contracts. The day `start` loads `rows` of them, and each later day is an increment of 1,000. */
+/**
+ * A table of loan contracts. The first load, on the date `start`, has `rows` contracts, and each later day
+ * brings an increment of 1,000 rows.
+ */
 export type Contracts = {
   readonly name: string;
   readonly rows: number;
@@ -19,7 +22,10 @@ const dates = Array.from({ length: 1_095 }, (_, n) =>
   new Date(Date.UTC(2023, 0, 1 + n)).toISOString().slice(0, 10),
 );
 
-/** A loan contract of about 230 bytes of JSON, or of 3 KB. `pipelines-growth-dlt.py` makes the same narrow rows. */
+/**
+ * Returns a loan contract of about 230 bytes of JSON, or 3 KB if `isWide`. `pipelines-growth-dlt.py`
+ * generates the same 230-byte rows.
+ */
 export const contract = (id: number, day: number, isWide: boolean) => {
   const digest = hash('md5', String(id));
   const n = Number.parseInt(digest.slice(0, 8), 16);

@@ -35,7 +35,7 @@ row = duckdb.connect(sys.argv[1], read_only=True).execute(sys.argv[2]).fetchone(
 print(json.dumps(row, separators=(',', ':')), end='')`;
 
 type Deps = {
-  /** Address of the stand-in. */
+  /** Base URL of the stand-in API that serves the rows. */
   readonly base: string;
   readonly postgresPid: number;
   readonly freshDatabase: () => Promise<string>;

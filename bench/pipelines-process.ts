@@ -13,7 +13,8 @@ import type { PipelineDeps } from '../src/pipelines/types.ts';
 import { openPool } from '../src/platform/postgres/pool.ts';
 import { openDirectoryStore } from '../src/platform/store/directory.ts';
 
-// One measured part of bench/pipelines.ts, in a process of its own: <part> <base address> <database url> <folder> <rows> [<argument>]
+// Runs one measurement of bench/pipelines.ts in a separate process.
+// Arguments: <part> <base address> <database url> <folder> <rows> [<argument>]
 const [part = '', base = '', url = '', folder = '', rowText = '0', argument = ''] = process.argv.slice(2);
 const rows = Number(rowText);
 const pageRows = 500;
@@ -77,7 +78,8 @@ const openDeps = async (
     pipelines,
     env: {},
     send: transport.send,
-    // The clock must advance: a response that is not newer than silver would trigger a rebuild of silver.
+    // The clock must advance: an API response that is not newer than the silver table's data would trigger a
+    // rebuild of that table.
     clock: () => new Date(Date.parse(now) + ticks++),
     engine: async () => engine,
     stagingFolder: join(folder, 'staging'),

@@ -1,7 +1,8 @@
 import { createServer } from 'node:http';
 
-// A local API for bench/pipelines.ts: pages of records by offset. Prints its address when it is ready.
-// POST /second changes the amount of every hundredth record, POST /first puts it back.
+// A local API for bench/pipelines.ts that serves records with offset pagination. Prints its address when it
+// is ready.
+// POST /second changes the amount of every hundredth record, and POST /first restores the amounts.
 
 let added = 0;
 

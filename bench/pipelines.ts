@@ -16,10 +16,11 @@ import { onWorker } from './pipelines-worker.ts';
 import { postmasterPid, start } from './processes.ts';
 
 // npm run bench:pipelines [-- --rows 1000000 --runs 3 --parts layers,dlt,growth --dlt-rows 100000]
-// worker: increments as a worker runs them, beside dlt, into the table of --beside-dlt.
-// first-load: [--rows 3000000 --memory 400MB --without-dlt]
-// growth, and trino (the same on a real Trino; needs Java 24 and `weed`):
-// [--tables narrow:300000,narrow:3000000,wide:100000 --days 30 --memory 400MB|default --beside-dlt narrow:3000000]
+// --parts worker: compares a worker's incremental loads with dlt's, on the table named by --beside-dlt.
+// --parts first-load: [--rows 3000000 --memory 400MB --without-dlt]
+// --parts growth, or trino (the growth benchmark on a real Trino; needs Java 24 and `weed`):
+// [--tables narrow:300000,narrow:3000000,wide:100000 --days 30 --memory 400MB|default --beside-dlt
+// narrow:3000000]
 const { values } = parseArgs({
   options: {
     rows: { type: 'string', default: '1000000' },

@@ -41,7 +41,8 @@ const statOf = (pid: number | string): { parent: number; cpuSeconds: number } | 
       .slice(text.lastIndexOf(')') + 2)
       .split(' ')
       .map(Number);
-    // Fields 14 to 17 of proc(5): user and system time, its own and of children that it waited for.
+    // Fields 14 to 17 of proc(5): the user and system time of the process and of the children that it waited
+    // for.
     const ticks = fields.slice(11, 15).reduce((sum, value) => sum + value, 0);
     return { parent: fields[1] ?? 0, cpuSeconds: ticks / ticksPerSecond };
   } catch {
@@ -66,7 +67,7 @@ export const residentMiB = (pid: number): number => {
   return Number(found?.[1] ?? 0) / 1_024;
 };
 
-/** The postmaster of a server on this machine: its children are the connections. */
+/** Returns the PID of a local PostgreSQL server's postmaster. Its child processes serve the connections. */
 export const postmasterPid = async (db: Db): Promise<number> => {
   const { rows } = await db.query<{ folder: string }>("SELECT current_setting('data_directory') AS folder");
   return Number(readFileSync(join(rows[0]?.folder ?? '', 'postmaster.pid'), 'utf8').split('\n')[0]);

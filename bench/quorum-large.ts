@@ -5,7 +5,10 @@ import type { LargeCase } from '../test/quorum/large-case.ts';
 import { largeCase } from '../test/quorum/large-case.ts';
 import { newRandom } from '../test/quorum/random.ts';
 
-/** Cases with many people, each with the contract's time and memory limits, if it has any. */
+/**
+ * Quorum cases with many people, each with the time and memory limits that the quorum engine's specification
+ * sets for it, if any.
+ */
 export const largeCases: Readonly<Record<string, { shape: LargeCase; maxMs?: number; maxMb?: number }>> = {
   '60 people, 6 groups, 1 alternative': { shape: { people: 60, groups: 6, signed: 3 }, maxMs: 50 },
   '60 people, 6 groups, 4 alternatives': {

@@ -5,9 +5,9 @@ import { decide } from '../src/quorum/quorum.ts';
 import { alternatives, bands, typicalCase } from './quorum-typical.ts';
 
 /**
- * A general-purpose rule engine loaded with the typical case. These engines cannot count distinct people or
- * list who may sign, so each group's number of eligible people is precomputed outside the measurement, and
- * they return only yes or no.
+ * A general-purpose rule engine loaded with the rules of `typicalCase`. Such engines cannot count distinct
+ * people or list who may sign, so each group's number of eligible people is precomputed outside the
+ * measurement, and the engines return only yes or no.
  */
 export type Peer = { name: string; decide: () => boolean | Promise<boolean> };
 
@@ -30,7 +30,10 @@ const facts = () => {
   return { power, channel, amount: amountCents ?? 0, counts, hasP05: eligible.has('p05') };
 };
 
-/** One policy per amount band and alternative, as numeric bounds for the other rule engines. */
+/**
+ * The signing rules as numeric bounds, for the general-purpose rule engines: one policy per amount band and
+ * signer combination.
+ */
 const policies = bands.flatMap(({ minCents, maxCents }) =>
   alternatives.map((alternative) => ({
     min: minCents,

@@ -5,14 +5,14 @@ const ids = Array.from({ length: 12 }, (_, i) => `p${String(i + 1).padStart(2, '
 const members = (...numbers: number[]) =>
   numbers.map((number) => ({ person: ids[number - 1] ?? '', from, to: null }));
 
-/** The three bands of the typical case, `[minCents, maxCents)`. */
+/** The three amount bands of `typicalCase`, as `[minCents, maxCents)`. */
 export const bands = [
   { minCents: 0, maxCents: 5_000_000 },
   { minCents: 5_000_000, maxCents: 20_000_000 },
   { minCents: 20_000_000, maxCents: null },
 ];
 
-/** The alternatives of each band: the minimum number of signers per group. */
+/** The signer combinations that each amount band accepts, as the minimum number of signers per group. */
 export const alternatives = [
   { id: 'a1', mins: { A: 1, B: 1 } },
   { id: 'a2', mins: { A: 2 } },
@@ -20,7 +20,10 @@ export const alternatives = [
   { id: 'a4', mins: { C: 3 } },
 ] as const;
 
-/** The contract's typical case: 12 people, 3 groups, 3 bands with 4 alternatives each; its verdict is quorum. */
+/**
+ * The typical case in the quorum engine's specification: 12 people, 3 groups, and 3 amount bands with 4
+ * signer combinations each. It has a quorum.
+ */
 export const typicalCase: QuorumInput = {
   at: '2026-11-22T12:00:00-03:00',
   act: { power: 'sign_credit_contract', amountCents: 12_500_000, channel: 'bankline', product: 'credit' },

@@ -34,8 +34,8 @@ await mkdir(home, { recursive: true });
 const folder = await mkdtemp(join(tmpdir(), 'lastro-bench-reports-'));
 const postgres = await startEmbeddedPostgres({ home });
 const pool = openPool({ url: postgres.url, max: 4 });
-// Migrate only a new database. Only the catalog is needed, so the data stays usable when unreleased
-// migrations change.
+// Apply migrations only to a new database. The benchmark needs only the Iceberg catalog tables, so its
+// generated data stays usable when unreleased migrations change.
 const { rows: catalog } = await pool.query("SELECT to_regclass('iceberg_tables') AS found");
 if (catalog[0]?.found === null) await migrate(pool);
 const store = await openDirectoryStore(join(home, 'store'));
@@ -179,7 +179,10 @@ const floor = (format: string, filter: Predicate, options = ''): Promise<Measure
     }),
   );
 
-/** Returns a period of the largest area that has about a million orders. */
+/**
+ * Returns the report parameters for a period in which the largest bank department (area) has about a million
+ * orders.
+ */
 const exportsOf = async (): Promise<{ parameters: object; filter: Predicate; to: string }> => {
   const filter: Predicate = [{ column: 'area_id', op: '=', value: 'ARE01' }];
   const to = await raw(filter, async (connection, relation) => {
@@ -202,7 +205,7 @@ const exports = async (): Promise<void> => {
     const runs: Measured[] = [];
     const floors: Measured[] = [];
     const memory = await peak();
-    // A PDF is limited to 20,000 rows, so it covers only a few days of the same area.
+    // A PDF report is limited to 20,000 rows, so it covers a shorter period than the other formats.
     const period = format === 'pdf' ? { from: '2026-05-01T00:00:00Z', to: '2026-05-09T00:00:00Z' } : { to };
     for (let run = 0; run < Number(values['export-runs']); run++) {
       if (['csv', 'ndjson', 'parquet'].includes(format)) floors.push(await floor(format, filter));

@@ -1,5 +1,6 @@
-// Hold-out AUC and training time of the scorecard beside optbinning's, on the same splits of public data sets.
-// Needs Python 3, and the sets under credit/ in the folder that LASTRO_TEST_DATA names.
+// Compares Lastro's scorecard with optbinning's by hold-out AUC and training time, on the same splits of
+// public data sets. Needs Python 3, and the data sets under credit/ in the folder that LASTRO_TEST_DATA
+// names.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { currentAlgorithm } from '../src/models/scorecard/algorithm.ts';

@@ -17,8 +17,8 @@ await using scratch = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
 const sandbox = await startSandbox({ home: scratch.path, port: 0 });
 
 /**
- * Compiles a checkout and returns a function that times its commands. The home folder is created first,
- * because the compile cache needs it.
+ * Compiles a checkout and returns a function that times its commands. The LASTRO_HOME folder is created
+ * first, because the compile cache needs it.
  */
 const compile = (root: string, name: string) => {
   const home = join(scratch.path, name);

@@ -15,7 +15,8 @@ import { pipelineFixture } from '../test/services/pipelines.ts';
 import { machine, quantile } from './machine.ts';
 
 // npm run bench:streams [-- --seconds 60 --rate 1000]
-// From an event's sending to its commit in bronze, and to a consumer that does nothing with it: of the same events.
+// Measures the latency from sending a Kafka event to its commit in the bronze table. The baseline is the
+// latency of the same events to a consumer that discards them.
 const { values } = parseArgs({
   options: { seconds: { type: 'string', default: '60' }, rate: { type: 'string', default: '1000' } },
 });

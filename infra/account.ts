@@ -15,8 +15,8 @@ import { closedBucket, makeAccessLogs } from './buckets.ts';
 import type { Here } from './installation.ts';
 
 /**
- * What a region needs before anything runs in it: the image repository, security scans and the alert topic. The trail
- * and the budget cover all regions, so only the first region has them.
+ * Creates what a region needs before anything runs in it: the image repository, security scans and the alert
+ * topic. The CloudTrail trail and the budget cover all regions, so only the primary region has them.
  */
 export const makeAccount = (
   scope: Construct,
@@ -97,7 +97,8 @@ const makeRepository = (scope: Construct, { account, region, peer, isStandby, ve
       value: `docker buildx imagetools create --tag ${image(region)} ${image(peer)}`,
     });
   }
-  // The standby must be able to start tasks while this region is down.
+  // Replicate the images, because the standby region must be able to start ECS tasks while this region is
+  // down.
   if (peer && !isStandby)
     new ecr.CfnReplicationConfiguration(scope, 'Copies', {
       replicationConfiguration: {
@@ -109,7 +110,8 @@ const makeRepository = (scope: Construct, { account, region, peer, isStandby, ve
         ],
       },
     });
-  // Amazon Inspector scans the OS and npm packages, and again for each new vulnerability.
+  // Amazon Inspector scans each image's OS and npm packages, and rescans them when a new vulnerability is
+  // published.
   new ecr.CfnRegistryScanningConfiguration(scope, 'Scans', {
     scanType: 'ENHANCED',
     rules: [

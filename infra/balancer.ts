@@ -63,7 +63,10 @@ const visibility = (metricName: string): waf.CfnWebACL.VisibilityConfigProperty 
   sampledRequestsEnabled: false,
 });
 
-/** The addresses that Lastro blocks for sending invalid tokens. Lastro writes the set; a deployment does not reset it. */
+/**
+ * The WAF IP set of addresses that Lastro blocks for sending invalid tokens. Lastro updates the set at run
+ * time, and a deployment does not reset it.
+ */
 export const makeBlockedList = (scope: Construct): waf.CfnIPSet =>
   new waf.CfnIPSet(scope, 'Blocked', { scope: 'REGIONAL', ipAddressVersion: 'IPV4', addresses: [] });
 
@@ -85,7 +88,8 @@ const protect = (scope: Construct, balancer: elb.ApplicationLoadBalancer, blocke
         name: 'Floods',
         priority: 0,
         action: { block: { customResponse: { responseCode: 429 } } },
-        // Per five minutes; above Lastro's own limit per client (RATE_LIMIT_PER_MINUTE).
+        // The limit is per IP address per five minutes. It is higher than Lastro's own limit per client
+        // (RATE_LIMIT_PER_MINUTE).
         statement: {
           rateBasedStatement: { aggregateKeyType: 'IP', limit: 60_000, evaluationWindowSec: 300 },
         },

@@ -15,7 +15,7 @@ export const closed = {
   removalPolicy: RemovalPolicy.RETAIN,
 } as const;
 
-/** Only investigations read these objects, and they can wait hours for a restore. */
+/** Moves objects to Glacier. They are read only in investigations, which can wait hours for a restore. */
 const toGlacier: s3.LifecycleRule = {
   transitions: [{ storageClass: s3.StorageClass.GLACIER, transitionAfter: Duration.days(90) }],
 };
@@ -74,8 +74,9 @@ const copyToPeer = (scope: Construct, { account, peer }: Here): s3.ReplicationRu
       ];
 
 /**
- * The object store, replicated to the other region if there is one, and a copy of the audit seals that neither Lastro
- * nor the account's administrators can change or delete for ten years.
+ * Creates the object store's bucket, replicated to the other region if there is one. Also creates a bucket
+ * for copies of the audit trail's seals, which neither Lastro nor the account's administrators can change or
+ * delete for ten years.
  */
 export const makeBuckets = (
   scope: Construct,
@@ -107,7 +108,8 @@ export const makeBuckets = (
     lifecycleRules: lifecycleRules(deployment.lifecycle.store),
   });
   if (peer)
-    // Only the alias of the other region's key is known, and IAM matches aliases with a condition.
+    // The other region's KMS key is known only by its alias, and an IAM policy can match an alias only in a
+    // condition.
     (store.node.findChild('ReplicationRole') as iam.Role).addToPolicy(
       new iam.PolicyStatement({
         actions: ['kms:Encrypt'],

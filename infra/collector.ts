@@ -7,7 +7,10 @@ import * as logs from 'aws-cdk-lib/aws-logs';
 import { deployment } from './description/deployment.ts';
 import { collectorConfig } from './description/monitoring.ts';
 
-/** One of the description's metrics, as the collector sends it to CloudWatch. */
+/**
+ * Returns the CloudWatch metric for an entry of `deployment.metrics`, as the OpenTelemetry collector
+ * publishes it.
+ */
 export const cloudWatchMetric = ({
   name,
   dimensions,
@@ -37,7 +40,8 @@ export const collectorOf = (
     readonlyRootFilesystem: true,
     memoryReservationMiB: 128,
     environment: {
-      // CloudFormation fills in what it knows; the collector expands the remaining variables.
+      // CloudFormation substitutes the region and the Prometheus endpoint. The collector expands the
+      // remaining variables.
       AOT_CONFIG_CONTENT: Fn.sub(
         collectorConfig()
           .replace('127.0.0.1:8080', `127.0.0.1:${port}`)

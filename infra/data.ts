@@ -32,7 +32,10 @@ export type Data = {
   readonly orders: dynamodb.ITableV2;
 };
 
-/** The stateful resources. Deleting this stack retains the database, the buckets, the table and the key. */
+/**
+ * Creates the stack of stateful resources. Deleting it retains the database, the buckets, the DynamoDB table
+ * and the KMS key.
+ */
 export const makeData = (scope: Construct, here: Here, props: StackProps): Data => {
   const stack = new Stack(scope, 'LastroData', { ...props, terminationProtection: true });
   const key = makeKey(stack);

@@ -15,8 +15,9 @@ export const globalDatabaseName = 'lastro-global';
 const ownerSecret = 'lastro/database-owner';
 
 /**
- * Aurora PostgreSQL: two instances in two zones. The tables' owner has a password, which only the upgrade task reads;
- * the processes' role signs in with IAM tokens. In the standby region the cluster is a read-only secondary.
+ * Aurora PostgreSQL: two instances in two zones. The role that owns the tables has a password, which only the
+ * schema upgrade task reads. Lastro's other processes sign in with IAM tokens. In the standby region the
+ * cluster is a read-only secondary.
  */
 export const makeDatabase = (
   scope: Construct,
@@ -41,8 +42,9 @@ export const makeDatabase = (
     serverlessV2MaxCapacity: size.database.most,
     vpc,
     vpcSubnets: { subnetType: ec2.SubnetType.PRIVATE_ISOLATED },
-    // Given a secret, CDK would attach it to the cluster, which writes to it. The standby's secret does not exist yet,
-    // and is later a read-only replica. `follow` removes this password from the template.
+    // The standby region passes a password instead of a secret, because CDK would attach a secret to the
+    // cluster, and attaching writes to the secret. In that region the secret does not exist yet, and is later
+    // a read-only replica. `follow` removes the password from the template.
     credentials: isStandby
       ? rds.Credentials.fromPassword(username, SecretValue.secretsManager(ownerSecret))
       : rds.Credentials.fromGeneratedSecret(username, {
@@ -55,7 +57,8 @@ export const makeDatabase = (
     storageEncryptionKey: key,
     iamAuthentication: true,
     monitoringInterval: Duration.minutes(1),
-    // The Data API is used to create the processes' role, before anything else can reach the database.
+    // The Data API is used to create the database role of Lastro's processes, before anything else can reach
+    // the database.
     enableDataApi: !isStandby,
     backup: { retention: Duration.days(backup_keep_days) },
     deletionProtection: true,

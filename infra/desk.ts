@@ -11,7 +11,9 @@ import { makeMetrics } from './metrics.ts';
 import { makeName } from './regions.ts';
 import { makeServices } from './services.ts';
 
-/** Creates the stack that each release replaces. Returns the workers' role. */
+/**
+ * Creates the stack of the API and the workers, which each release updates. Returns the workers' IAM role.
+ */
 export const makeDesk = (
   scope: Construct,
   { here, data, cluster, alerts }: { here: Here; data: Data; cluster: ecs.ICluster; alerts: sns.ITopic },

@@ -8,7 +8,10 @@ import type { Data } from './data.ts';
 import type { Here } from './installation.ts';
 import { eventSource, resultsOf } from './results.ts';
 
-/** Forwards results from the queue to each area's event bus. The archive can replay them for 30 days. */
+/**
+ * Forwards order results from the SQS queue to the event bus of each bank department (area). An EventBridge
+ * archive can replay them for 30 days.
+ */
 export const makeEvents = (
   scope: Construct,
   { here: { areas }, data: { messages, key } }: { here: Here; data: Data },

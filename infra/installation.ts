@@ -59,17 +59,18 @@ export type Installation = Place & {
   /** The image tag in the repository `lastro`. */
   readonly version: string;
   readonly publicUrl: string;
-  /** The networks that may call the API: those of the areas' systems and of portal users. */
+  /** The networks that may call the API: those of the bank departments' applications and of portal users. */
   readonly callers: readonly string[];
   readonly issuer: string;
   /** YAML that maps roles to scopes and areas (docs/operations/identity.md). Without it or `issuerFiltersScopes`, a portal sign-in grants nothing. */
   readonly identity?: string;
-  /** The issuer gives each person only the scopes that they may have. */
+  /** Set to true if the identity provider itself gives each person only the scopes that they may have. */
   readonly issuerFiltersScopes?: boolean;
   readonly partnersUrl: string;
   /**
-   * The configuration folder (docs/operations/production.md) by region, in a bucket of that region, with the bucket's KMS key if it
-   * has one. Give each version its own prefix: changing it replaces the tasks.
+   * The configuration folder (docs/operations/production.md) by region, in a bucket of that region, with the
+   * bucket's KMS key if it has one. Give each version of the folder its own prefix: changing the prefix
+   * restarts the ECS tasks.
    */
   readonly configFolders?: Readonly<
     Record<string, { readonly bucket: string; readonly prefix: string; readonly keyArn?: string }>
@@ -82,11 +83,17 @@ export type Installation = Place & {
   readonly alertsTo: string;
   /** The budget, in US dollars per month. */
   readonly budget: number;
-  /** For each area, the event bus that gets its results and the role that reads its rows of the lake. */
+  /**
+   * For each bank department (area), the event bus that gets its order results and the IAM role that reads
+   * its rows of the lake.
+   */
   readonly areas: Readonly<Record<string, { readonly bus: string; readonly reader: string }>>;
   /** Options of the `LastroSharing` stack. */
   readonly lake?: {
-    /** Principals that become data lake administrators. One of them runs the opt-in commands. */
+    /**
+     * Principals that become data lake administrators. One of them runs the Lake Formation opt-in commands
+     * that the stack outputs.
+     */
     readonly admins?: readonly string[];
     /** Tables to share besides those that exist after the first order, such as `ordens.ordens_arquivadas`. They must be in Glue. */
     readonly laterTables?: readonly string[];
@@ -119,7 +126,7 @@ export type Here = Installation & {
 /** The name of a region's object store bucket. */
 export const storeBucket = (account: string, region: string): string => `lastro-store-${account}-${region}`;
 
-/** The name of the lease bucket. */
+/** The name of the bucket for the lease that names the active region. */
 export const leaseBucket = (account: string): string => `lastro-lease-${account}`;
 
 /** The primary region and the standby. */
@@ -150,7 +157,7 @@ export const installation: Installation = {
     'us-east-1': { bucket: 'bank-config-us-east-1', prefix: 'lastro/v1' },
   },
   secretSettings: ['PARTNERS_TOKEN', 'SMTP_URL'],
-  // `block` blocks an address that sends invalid tokens for an hour.
+  // The action `block` imposes a one-hour block on an IP address that sends invalid tokens.
   settings: { ALERT_ACTIONS: 'redrive,retry,block' },
   alertsTo: 'desk-on-call@bank.example',
   budget: 6_000,

@@ -17,7 +17,10 @@ export const copiesOf = (scope: Construct, { account, peer }: Here): secrets.Rep
     ? [{ region: peer, encryptionKey: kms.Key.fromKeyArn(scope, 'SecretsKey', keyIn(peer, account)) }]
     : [];
 
-/** The key of all stored data. If it is deleted, the backups and buckets are lost too. */
+/**
+ * Creates the KMS key that encrypts all stored data. If it is deleted, the backups and buckets become
+ * unreadable.
+ */
 export const makeKey = (scope: Construct): kms.Key => {
   const key = new kms.Key(scope, 'Key', {
     alias: keyAlias,
@@ -25,7 +28,8 @@ export const makeKey = (scope: Construct): kms.Key => {
     removalPolicy: RemovalPolicy.RETAIN,
   });
   const { region } = Stack.of(scope);
-  // Roles get access through their own policies. CloudWatch Logs needs it in the key policy.
+  // IAM roles get access to the key through their own policies. CloudWatch Logs must be granted access in the
+  // key policy.
   key.grantEncryptDecrypt(new iam.ServicePrincipal(`logs.${region}.amazonaws.com`));
   return key;
 };

@@ -33,7 +33,8 @@ export const makeNetwork = (
       { name: 'processes', subnetType: ec2.SubnetType.PRIVATE_WITH_EGRESS, cidrMask: 20 },
       { name: 'data', subnetType: ec2.SubnetType.PRIVATE_ISOLATED, cidrMask: 24 },
     ],
-    // These two are free, and keep the lake's traffic off the NAT gateways, which charge per gigabyte.
+    // The S3 and DynamoDB gateway endpoints are free, and keep the lake's traffic off the NAT gateways, which
+    // charge per gigabyte.
     gatewayEndpoints: {
       s3: { service: ec2.GatewayVpcEndpointAwsService.S3 },
       dynamodb: { service: ec2.GatewayVpcEndpointAwsService.DYNAMODB },

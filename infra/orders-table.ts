@@ -7,7 +7,10 @@ import { keyIn } from './key.ts';
 
 const tableName = 'ordens';
 
-/** The operational orders, which the archive moves to the lake when they are old. It is one global table for both regions. */
+/**
+ * The DynamoDB table of operational orders. The archive job moves old orders from it to the lake. One global
+ * table serves both regions.
+ */
 export const makeOrdersTable = (
   scope: Construct,
   { key, here: { account, peer, isStandby } }: { key: kms.IKey; here: Here },

@@ -3,7 +3,10 @@ import type * as kms from 'aws-cdk-lib/aws-kms';
 import * as sqs from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
 
-/** The FIFO queue of results. A message that a consumer fails on five times goes to a dead-letter queue for two weeks. */
+/**
+ * The FIFO queue of order results. A message that fails processing five times moves to a dead-letter queue,
+ * which keeps it for two weeks.
+ */
 export const makeMessages = (scope: Construct, key: kms.IKey): { messages: sqs.Queue; dead: sqs.Queue } => {
   const common = { fifo: true, encryptionMasterKey: key, enforceSSL: true } as const;
   const dead = new sqs.Queue(scope, 'DeadMessages', { ...common, retentionPeriod: Duration.days(14) });

@@ -44,8 +44,8 @@ export const makeLinks = (
 };
 
 /**
- * The failover record of the desk's host name. The standby passes the load balancer's health check too, so Route 53
- * follows a metric that is 1 only in the active region.
+ * Creates the DNS failover record for Lastro's host name. The standby region passes the load balancer's
+ * health check too, so Route 53 follows a metric that is 1 only in the active region.
  */
 export const makeName = (
   scope: Construct,
@@ -76,7 +76,8 @@ export const makeName = (
     aliasTarget: {
       dnsName: balancer.loadBalancerDnsName,
       hostedZoneId: balancer.loadBalancerCanonicalHostedZoneId,
-      // The targets are healthy in both regions.
+      // Target health cannot identify the active region, because the load balancer's targets are healthy in
+      // both.
       evaluateTargetHealth: false,
     },
   });

@@ -90,7 +90,7 @@ const scale = (service: ecs.FargateService, name: keyof Services, size: TaskSize
   scaling.scaleOnCpuUtilization('Cpu', { targetUtilizationPercent: 60 });
   if (name !== 'worker') return;
   const { scaling: backlog } = deployment.metrics;
-  // These steps only add workers; the CPU policy removes them.
+  // This step scaling policy only adds workers. The CPU target-tracking policy removes them.
   scaling.scaleOnMetric('Waiting', {
     metric: cloudWatchMetric(backlog),
     scalingSteps: [

@@ -15,8 +15,9 @@ import { declaredFilters, type Filter } from './description/lake-filters.ts';
 import type { Here } from './installation.ts';
 
 /**
- * Lets each area's role read the lake through Lake Formation: its own rows, without personal columns. Deploy it after
- * the first order, when the tables are in Glue. Other principals keep the access that IAM gives them.
+ * Lets the IAM role of each bank department (area) read the lake through Lake Formation: its own rows,
+ * without personal columns. Deploy this stack after the first order, when the tables are in Glue. Other
+ * principals keep the access that IAM gives them.
  */
 export const makeSharing = async (
   scope: Construct,
@@ -27,7 +28,8 @@ export const makeSharing = async (
   const admins = makeAdmins(stack, here);
   const location = registerWarehouse(stack, data);
   location.addResourceDependency(admins);
-  // Once the location is registered, creating a table in it needs this permission, in hybrid mode too.
+  // Once the S3 location is registered with Lake Formation, creating a table in it needs this permission,
+  // even in hybrid access mode.
   new lakeformation.CfnPrincipalPermissions(stack, 'WorkerCreatesTables', {
     principal: { dataLakePrincipalIdentifier: worker.roleArn },
     permissions: ['DATA_LOCATION_ACCESS'],
@@ -57,7 +59,8 @@ const makeAdmins = (stack: Stack, { account, region, lake }: Here): CfnResource 
   const deployer = `arn:${stack.partition}:iam::${account}:role/cdk-${DefaultStackSynthesizer.DEFAULT_QUALIFIER}-cfn-exec-role-${account}-${region}`;
   const settings = new lakeformation.CfnDataLakeSettings(stack, 'Admins', {
     admins: [deployer, ...(lake?.admins ?? [])].map((arn) => ({ dataLakePrincipalIdentifier: arn })),
-    // The settings belong to the whole account: neither deploying nor removing this stack may replace them.
+    // The data lake settings apply to the whole account, so neither deploying nor removing this stack may
+    // replace them.
     mutationType: 'APPEND',
   });
   settings.applyRemovalPolicy(RemovalPolicy.RETAIN);
@@ -106,7 +109,8 @@ const shareWith = (
         },
       },
     }).node.addDependency(stack.node.findChild(idOf(filter)));
-  // Opting in to a database does not cover its tables: IAM would still decide there, without any filter.
+  // A Lake Formation opt-in for a database does not cover its tables. Access to them would still be decided
+  // by IAM, without any filter.
   const resources = [
     ...[...new Set(granted.map(({ DatabaseName }) => DatabaseName))].map((Name) => ({ Database: { Name } })),
     ...granted.map(({ DatabaseName, TableName }) => ({ Table: { DatabaseName, Name: TableName } })),

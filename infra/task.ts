@@ -45,7 +45,8 @@ export const makeTask = (
   task
     .addContainer(name, {
       ...container,
-      // Fargate shows a container only its own limit, not the task's. Lastro sizes jobs and queries by it.
+      // Lastro sizes jobs and queries by the container's memory limit. Set it explicitly, because on Fargate
+      // a container cannot see the task's limit.
       memoryLimitMiB: size.memoryMiB - deployment.container.collector_memory_mib,
       image: ecs.ContainerImage.fromEcrRepository(images, version),
       readonlyRootFilesystem: true,
@@ -54,7 +55,8 @@ export const makeTask = (
       logging: ecs.LogDrivers.awsLogs({
         streamPrefix: name,
         logGroup: new logs.LogGroup(scope, `${name}-log`, {
-          // Unnamed: the group outlives the stack, and a fixed name would block the next deployment.
+          // The log group has no fixed name: it outlives the stack, and a later deployment could not create
+          // another with the same name.
           retention: logs.RetentionDays.ONE_YEAR,
           encryptionKey: key,
           removalPolicy: RemovalPolicy.RETAIN,
@@ -93,8 +95,8 @@ export const makeProcessGroup = (scope: Construct, { vpc, database }: Data): ec2
 };
 
 /**
- * Imports a secret by its ARN, or by its name if it is a replica. A grant on the original construct would change its
- * key's policy, and so make the data stack depend on this one.
+ * Imports a secret by its ARN, or by its name if it is a replica. A grant on the original construct would
+ * change the policy of the secret's KMS key, and so make the data stack depend on the calling stack.
  */
 export const secretOf = (
   scope: Construct,

@@ -32,7 +32,10 @@ const configFolderOf = ({
   };
 };
 
-/** The values of the description's placeholders. Only the desk's stack has an IP set. */
+/**
+ * Returns the values for the placeholders in `description/settings.ts`. Only the stack of the API and the
+ * workers has a WAF IP set to pass as `blockedArn`.
+ */
 export const valuesOf = (data: Data, here: Here, blockedArn = ''): Values => ({
   region: here.region,
   database_host: data.database.clusterEndpoint.hostname,
@@ -62,7 +65,7 @@ const streamsIn = (settings: Here['settings']): { region: string; stream: string
     ([, region = '', stream = '']) => ({ region, stream }),
   );
 
-/** The ARNs that the description's policies refer to. */
+/** Returns the ARNs that the IAM policies in `description/permissions.ts` refer to. */
 export const arnsOf = (
   stack: Stack,
   { store, orders, messages, database, key }: Data,
@@ -72,7 +75,7 @@ export const arnsOf = (
   store: [store.bucketArn],
   replicas: peer ? [`arn:aws:s3:::${storeBucket(account, peer)}`] : [],
   lease: peer ? [`arn:aws:s3:::${leaseBucket(account)}`] : [],
-  // Only the Terraform module takes the bank's own buckets.
+  // Only the Terraform module has an option for reading from the bank's own buckets.
   sources: [],
   source_keys: [],
   ...configFolderOf({ configFolders, region }).arns,

@@ -24,10 +24,10 @@ export type ArchivedOrdersOptions = Pick<SyntheticOrderOptions, 'count'> &
   };
 
 /**
- * Fills the archive with synthetic orders. DuckDB writes one file per month and area, several months in
- * parallel. The same options give the same orders on the same DuckDB version, whose hash picks the values;
- * only file paths differ. There is one commit, with an id derived from the options: a killed run leaves only
- * orphan files, and a repeated run adds nothing (`orders` is 0).
+ * Fills the archive with synthetic orders. DuckDB writes one file per month and bank department (area),
+ * several months in parallel. Values come from DuckDB's hash function, so the same options give the same
+ * orders on the same DuckDB version; only file paths differ. There is one commit, with an id derived from the
+ * options: a killed run leaves only orphan files, and a repeated run adds nothing (`orders` is 0).
  */
 export const makeArchivedOrders = async (
   deps: Omit<FencedDeps, 'fence'>,
@@ -89,7 +89,7 @@ const writeMonths = async (
       onProgress({ orders, of: made.count });
       return files;
     } catch (error) {
-      // Abort instead of throwing, so that the other months stop before the session is closed.
+      // Abort instead of throwing, so that the other months' writes stop before the DuckDB session is closed.
       failed.abort(error);
       return [];
     } finally {

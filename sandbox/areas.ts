@@ -1,11 +1,15 @@
-/** The sandbox's areas and domains, in the format of the parametrizador and the domain service. */
+/**
+ * The sandbox's bank departments (areas) and lists of allowed values (domains), in the formats of the
+ * parameters service (parametrizador) and the domain service.
+ */
 
 const creditPowers = [
   { poder: 'sign_credit_contract', consulta_poderes: true, garantia: 'fianca' },
   { poder: 'issue_credit_note', consulta_poderes: true, garantia: 'aval' },
   { poder: 'sign_guarantee', consulta_poderes: true },
   { poder: 'release_collateral', consulta_poderes: true },
-  // For this power the area trusts the request's declaration and does not query the powers service.
+  // For this power, the bank department trusts the signers declared in the request and does not query the
+  // powers service.
   { poder: 'sign_receipt_term', consulta_poderes: false },
 ];
 
@@ -35,9 +39,9 @@ const credit = {
 };
 
 /**
- * `CRD01` has all the demo cases. `CRD02` is similar, with a 30-day signing deadline. `CAM01` is more
- * restrictive. `CTA01` needs no amount or product. `TST01` times out undetermined orders after two seconds.
- * `ENC01` is inactive.
+ * The sandbox's bank departments (areas). All sample orders use `CRD01`. `CRD02` is similar, with a 30-day
+ * signing deadline. `CAM01` is more restrictive. `CTA01` needs no amount or product. `TST01` times out
+ * undetermined orders after two seconds. `ENC01` is inactive.
  */
 export const areas: readonly (Omit<typeof credit, 'produto' | 'email_recusas'> & {
   produto: string | null;

@@ -39,7 +39,9 @@ type Request = {
   guarantors?: { type: string; document: string }[];
 };
 
-/** Decides one company directly from the partners' responses, without the order desk. */
+/**
+ * Computes one company's quorum decision directly from the partners' responses, without creating an order.
+ */
 const decideCompany = async (company: string, request: Request): Promise<QuorumOutput> => {
   const { power, platform } = request;
   const powers = (await partners.powers({ company, power }, call)).value;
@@ -86,8 +88,8 @@ const decideAll = (request: Request): Promise<QuorumOutput[]> =>
   );
 
 /**
- * Returns whether the case is decided from a company's powers. src/orders/branches.pg.test.ts covers the
- * other cases.
+ * Returns whether a sample order is decided by looking up a company's signing powers.
+ * src/orders/branches.pg.test.ts covers the other sample orders.
  */
 const consulted = (request: SandboxRequest): boolean =>
   request.signing === undefined &&

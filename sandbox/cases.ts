@@ -23,7 +23,7 @@ const openCases = () => {
   };
   const company = (key: string): Party => ({ type: 'company', document: demo(key).company.cnpj });
   const order = (key: string, change?: SandboxRequest): SandboxRequest => requestOf(company(key), change);
-  /** Returns a factory for demo company cases with the given expected outcome. */
+  /** Returns a factory for sample orders of demo companies, all with the given expected outcome. */
   const ending =
     (expect: Expectation) =>
     (name: string, key: string, change?: SandboxRequest): SandboxCase => ({

@@ -28,7 +28,7 @@ const run = async (args: string[], env: NodeJS.ProcessEnv = {}): Promise<string>
       registerToken(program, context);
     },
     args,
-    // A database in which no area is stored.
+    // A fake database with no stored bank departments (areas).
     {
       pool: { query: async () => ({ rows: [] }) } as never,
       env: { LASTRO_SANDBOX_PORT: new URL(sandbox.url).port, ...env },

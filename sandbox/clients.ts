@@ -1,6 +1,6 @@
 import { areas } from './areas.ts';
 
-/** The scopes available to an area's systems. */
+/** The OAuth scopes available to the applications of a bank department (area). */
 export const areaScopes = [
   'orders:read',
   'orders:write',
@@ -12,7 +12,7 @@ export const areaScopes = [
   'models:decide',
 ];
 
-/** The scopes available to an area's staff, which include those of its systems. */
+/** The OAuth scopes available to a bank department's staff: those of its applications, and more. */
 export const staffScopes = [
   ...areaScopes,
   'orders:review',
@@ -31,8 +31,8 @@ export const staffScopes = [
 export type SandboxClient = { id: string; secret: string; areas: string[]; scopes: string[] };
 
 /**
- * Returns the OAuth clients of one area. Areas defined in stored mandates get these clients too, although
- * `sandboxClients` does not list them.
+ * Returns the OAuth clients of one bank department (area). Departments stored by `lastro mandates apply` get
+ * these clients too, although `sandboxClients` does not list them.
  */
 export const clientsOfArea = (area: string): SandboxClient[] => [
   { id: `area-${area}`, secret: `sandbox-area-${area}`, areas: [area], scopes: areaScopes },
@@ -45,8 +45,8 @@ export const areaClient = (id: string): SandboxClient | undefined =>
   );
 
 /**
- * One OAuth client for each area's systems, one for its staff, and one for bank-wide staff. The secrets are
- * public, because the sandbox listens only on loopback.
+ * Two OAuth clients per bank department (area), for its applications and for its staff, plus one for
+ * bank-wide staff. The secrets are public, because the sandbox listens only on loopback.
  */
 export const sandboxClients: readonly SandboxClient[] = [
   ...areas.flatMap(({ area_id }) => clientsOfArea(area_id)),

@@ -62,7 +62,10 @@ export type Company = {
   representantes: Representative[];
   grupos: Group[];
   regras: Rule[];
-  /** The company's operators, or null if the registry does not know the company. */
+  /**
+   * The users of the company's bank accounts (operators), or null if the registry service does not know the
+   * company.
+   */
   operadores: Operator[] | null;
   fontes_indisponiveis?: ('grupos' | 'regras')[];
 };

@@ -1,7 +1,10 @@
 import type { Combination, Reservation, Rule } from './company.ts';
 import { buildDemo, type Demo, type DemoCompany, power } from './demo-company.ts';
 
-/** Demo company definitions by key. By default, everybody is in group A and one member of A signs. */
+/**
+ * Demo company definitions by key. By default, everybody is in signer group A, and any one member can sign
+ * alone.
+ */
 type Written = Record<string, Omit<Demo, 'key' | 'rules'> & Partial<Pick<Demo, 'rules'>>>;
 
 const requires = (...needs: [group: string, minimum: number | 'todos' | 'maioria'][]): Combination => ({
@@ -296,7 +299,8 @@ const later: Written = {
 };
 
 /**
- * Returns the named companies, one for each branch of the order flow. `cases.ts` has the requests for them.
+ * Returns the predefined demo companies, one for each branch of the order flow. `cases.ts` has their sample
+ * order requests.
  */
 export const demoCompanies = (): ReadonlyMap<string, DemoCompany> =>
   new Map(

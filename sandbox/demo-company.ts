@@ -2,7 +2,7 @@ import type { Account, Combination, Company, Group, Operator, Person, Reservatio
 import { cnpjOf, cpfOf } from './documents.ts';
 import { mailbox } from './names.ts';
 
-/** A demo person's access to the bankline platform. */
+/** A demo person's access to the company's account in online banking (bankline). */
 export type Access =
   | 'transact'
   | 'read_only'
@@ -31,7 +31,7 @@ export type Demo = {
     (string | { who: string; desde?: string; ate?: string; prorrogacao?: 'em_vigor' | 'a_confirmar' })[]
   >;
   rules: (Partial<Rule> & { combinacoes?: Combination[] })[];
-  /** False if the registry does not know the company. */
+  /** False if the registry service does not know the company. */
   registered?: boolean;
   unavailable?: Company['fontes_indisponiveis'];
 };

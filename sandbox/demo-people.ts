@@ -5,7 +5,7 @@ import { demoCompanies } from './demo-companies.ts';
  * loopback.
  */
 export type DemoPerson = {
-  /** The subject of their tokens. */
+  /** The `sub` claim of the user's tokens. */
   readonly id: string;
   readonly name: string;
   /** A description shown on the sign-in page. */

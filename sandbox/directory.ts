@@ -11,7 +11,7 @@ export type Directory = {
   list(): { cnpj: string; nome: string; demo: string | null; representantes: number }[];
 };
 
-/** All companies and people of the sandbox: the named ones and those generated from the seed. */
+/** All companies and people of the sandbox: the predefined demo ones and those generated from the seed. */
 export const openDirectory = (seed: number, generated: number): Directory => {
   const demos = [...demoCompanies().values()];
   const { companies, people } = generateCompanies(seed, generated);

@@ -129,7 +129,9 @@ export const respondWithFaults = (
     ? faultHandlers[fault.kind](response, fault, answer)
     : sendResponse(response, answer());
 
-/** Returns the single-request fault named in the `X-Sandbox-Fault` header, with default options. */
+/**
+ * Returns the fault that the `X-Sandbox-Fault` header injects into this request only, with default options.
+ */
 const faultOfHeader = ({ headers }: IncomingMessage): Fault | undefined => {
   const kind = faultKinds.find((one) => one === headers['x-sandbox-fault']);
   return kind && { ...faultSchema.parse({ partner: '*', kind }), id: 0 };
@@ -142,7 +144,10 @@ export type FaultInjectionDeps = {
   latencyMs: number;
 };
 
-/** Counts a request, waits for its target's latency, and responds with the faults that apply to it. */
+/**
+ * Counts a request to a simulated service, waits for the configured latency, and responds with any injected
+ * fault applied.
+ */
 export const respondAs = async (
   { faults, calls, latencyMs }: FaultInjectionDeps,
   { target, company }: { target: SandboxTarget; company?: string | undefined },

@@ -77,7 +77,10 @@ export type Faults = {
   list(): Fault[];
   /** Removes one fault, or all faults if `id` is omitted. */
   remove(id?: number): void;
-  /** Returns the delay and the first other fault that apply to a request, and decrements their `times`. */
+  /**
+   * Returns the injected delay and the first non-latency fault that apply to a request, and decrements their
+   * remaining `times`.
+   */
   take(partner: SandboxTarget, company: string | undefined): { waitMs: number; fault: Fault | undefined };
   /** Returns the fault that applies to a health check: one with no company and no `times` limit. */
   ofHealth(partner: SandboxTarget): Fault | undefined;

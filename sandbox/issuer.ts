@@ -45,7 +45,9 @@ const makeSecrets = async (): Promise<Secrets> => {
   return { keys: [key], cookieKeys: [randomBytes(32).toString('hex')] };
 };
 
-/** Loads or creates the issuer's keys in the home folder, so that tokens survive a sandbox restart. */
+/**
+ * Loads or creates the token issuer's keys in the folder `home`, so that tokens survive a sandbox restart.
+ */
 const loadSecrets = async (home: string): Promise<Secrets> => {
   const file = join(home, 'sandbox-issuer.json');
   try {
@@ -71,8 +73,8 @@ const oidcClient = ({ id, secret, scopes }: Omit<SandboxClient, 'areas'>) => ({
 });
 
 /**
- * Resolves a client that is not preregistered: a customer's, whose id is derived from its documents, or an
- * area's.
+ * Resolves an OAuth client that is not preregistered: that of a customer, whose id is derived from its CPFs
+ * or CNPJs, or that of a bank department (area).
  */
 const findClient = (id: string) => {
   const client = isFinalClientId(id)
@@ -117,7 +119,8 @@ const configuration = (url: string, secrets: Secrets): Configuration => ({
     const person = 'accountId' in token ? demoPerson(token.accountId) : undefined;
     if (person)
       return { areas: [...person.areas], clients: [...person.clients], idtyp: 'user', scopes_filtered: true };
-    // A staff client stands in for a person at the back office, so that reviews can be tried from a terminal.
+    // A staff OAuth client gets a user token, as a back-office employee would, so that order reviews can be
+    // tried from a terminal.
     const idtyp = clientId.startsWith('staff-') && oidc.body?.system === undefined ? 'user' : 'app';
     return isFinalClientId(clientId)
       ? { areas: [], clients: documentsOf(clientId, oidc.body) }
@@ -135,7 +138,10 @@ const configuration = (url: string, secrets: Secrets): Configuration => ({
   },
 });
 
-/** Returns the documents in a token request if they hash to the client's id, otherwise an empty list. */
+/**
+ * Returns the CPFs and CNPJs in a token request if they hash to the OAuth client's id, otherwise an empty
+ * list.
+ */
 const documentsOf = (clientId: string, body: Record<string, unknown> | undefined): string[] => {
   const documents = finalClientDocuments(String(body?.[documentsParameter] ?? ''));
   return documents && finalClientId(documents) === clientId ? documents : [];

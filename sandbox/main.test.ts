@@ -41,7 +41,7 @@ describe('sandbox process', () => {
 
   it('exits when its parent process disconnects', async () => {
     const { child } = await start('--port', '0', '--companies', '0');
-    // Not 'close': Node does not emit it for a child whose channel was closed from here.
+    // Do not wait for 'close': Node does not emit it for a child process whose IPC channel the parent closed.
     const gone = new Promise((resolve) => child.once('exit', resolve));
     child.disconnect();
     expect(await gone).toBe(0);

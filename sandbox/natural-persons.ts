@@ -28,7 +28,8 @@ const aged = (years: number): { data_nascimento: string } => ({
   data_nascimento: `${new Date().getUTCFullYear() - years}-01-01`,
 });
 
-// The first key is the demo cases' default person. CPFs start at 990.000.201, clear of the demo companies'.
+// The first key, `somebody`, is the default person in sample orders. CPFs start at 990.000.201, so that they
+// cannot collide with those of the demo companies' people.
 const keys = [
   'somebody',
   'mother',
@@ -62,7 +63,10 @@ const married = (conjuge: NaturalPerson, regime_bens = 'comunhao_parcial'): Civi
 
 const parents = { assistentes: [cpfOfPerson('mother'), cpfOfPerson('father')] };
 
-/** Names and civil statuses. `stranger` is omitted so that the people service does not know them. */
+/**
+ * Names and civil statuses by key. `stranger` is omitted, so that one person is unknown to the people
+ * service.
+ */
 const written: Record<Exclude<NaturalPerson, 'stranger'>, [name: string, status: CivilStatus]> = {
   somebody: ['Lúcia Andrade', {}],
   mother: ['Regina Prado', {}],
@@ -84,7 +88,10 @@ const written: Record<Exclude<NaturalPerson, 'stranger'>, [name: string, status:
   mail_returned: ['Zeca Farias', {}],
 };
 
-/** Returns the people who are parties to orders themselves, one for each legal case of capacity to sign. */
+/**
+ * Returns the individuals who are parties to orders in their own name, one for each legal situation that
+ * affects the capacity to sign.
+ */
 export const naturalPersons = (): (Person & { civil: CivilStatus })[] =>
   Object.entries(written).map(([key, [nome, civil]], index) => ({
     cpf: cpfOfPerson(key as NaturalPerson),

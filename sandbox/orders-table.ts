@@ -103,7 +103,10 @@ const toWire = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, inside]) => [name, toWire(inside)]));
 };
 
-/** Returns the table definition: its key and, optionally, the index by area and creation date. */
+/**
+ * Returns the DynamoDB orders table's definition: its key and, optionally, the index by bank department
+ * (area) and creation date.
+ */
 export const ordersTableDefinition = (name: string, { index = true }: { index?: boolean } = {}) => ({
   TableName: name,
   BillingMode: 'PAY_PER_REQUEST' as const,

@@ -42,9 +42,12 @@ const participant = (chance: Random, created: number, role: string): Value =>
     logs_eventos: events(chance, created, ['convidado', 'visualizou', 'assinou'].slice(0, chance.int(1, 3))),
   });
 
-/** Mutations that reproduce legacy data and edge cases that break tools which move orders. */
+/**
+ * Mutations of a generated order that reproduce legacy data, or edge cases that tend to break export and
+ * archiving tools.
+ */
 const oddities: ((order: SandboxOrder, chance: Random) => unknown)[] = [
-  // Old services wrote no version.
+  // Legacy services wrote orders without a version attribute.
   (order) => Reflect.deleteProperty(order, 'versao'),
   (order) => Object.assign(order, { etiquetas: { SS: ['urgente', 'agro', 'ção', '😀'] } }),
   (order) =>

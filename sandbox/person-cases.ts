@@ -26,7 +26,7 @@ const personCase = (
 
 const guaranteedBy = (guarantor: NaturalPerson): SandboxRequest => ({ guarantors: [person(guarantor)] });
 
-/** People who sign for themselves, and guarantors with their spouses. */
+/** Sample orders for individuals who sign in their own name, and for guarantors with their spouses. */
 export const personCases: readonly SandboxCase[] = [
   personCase('a person signs alone', 'somebody', signedBy('somebody')),
   personCase(
@@ -75,7 +75,7 @@ const reviewCase = (name: string, request: SandboxRequest): UndeterminedCase => 
   reason: 'needs_review',
 });
 
-/** Cases that need a review because the people service has incomplete data. */
+/** Sample orders that need a review because the people service has incomplete data. */
 export const undeterminedPersons: readonly UndeterminedCase[] = [
   reviewCase('person of whom the capacity is not known', requestOf(person('capacity_unknown'))),
   reviewCase(

@@ -22,7 +22,7 @@ export type SandboxOptions = {
   home: string;
   /** The same seed gives the same companies. */
   seed?: number;
-  /** Number of companies to generate, besides the named ones. */
+  /** Number of companies to generate, besides the predefined demo companies. */
   companies?: number;
   /** Latency of every partner and public API, in milliseconds. */
   latencyMs?: number;
@@ -37,7 +37,7 @@ export type Sandbox = {
   readonly issuer: string;
   /** The mail sink's URL, for `SMTP_URL`. */
   readonly smtp: string;
-  /** The same controls as under `/sandbox`, for tests in this process. */
+  /** Direct access to the controls of the `/sandbox` HTTP API, for tests in this process. */
   readonly faults: Faults;
   readonly changes: Changes;
   readonly calls: ControlDeps['calls'];

@@ -2,13 +2,13 @@ import { quoteText } from '../src/platform/duckdb/session.ts';
 
 /** The parameters of synthetic orders. The same values give the same orders. */
 export type SyntheticOrderOptions = {
-  /** Total number of orders. There are an eighth as many clients and half as many contracts. */
+  /** Total number of orders. They are spread over `count / 8` clients and `count / 2` contracts. */
   readonly count: number;
   readonly areas: number;
   readonly seed: number;
   /**
-   * One in this many orders has hostile values (quotes, line breaks, formulas, emoji, right-to-left text, 38
-   * digits).
+   * One in this many orders has values that are hard to escape or encode (quotes, line breaks, formulas,
+   * emoji, right-to-left text, 38-digit numbers).
    */
   readonly hostileEvery: number;
 };
@@ -78,9 +78,9 @@ export const orderKeysSql = (
 };
 
 /**
- * Returns SQL that expands a relation of keys into full orders, in the same order. Each document uses one
- * `concat`: a chain of `||` copies the text once per piece, and takes longer to plan than a small month takes
- * to write.
+ * Returns SQL that expands the rows of `orderKeysSql` into full orders, preserving their sequence. Each JSON
+ * value is built with one `concat`: a chain of `||` copies the text once per operand, and takes longer to
+ * plan than a small month's orders take to write.
  */
 export const ordersSql = (made: SyntheticOrderOptions, keys: string): string => {
   const h = (k: number): string => hashed(made, k);

@@ -13,8 +13,8 @@ Examples:
 type Options = { area?: string; client?: string; scope?: string; issuer?: string; json?: boolean };
 
 /**
- * Returns whether `lastro mandates apply` stored an area that the sandbox lacks. Built-in areas skip the
- * database lookup.
+ * Returns whether a bank department (area) is not built into the sandbox but was stored by `lastro mandates
+ * apply`. Built-in departments skip the database lookup.
  */
 const isStoredArea = async (context: CliContext, area: string | undefined): Promise<boolean> => {
   if (area === undefined || sandboxClients.some(({ areas }) => areas.includes(area))) return false;

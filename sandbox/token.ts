@@ -9,8 +9,8 @@ import {
 } from './final-client.ts';
 
 /**
- * Returns the least privileged client that has all the scopes: the area's system client before its staff
- * client.
+ * Returns the bank department's least privileged OAuth client that has all the scopes: its application client
+ * if possible, otherwise its staff client.
  */
 const clientFor = (area: string, scopes: readonly string[], isStored = false): SandboxClient => {
   const ofArea = isStored ? clientsOfArea(area) : sandboxClients.filter(({ areas }) => areas.includes(area));
@@ -25,7 +25,9 @@ const clientFor = (area: string, scopes: readonly string[], isStored = false): S
   throw new ExpectedError(`unknown scope ${unknown}; the scopes are ${[...known].join(', ')}`);
 };
 
-/** Returns the OAuth client for a set of bank customers, after validating the documents and scopes. */
+/**
+ * Returns the OAuth client for a set of bank customers, after validating their CPFs or CNPJs and the scopes.
+ */
 const finalClient = (text: string, scopes: readonly string[]) => {
   const documents = finalClientDocuments(text);
   if (!documents)
@@ -42,15 +44,15 @@ const finalClient = (text: string, scopes: readonly string[]) => {
 export type MintedToken = { token: string; expiresIn: number; scope: string; client: string };
 
 /**
- * Gets a token from a running sandbox, by client credentials, as an area's system would, or as a client of the
- * bank: then `client` holds its documents, separated by commas. `scope` holds scopes separated by spaces.
+ * Gets a token from a running sandbox with the client credentials grant, for a bank department (`area`) or
+ * for a bank customer (`client`, a comma-separated list of CPFs or CNPJs). `scope` is a space-separated list.
  * @throws ExpectedError
  */
 export const mintToken = async (
   input: {
     issuer: string;
     scope: string;
-    /** Requests a system token, even for scopes that would otherwise yield a user token. */
+    /** Requests an application token, even for scopes that would otherwise yield a user token. */
     system?: boolean;
   } & ({ area: string; isStored?: boolean } | { client: string }),
 ): Promise<MintedToken> => {

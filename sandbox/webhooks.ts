@@ -7,7 +7,8 @@ export type ReceivedWebhook = {
 
 export type Webhooks = {
   /**
-   * Records a call and returns its status: `failWith` for the first `failTimes` calls to `name`, then 204.
+   * Records a webhook request and returns the HTTP status to send: `failWith` for the first `failTimes`
+   * requests to `name`, then 204.
    */
   receive(
     name: string,
@@ -19,7 +20,7 @@ export type Webhooks = {
 
 const maxRetained = 10_000;
 
-/** A receiver for result messages, so that a demo needs no server of its own. */
+/** A webhook receiver for order results, so that a demo needs no server of its own. */
 export const createWebhooks = (): Webhooks => {
   const received = new Map<string, ReceivedWebhook[]>();
   return {

@@ -29,8 +29,9 @@ const copyAssets = (): void => {
 const fileReference = /new URL\((['"])(\.[^'"]+)\1, import\.meta\.url\)/g;
 
 /**
- * The compiler rewrites imports, but not `new URL('./worker.ts', import.meta.url)`, which names threads and child
- * processes. Such a file is first read at run time, so each reference is checked here.
+ * The compiler rewrites imports, but not `new URL('./worker.ts', import.meta.url)`, which locates the script
+ * of a worker thread or child process. A wrong path would fail only at run time, so each one is rewritten and
+ * checked here.
  */
 const linkFiles = (file: string): void => {
   const code = readFileSync(file, 'utf8');
@@ -43,7 +44,7 @@ const linkFiles = (file: string): void => {
   if (linked !== code) writeFileSync(file, linked);
 };
 
-/** Keeps the declarations that the entry points refer to; the rest is internal. */
+/** Deletes the `.d.ts` files that the library's entry points do not refer to, because they are internal. */
 const pruneDeclarations = (): void => {
   const reached = new Set(filesOf(join(dist, 'src/library'), '.d.ts'));
   for (const file of reached) {

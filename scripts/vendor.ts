@@ -18,7 +18,10 @@ const isVendored = (specifier: string): boolean =>
 
 const chunkName = (specifier: string): string => specifier.replace(/^@|\.js$/g, '').replaceAll('/', '-');
 
-/** Points the imports of a compiled file to the bundle, and returns their specifiers. */
+/**
+ * Rewrites a compiled file's imports of vendored libraries to point to the bundle, and returns the original
+ * specifiers.
+ */
 const redirectImports = (file: string, vendor: string): string[] => {
   const specifiers: string[] = [];
   const code = readFileSync(file, 'utf8').replaceAll(packageImport, (match, before, quote, specifier) => {
@@ -30,7 +33,10 @@ const redirectImports = (file: string, vendor: string): string[] => {
   return specifiers;
 };
 
-/** Entry modules that re-export what Node itself finds in a library: a bundler cannot list CommonJS exports. */
+/**
+ * Generates an entry module per library that re-exports the names found by importing it in Node, because a
+ * bundler cannot list CommonJS exports.
+ */
 const entries: Plugin = {
   name: 'entries',
   resolveId: (id) => (id.startsWith('entry:') ? `\0${id}` : null),
@@ -62,7 +68,8 @@ export const vendorLibraries = async (files: readonly string[], vendor: string):
     platform: 'node',
     external: [bindings],
     plugins: [entries],
-    // zod declares that it has no side effects, but sets its English messages in one.
+    // Tree shaking would drop zod's English messages: zod sets them in a side effect, although it declares
+    // that it has none.
     treeshake: false,
     output: { dir: vendor, format: 'esm' },
   });

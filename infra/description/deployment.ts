@@ -1,7 +1,7 @@
 import { arnKinds, policies } from './permissions.ts';
 import { database, environment, placeholders, ports, secrets, upgradeEnvironment } from './settings.ts';
 
-/** The longest retention that Aurora offers. */
+/** The longest backup retention that Aurora offers. */
 const backupKeepDays = 35;
 
 const service = (name: keyof typeof ports, diskGiB: number) => ({
@@ -38,7 +38,8 @@ const rule = (id: string, fields: Partial<LifecycleRule>): LifecycleRule => ({
 
 const lifecycle = {
   store: [
-    // Longer than the recovery window: a restored catalog refers to files that have been deleted since.
+    // Keep old object versions longer than database backups: a lake catalog restored from a backup refers to
+    // files that have since been deleted.
     rule('versions', {
       noncurrent_days: backupKeepDays + 1,
       abort_upload_days: 7,
@@ -46,7 +47,8 @@ const lifecycle = {
     }),
     // Query results can hold personal data, and Lastro reads them at once.
     rule('athena', { prefix: 'scratch/athena/', expiration_days: 1, noncurrent_days: 1 }),
-    // Bodies of large results. Their pointers stay 14 days in the queue, then 30 in the event archive.
+    // Bodies of order result messages that are too large for SQS. The messages that point to them stay up to
+    // 14 days in the queue, then 30 in the EventBridge archive.
     rule('messages', { prefix: 'messages/', expiration_days: 45, noncurrent_days: 1 }),
   ],
   lease: [rule('versions', { noncurrent_days: 1, expired_delete_markers: true })],
@@ -66,7 +68,7 @@ const metrics = {
       { from: 120, add: 4 },
     ],
   },
-  // Route 53 sends clients to the region in which this is at least 1.
+  // Route 53 sends clients to the region in which this metric is at least 1.
   active_region: { name: 'lastro_region_active', dimensions: { service: 'api' }, statistic: 'Maximum' },
 } as const;
 
@@ -83,11 +85,12 @@ export const deployment = {
   secrets,
   container: {
     user: '1000:1000',
-    // The longest that Fargate allows. Running requests and jobs finish first.
+    // The longest stop timeout that Fargate allows, so that running requests and jobs can finish.
     stop_timeout_seconds: 120,
     health_start_seconds: 60,
     volumes: { home: '/var/lib/lastro', tmp: '/tmp' },
-    // Reserved for the collector beside a service. The rest of the task's memory is the limit of Lastro's container.
+    // Memory reserved for the OpenTelemetry collector sidecar. Lastro's container is limited to the rest of
+    // the task's memory.
     collector_memory_mib: 128,
     collector_image: 'public.ecr.aws/aws-observability/aws-otel-collector:v0.45.0',
   },
@@ -96,7 +99,8 @@ export const deployment = {
     worker: service('worker', 100),
     upgrade: { command: ['schema', 'upgrade', '--grant-to', database.role], disk_gib: 21 },
   },
-  // The API's default SQL_MEMORY by the size of its task, largest first. It runs two queries at once, and each needs 300 MiB more.
+  // The API's default SQL_MEMORY by the memory of its ECS task, largest first. The API runs two queries at
+  // once, and each needs SQL_MEMORY plus 300 MiB.
   api_sql_memory: [
     { from_mib: 3072, value: '800MB' },
     { from_mib: 2048, value: '500MB' },
@@ -111,7 +115,7 @@ export const deployment = {
   database: {
     ...database,
     backup_keep_days: backupKeepDays,
-    // Run once, as the owner, before the first upgrade.
+    // Run these statements once, as the role that owns the tables, before the first schema upgrade.
     bootstrap_sql: [
       `CREATE ROLE ${database.role} LOGIN`,
       `GRANT rds_iam TO ${database.role}`,
@@ -120,7 +124,8 @@ export const deployment = {
     ],
   },
   athena_results_prefix: 'scratch/athena/',
-  // The tables that are in Glue after the first order, and so can be shared. The others appear with their first row.
+  // The tables that exist in Glue once the first order is placed, and so can be shared through Lake
+  // Formation. Any other table appears only when it gets its first row.
   first_order_tables: [
     'gold.envelopes',
     'gold.etapas_envelope',

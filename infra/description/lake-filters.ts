@@ -8,8 +8,9 @@ import { deployment } from './deployment.ts';
 export type Filter = ReturnType<typeof lakeFormationFilters>[number]['TableData'];
 
 /**
- * The filters of the tables that exist after the first order, and of `laterTables`. Lake Formation rejects a filter
- * on a missing table. An area is granted its own filters, and those of the tables that belong to no area.
+ * Returns the Lake Formation filters for `laterTables` and for the tables that exist once the first order is
+ * placed. Lake Formation rejects a filter on a missing table. Each bank department (area) is granted the
+ * filters for its own rows, and those of the tables that belong to no department.
  * @throws Error if the built-in policies do not name one of the tables
  */
 export const declaredFilters = async ({

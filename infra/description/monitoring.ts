@@ -17,5 +17,8 @@ export const managedRules = (): string =>
     (_, key: string, seconds: string) => `${key}${Math.max(minIntervalSeconds, Number(seconds))}s`,
   );
 
-/** `monitoring/collector.yml`. It scrapes the API's port; a worker's task replaces that. */
+/**
+ * Returns `monitoring/collector.yml`. It scrapes the API's port, which the deployment replaces with the
+ * worker's port in a worker task.
+ */
 export const collectorConfig = (): string => read('collector.yml');

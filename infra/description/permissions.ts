@@ -31,19 +31,25 @@ export const arnKinds = {
 /** A key of {@link arnKinds}. */
 export type ArnKind = keyof typeof arnKinds;
 
-/** An Allow statement. Its resources are every ARN of the kind `on`, followed by every suffix. */
+/**
+ * An IAM Allow statement. Its resources are the ARNs of the resource kind `on`, each combined with each of
+ * `suffixes`.
+ */
 export type Statement = {
   readonly sid: string;
   readonly actions: readonly string[];
   readonly on: ArnKind;
   readonly suffixes: readonly string[];
-  /** The values of a condition are the ARNs of the kind `on`. */
+  /** IAM conditions. Each compares its `variable` with the ARNs of the resource kind named by its `on`. */
   readonly conditions: readonly { readonly test: string; readonly variable: string; readonly on: ArnKind }[];
 };
 
 type Target = Pick<Statement, 'on'> & Partial<Pick<Statement, 'suffixes' | 'conditions'>>;
 
-/** The resource targets. Each becomes one IAM statement, named after its key. */
+/**
+ * The groups of resources on which actions are granted. Each becomes one IAM statement, whose Sid is the
+ * group's key.
+ */
 const targets = {
   Store: { on: 'store' },
   // The whole bucket: a list of prefixes would have to grow with every release.
@@ -67,7 +73,8 @@ const targets = {
   Keys: { on: 'keys' },
   SourceKeys: { on: 'source_keys' },
   Streams: { on: 'streams' },
-  // A stream's owner chooses its key, so any key is allowed, but only for the records of these streams.
+  // The owner of a Kinesis stream chooses its KMS key, so any key is allowed, but only for the records of the
+  // configured streams.
   StreamKeys: {
     on: 'stream_keys',
     conditions: [{ test: 'StringEquals', variable: 'kms:EncryptionContext:aws:kinesis:arn', on: 'streams' }],
@@ -82,8 +89,8 @@ const targets = {
 type Needs = Partial<Record<keyof typeof targets, readonly string[]>>;
 
 /**
- * The actions that IAM requires for each SDK command in `src/`. A test compares the two lists, because a call that is
- * missing here would fail only on AWS.
+ * The IAM actions that each AWS SDK command needs. A test checks that every command used in `src/` is listed,
+ * because a missing permission would show only on AWS.
  */
 export const calls: Readonly<Record<string, Needs>> = {
   BatchGetItemCommand: { Orders: ['dynamodb:BatchGetItem'] },
@@ -115,7 +122,8 @@ export const calls: Readonly<Record<string, Needs>> = {
   HeadObjectCommand: { StoreObjects: ['s3:GetObject'] },
   ListObjectVersionsCommand: { Store: ['s3:ListBucketVersions'], Replicas: ['s3:ListBucketVersions'] },
   ListShardsCommand: { Streams: ['kinesis:ListShards'] },
-  // Not granted: the deployment owns the bucket's lifecycle rules, and the call replaces all of them.
+  // Not granted: the deployment manages the bucket's lifecycle rules, and this command would replace all of
+  // them.
   PutBucketLifecycleConfigurationCommand: {},
   PutItemCommand: { Orders: ['dynamodb:PutItem'] },
   PutObjectCommand: { StoreObjects: ['s3:PutObject'] },
@@ -157,11 +165,12 @@ const apiCalls = [
 
 /** What every process needs besides SDK commands. */
 const everyProcess: readonly Needs[] = [
-  // Lastro lists with its own client. Without this action, a missing object is a 403 instead of a 404.
+  // Lastro lists objects with its own S3 client instead of an SDK command. Also, without s3:ListBucket, S3
+  // returns 403 instead of 404 for a missing object.
   { Store: ['s3:ListBucket'] },
   { StoreObjects: ['s3:AbortMultipartUpload'] },
   { Lease: ['s3:ListBucket'], LeaseObjects: ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'] },
-  // Read-only, because the folder holds code and access policies.
+  // Read-only, because the configuration folder holds code and access policies.
   { Config: ['s3:ListBucket'], ConfigObjects: ['s3:GetObject'], ConfigKeys: ['kms:Decrypt'] },
   // IAM database authentication, for `passwordfrom=aws-iam` in DATABASE_URL.
   { Database: ['rds-db:connect'] },
@@ -171,7 +180,7 @@ const everyProcess: readonly Needs[] = [
 const dataProcess: readonly Needs[] = [
   ...Object.values(calls),
   ...everyProcess,
-  // An erasure compares the replica's listing with the store's.
+  // Erasing personal data compares the listing of the replica bucket with that of the main bucket.
   { Replicas: ['s3:ListBucket'] },
   { Sources: ['s3:ListBucket'], SourceObjects: ['s3:GetObject'], SourceKeys: ['kms:Decrypt'] },
   // MSK. Lastro keeps its offsets in the lake, so it joins no consumer group.

@@ -16,7 +16,10 @@ export type PolicyStatement = {
   readonly Condition?: Record<string, Record<string, readonly string[]>>;
 };
 
-/** Fills in the ARNs, and leaves out the statements that have none. */
+/**
+ * Converts statements to IAM JSON with the deployment's ARNs. Leaves out a statement if there is no ARN of
+ * its resource kind.
+ */
 export const renderPolicy = (statements: readonly Statement[], arns: Arns): PolicyStatement[] =>
   statements
     .filter(({ on }) => arns[on].length > 0)
@@ -32,7 +35,10 @@ export const renderPolicy = (statements: readonly Statement[], arns: Arns): Poli
       }),
     }));
 
-/** Fills in the placeholders, and leaves out the settings that use an empty one. */
+/**
+ * Substitutes the placeholders in the settings' values. Leaves out a setting that uses a placeholder whose
+ * value is empty.
+ */
 export const renderSettings = (settings: readonly Setting[], values: Values): Record<string, string> =>
   Object.fromEntries(
     settings

@@ -50,13 +50,16 @@ const settingsOf = (environment: Environment): Setting[] =>
 /** The ports of the containers. */
 export const ports = { api: 8080, worker: 8082 } as const;
 
-/** The database, the role that owns its tables, and the role of the processes, which cannot alter them. */
+/**
+ * The database name, the role that owns its tables, and the role that Lastro's processes use, which cannot
+ * alter the tables.
+ */
 export const database = { name: 'lastro', owner: 'lastro', role: 'lastro_desk' } as const;
 
 const databaseUrl = (role: string): string =>
   `postgres://${role}@${slot('database_host')}:${slot('database_port')}/${database.name}?sslmode=verify-full&sslrootcert=/app/rds.pem`;
 
-/** Settings that follow from the deployment. They override the installation's own. */
+/** Settings derived from the deployed resources. They override the `settings` in `infra/installation.ts`. */
 export const environment = settingsOf({
   DATABASE_URL: `${databaseUrl(database.role)}&passwordfrom=aws-iam`,
   MIGRATE_AT_START: 'false',
@@ -85,7 +88,10 @@ export const environment = settingsOf({
   LASTRO_TRUSTED_PROXIES: slot('trusted_proxies'),
 });
 
-/** The upgrade connects as the tables' owner, with its password in PGPASSWORD. It also gets the installation's own settings. */
+/**
+ * The environment of the schema upgrade task, which connects as the tables' owner, with the password in
+ * PGPASSWORD. The task also gets the `settings` in `infra/installation.ts`.
+ */
 export const upgradeEnvironment = settingsOf({
   DATABASE_URL: databaseUrl(database.owner),
   LASTRO_HOME: '/var/lib/lastro',

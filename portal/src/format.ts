@@ -43,7 +43,10 @@ export const shortInstant = (iso: string, now = new Date()): string => {
   return found.slice(0, 4) === isoDay(now).slice(0, 4) ? dayOfYearFormat.format(at) : day(iso);
 };
 
-/** A short instant as it follows a verb: `às 12:04`, `ontem`, `em 14/12`. */
+/**
+ * Formats an instant briefly, with the preposition that it needs after a verb: `às 12:04`, `ontem`, `em
+ * 14/12`.
+ */
 export const instantAfterVerb = (iso: string, now = new Date()): string => {
   const brief = shortInstant(iso, now);
   if (brief === 'ontem') return brief;
@@ -99,7 +102,10 @@ export const centsOf = (text: string): number | null => {
   return Number.isSafeInteger(cents) ? cents : null;
 };
 
-/** The first instant of a day in São Paulo, `days` later: `2026-11-25` is `2026-11-25T00:00:00-03:00`. */
+/**
+ * Returns the first instant, in São Paulo, of the day that is `days` after `date`. With no offset,
+ * `2026-11-25` gives `2026-11-25T00:00:00-03:00`.
+ */
 export const startOfDay = (date: string, days = 0): string | undefined => {
   const [, year, month, dayOfMonth] = /^(\d{4})-(\d{2})-(\d{2})$/.exec(date) ?? [];
   if (!year || !month || !dayOfMonth) return undefined;

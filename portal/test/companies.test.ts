@@ -16,7 +16,8 @@ it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
       );
     const defaults: Record<string, unknown> = { power: 'other', fact: 'other', kind: 'outro' };
     const fields = Object.keys(companySchema.shape[section].unwrap().element.shape);
-    // Two rule fields need no text: `id` grants nothing, and `review` is implied by a rule without signers.
+    // Two rule fields are not shown to the approver: `id` grants nothing, and `review` is implied by a rule
+    // without signers.
     expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id', 'review'] : []);
   },
 );

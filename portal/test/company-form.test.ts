@@ -49,7 +49,10 @@ const saved = (form: Row): MandateCompany => {
   return entry?.content as MandateCompany;
 };
 
-/** Copies what is on screen into an empty form. A value from a fixed list is copied only if the list offers it. */
+/**
+ * Copies the values that a form row displays into an empty row. A dropdown value is copied only if the
+ * dropdown offers it.
+ */
 const retyped = (fields: readonly Field[], row: Row): Row => {
   const { shown, closed } = fieldsFor(fields, row);
   return [...shown, ...closed.filter(({ isImplied }) => isImplied)].reduce(
@@ -81,7 +84,8 @@ const defaults: Record<string, unknown> = {
 };
 
 /**
- * Normalises a mandate's defaults, empty lists and short forms, so that equivalent mandates compare equal.
+ * Normalises a mandate's defaults, empty lists and shorthand notations, so that equivalent mandates compare
+ * equal.
  */
 const meaningOf = (company: MandateCompany): unknown =>
   JSON.parse(JSON.stringify(company), (name, value) => {
@@ -103,14 +107,18 @@ describe('the company form with any valid mandate', () => {
 
   it('the company form can express every field and value of the mandates file format', () => {
     const short = /^\/rules\/signers\/\*\/weight/;
-    // The form writes quotas in the long form, and leaves out the default way of counting.
+    // The form never writes the `weight` shorthand for required signers, and omits the default `counting:
+    // distinct`.
     expect(
       missingPaths(companySchema, samples.map(retypedCompany)).filter((path) => !short.test(path)),
     ).toEqual(['/rules/signers/counting=distinct']);
   });
 });
 
-/** Types values into one entry, as its controls do, and returns the saved entry. */
+/**
+ * Types values into one list entry of the company form, such as a person or a rule, and returns the entry as
+ * saved.
+ */
 const edited = (list: EntryList, index: number, typed: Record<string, Value>) => {
   const form = formOf(tables, fullCompany);
   const row = Object.entries(typed).reduce(

@@ -32,7 +32,8 @@ import { workListTests } from './chromium/worklist.ts';
 
 const missing = chromiumMissing();
 
-// This file takes minutes, so a check before its first test is not enough.
+// Tests must not run across midnight. This file takes minutes, so check the clock before each test, not only
+// the first.
 beforeEach(avoidMidnight);
 
 describe.skipIf(missing !== undefined)(
@@ -42,7 +43,7 @@ describe.skipIf(missing !== undefined)(
     afterAll(closeFixture);
     beforeEach(openPage);
     afterEach(closePage);
-    // This order minimises how often a test has to switch users.
+    // This sequence of tests minimises how often a test has to switch users.
     signInTests();
     orderByKeyboardTests();
     newOrderTests();

@@ -20,7 +20,10 @@ const texts = fc.oneof(
   fc.integer({ min: 1, max: 999 }).map(cpfNumber),
 );
 
-/** Generates valid values from a schema alone, so that fields which the portal lacks are covered too. */
+/**
+ * Generates valid values from a Zod schema alone, so that fields missing from the portal's forms are covered
+ * too.
+ */
 const valid = (schema: z.core.$ZodType): fc.Arbitrary<unknown> => {
   if (schema instanceof z.ZodOptional) return fc.option(valid(schema.unwrap()), { nil: undefined, freq: 3 });
   if (schema instanceof z.ZodObject)

@@ -17,7 +17,10 @@ const shares = (['all', 'majority'] as const).flatMap((count) => [
   { roles: { diretor: { weight: count } } },
 ]);
 
-/** A company whose entries together use every field. */
+/**
+ * A company whose instruments, people, rules and approvals together use every field of the mandates file
+ * format.
+ */
 export const fullCompany: MandateCompany = {
   cnpj: cnpjNumber(1),
   name: 'Empresa',

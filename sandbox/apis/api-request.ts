@@ -7,7 +7,7 @@ export type ApiRequest = {
   readonly path: string;
   readonly query: URLSearchParams;
   readonly changes: Changes;
-  /** The latest day for which the sources have data. */
+  /** The latest day for which the simulated APIs have data. */
   readonly today: Day;
 };
 

@@ -34,8 +34,8 @@ const banks: Bank[] = [
 ];
 
 /**
- * Returns the list with the registered changes applied. `belongs` selects the change keys that apply to this
- * list.
+ * Returns `items` with the registered overrides applied. `belongs` selects the override keys that apply to
+ * these items.
  */
 const changed = <Item>(
   changes: Changes,
@@ -44,7 +44,7 @@ const changed = <Item>(
   belongs: (key: string) => boolean,
 ): unknown[] => {
   const overrides = changes.of('brasilapi').filter(([key]) => belongs(key));
-  // A day can have two holidays, and a change for that day replaces both.
+  // A day can have two holidays, and an override for that day replaces both.
   const kept = items
     .filter((item) => !overrides.some(([key]) => key === keyOf(item)))
     .map((item): [string, unknown] => [keyOf(item), item]);

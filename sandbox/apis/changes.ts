@@ -54,7 +54,10 @@ export type Changes = {
   of<Api extends SandboxApi>(api: Api): [key: string, value: ValueOf<Api>][];
 };
 
-/** Creates the registry of overrides that tests and demos use to restate, delay or withdraw source data. */
+/**
+ * Creates the registry of overrides that tests and demos use to correct, delay or withdraw the simulated
+ * APIs' data.
+ */
 export const createChanges = (): Changes => {
   const byKey = new Map<string, Change>();
   return {

@@ -6,7 +6,10 @@ import type { ApiHandler } from './api-request.ts';
 const isDay = (text: string | null): text is string =>
   /^\d{4}-\d\d-\d\d$/.test(text ?? '') && !Number.isNaN(Date.parse(text ?? ''));
 
-/** The bank's credit system: `/propostas?de=2025-01-01&ate=2025-01-31` returns what became known on those days. */
+/**
+ * Simulates the bank's credit system: `/propostas?de=2025-01-01&ate=2025-01-31` returns the rows that became
+ * available in that date range.
+ */
 export const handleCredito: ApiHandler = ({ path, query, today }) => {
   const table = path.slice(1);
   if (table === 'bureau-pf')

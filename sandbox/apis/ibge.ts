@@ -36,7 +36,7 @@ const recorded = new Map<string, string>([
 ]);
 
 /**
- * Builds a municipality. The regions between it and its state are synthetic: one of each kind, named after
+ * Builds a municipality. Its enclosing regions below state level are synthetic: one per level, named after
  * the state.
  */
 const municipality = (code: string, nome: string, UF: State) => ({

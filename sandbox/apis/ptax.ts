@@ -68,7 +68,8 @@ const columns = ['cotacaoCompra', 'cotacaoVenda', 'dataHoraCotacao'];
 
 /**
  * Banco Central PTAX: `/olinda/servico/PTAX/versao/v1/odata/CotacaoDolarPeriodo(dataInicial=@dataInicial,
- * dataFinalCotacao=@dataFinalCotacao)?@dataInicial='01-31-2024'&…`. No row says which day it is the quote of.
+ * dataFinalCotacao=@dataFinalCotacao)?@dataInicial='01-31-2024'&…`. A row has a publication timestamp, but
+ * not the day that the quote applies to.
  */
 export const handlePtax: ApiHandler = (request) => {
   const match = /^\/olinda\/servico\/PTAX\/versao\/v1\/odata\/(\w+)\((.*)\)$/.exec(request.path);

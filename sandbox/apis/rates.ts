@@ -4,7 +4,10 @@ import { daysBetween } from './calendar.ts';
 
 const firstDay = '2020-01-01';
 
-/** Synthetic daily exchange rates, in pages. The pipeline that `lastro pipeline new` writes reads them. */
+/**
+ * Serves synthetic daily exchange rates, paginated, for the starter pipeline that `lastro pipeline new`
+ * generates.
+ */
 export const handleRates: ApiHandler = ({ path, query, today }) => {
   if (path !== '/v1/rates') return undefined;
   const [from, to] = [query.get('from') ?? '', query.get('to') ?? ''];

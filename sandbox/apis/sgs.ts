@@ -18,7 +18,10 @@ const known = [series(11, true, '1986-06-04'), series(433, false, '1980-01-01')]
 const recordedFrom = '2020-01-01';
 const recordedTo = '2024-12-31';
 
-/** Returns a deterministic synthetic value for a day outside the recorded years. */
+/**
+ * Returns a deterministic synthetic value for a day outside 2020 to 2024, the years for which real values are
+ * stored.
+ */
 const madeUp = ({ code }: Series, day: Day): string => {
   const numbers = random(code * 100_000 + Math.floor(Date.parse(day) / 86_400_000));
   return code === 11

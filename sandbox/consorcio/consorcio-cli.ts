@@ -63,7 +63,8 @@ export const registerConsorcio = (sandbox: Command, context: CliContext): void =
     .addHelpText('after', examples)
     .action(async ({ port, serve: isServed, json, ...size }: Options) => {
       if (json && !isServed) throw new ExpectedError('--json requires --serve: the script is T-SQL');
-      // The database always includes the instalments of the named groups.
+      // Every generated database includes a fixed set of consórcio groups, so their instalments set the
+      // minimum size.
       const { minInstalments } = await import('./groups.ts');
       if (size.parcelas < minInstalments)
         throw new ExpectedError(`expected at least ${minInstalments} for --parcelas, found ${size.parcelas}`);

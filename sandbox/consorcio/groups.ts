@@ -5,7 +5,7 @@ import { type Random, random } from '../random.ts';
 /** The current date of the synthetic database. */
 export const today = '2026-12-15';
 
-/** A credit that a group sells, in cents. */
+/** A plan that a consórcio group sells: a credit for one asset, with prices in cents. */
 export type GeneratedPlan = {
   readonly idBem: number;
   readonly descricao: string;
@@ -20,7 +20,7 @@ export type GeneratedGroup = Terms & {
   readonly cotas: number;
   readonly vendidas: number;
   readonly primeiraAssembleia: string;
-  /** Number of assemblies held up to `today`. */
+  /** Number of the group's monthly assemblies held up to `today`. */
   readonly realizadas: number;
   readonly planos: readonly GeneratedPlan[];
   readonly seed: number;
@@ -182,11 +182,14 @@ const drawGroup = (
   return { ...kind, codigo, prazo, cotas, vendidas, primeiraAssembleia, taxaAdministracao };
 };
 
-/** The minimum number of instalments in a database: those of the named groups, and one more. */
+/**
+ * The minimum number of instalments in a generated database: those of the fixed groups in `named`, plus one.
+ */
 export const minInstalments = named.reduce((sum, group) => sum + rowsOf(group), 1);
 
 /**
- * The groups of a database with exactly this many instalments, ordered by code. The same seed gives the same groups.
+ * Generates consórcio groups with exactly `parcelas` instalments in total, ordered by code. The same seed
+ * gives the same groups.
  */
 export const generateGroups = ({
   parcelas,

@@ -8,8 +8,8 @@ export type GeneratedQuota = {
   readonly versao: 0 | 1;
   readonly plano: GeneratedPlan;
   /**
-   * The quota's award: the assembly (`na`) and, if won by a bid, how many final instalments the bid paid
-   * (`quitadas`).
+   * Present if the quota's credit was awarded: the number of the assembly that awarded it (`na`) and, if won
+   * by a bid, how many final instalments the bid paid off (`quitadas`).
    */
   readonly contemplada?: { readonly na: number; readonly quitadas: number; readonly embutido: boolean };
   /** Number of overdue instalments. */
@@ -46,7 +46,7 @@ export type GeneratedInstalment = Instalment & { readonly byBid: boolean };
 
 const schedules = new WeakMap<GeneratedPlan, readonly GeneratedInstalment[]>();
 
-/** Returns the price at an assembly. Future instalments use the current price. */
+/** Returns a plan's credit price at the given monthly assembly. Future assemblies use the current price. */
 const priceAt = ({ prices }: GeneratedPlan, assembly: number): bigint =>
   prices[Math.min(Math.floor((assembly - 1) / 12), prices.length - 1)] ?? 0n;
 
@@ -60,8 +60,8 @@ const scheduleOf = (group: GeneratedGroup, plano: GeneratedPlan): readonly Gener
 };
 
 /**
- * Computes a quota's instalments with the product's own formulas. A bid pays the last instalments, at the
- * price on the day of the bid.
+ * Computes a quota's instalments with Lastro's production formulas. A bid pays off the last instalments, at
+ * the credit's price on the day of the bid.
  */
 export const instalmentsOfQuota = (
   group: GeneratedGroup,

@@ -6,7 +6,7 @@ import { random } from '../random.ts';
 import { type GeneratedGroup, generateGroups, indexMonths, monthsLater } from './groups.ts';
 import { type GeneratedQuota, instalmentsOfQuota, quotaOf } from './quotas.ts';
 
-/** Values as SQL Server prints them at their full length; null is NULL. */
+/** A table row. Each value is text as SQL Server prints it, untruncated; null is SQL NULL. */
 export type Row = readonly (string | null)[];
 
 const money = (cents: bigint): string => `${decimalText(cents, 2)}00`;
@@ -34,7 +34,8 @@ function* indices(): Generator<Row> {
 }
 
 /**
- * Formats a price. Prices from R$ 300,000 get an extra hundredth of a cent, as computed legacy prices have.
+ * Formats a price. Prices of R$ 300,000 or more get an extra hundredth of a cent, to imitate computed prices
+ * in a legacy database.
  */
 const priceText = (cents: bigint): string =>
   cents >= 30_000_000n ? `${decimalText(cents, 2)}01` : money(cents);
@@ -186,8 +187,8 @@ const channels = ['boleto', 'pix', 'débito'];
 const amounts = new WeakMap<Instalment, Row>();
 
 /**
- * Returns an instalment's amounts and the price ratio since the sale. Cached, because most quotas of a plan
- * share instalments.
+ * Returns an instalment's amounts, and the ratio of its credit price to the price when the quota was sold.
+ * Cached, because most quotas of a plan have identical instalments.
  */
 const amountsOf = (instalment: Instalment, sold: bigint): Row => {
   const { fundoComum, taxaAdministracao, fundoReserva, seguro, price } = instalment;
@@ -250,9 +251,9 @@ export const tableNames = Object.keys(made) as TableName[];
 export type DatabaseSize = { readonly parcelas: number; readonly seed: number };
 
 /**
- * A synthetic database with exactly this many instalments, table by table, in an order that its foreign keys allow.
- * Rows are generated as they are read, in key order (people: in the order of their quotas), and are the same for the
- * same size.
+ * Returns a row generator for each table of a synthetic database with exactly `size.parcelas` instalments.
+ * Load the tables in an order that the foreign keys allow. Rows are generated lazily in key order (people in
+ * the order of their quotas), and the same `size` gives the same rows.
  */
 export const generateDatabase = (size: DatabaseSize): ((table: TableName) => Generator<Row>) => {
   const groups = generateGroups(size);

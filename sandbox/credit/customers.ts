@@ -33,8 +33,8 @@ const customerOf = (number: number, today: Day) => {
     },
     bureau: [
       ...days.map((day) => report(day, 600 + 2 * conduct + draw.int(-30, 30))),
-      // This report is backdated to just before the application but arrived after the default, so using it
-      // would leak the outcome.
+      // This credit bureau report is backdated to just before the loan application but arrived after the
+      // customer defaulted, so using it would leak the outcome.
       { ...report(addDays(applied, 15), isBad ? 200 : 700), recebido_em: addDays(applied, 120) },
     ],
     events: days.flatMap((day) =>

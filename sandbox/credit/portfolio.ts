@@ -26,7 +26,7 @@ type Application = {
   faturamento_mensal: number;
   meses_atividade: number;
   aprovada: boolean;
-  /** The probability of approval: 1, or less for an application below the cut-off. */
+  /** The probability of approval: 1, or less for an application below the credit policy's cut-off. */
   propensao: number;
 };
 
@@ -124,8 +124,8 @@ const makeContract = (application: Application, { badChance }: Company, numbers:
   const contrato_id = proposta_id.replace('p-', 'c-');
   const data_contrato = addDays(data_proposta, numbers.int(1, 10));
   const isBad = numbers.chance(badChance);
-  // The first instalment is due after a month, so the earliest default is after four. A few good contracts
-  // default later.
+  // The first instalment is due after a month, so the earliest default (90 days late) comes after four
+  // months. A few contracts that count as good default after the outcome window.
   const isLate = isBad || numbers.chance(0.02);
   const failure = numbers.int(isBad ? 121 : 200, isBad ? 178 : 330);
   const event = (days: number, tipo: CreditEvent['tipo'], share: number): CreditEvent => ({
@@ -199,8 +199,8 @@ export const casesOf = (day: Day): readonly CreditCase[] => {
 
 type TableRule = {
   /**
-   * The column with the date on which a row becomes known. `after` is that date's range in days relative to
-   * the application.
+   * The name of the column with the date on which a row becomes available. `after` gives the minimum and
+   * maximum days from the loan application to that date.
    */
   readonly day: string;
   readonly after: readonly [number, number];
@@ -227,7 +227,7 @@ export const creditRows = (table: CreditTable, from: Day, to: Day): object[] => 
   return rowsOf(table, days.flatMap(casesOf), from, to);
 };
 
-/** Like `creditRows`, but for cases that are already generated. */
+/** Like `creditRows`, but takes loan applications that are already generated. */
 export const rowsOf = (table: CreditTable, cases: readonly CreditCase[], from: Day, to: Day): object[] => {
   const { day, of }: TableRule = tables[table];
   return cases.flatMap(of).filter((row) => {

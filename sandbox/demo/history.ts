@@ -20,7 +20,10 @@ const withdrawalReasons = [
   'Valor digitado errado.',
 ];
 
-/** The desk with a clock that the demo sets. Its jobs are dropped, so that no worker decides an order at today's date. */
+/**
+ * Opens the order desk with a clock that the demo sets. Enqueued jobs are discarded, so that no worker
+ * decides a backdated order at today's date.
+ */
 const openPastDesk = (parts: Parts) => {
   const time = { now: new Date() };
   const dated =
@@ -67,7 +70,8 @@ const instantsOf = (days: number, chance: ReturnType<typeof random>): Date[] =>
     .map((instant) => new Date(instant));
 
 /**
- * Places and decides the orders of the past days with the product's own code. Most are then signed and some withdrawn.
+ * Places and decides backdated orders for the last `days` days with Lastro's production code. Most are then
+ * signed and some withdrawn.
  * @param companies CNPJs to draw from; the first gets more orders than the others
  * @returns how many orders it placed
  */

@@ -65,12 +65,13 @@ const pastOrders = async ({ context, db, days }: Demo): Promise<number> => {
 
 const orders: Step = async (demo) => {
   if (await exists(demo, 'SELECT FROM envelopes WHERE contrato_id = $1', lastContract)) return null;
-  // Signing in stores the names that the orders' histories show.
+  // Signing in stores each user's display name, which the order history pages show.
   const ana = await signIn(demo.api, 'ana.operadora');
   await signIn(demo.api, 'bruno.revisor');
   const hasPast = await exists(demo, `SELECT FROM envelopes WHERE contrato_id LIKE 'CCB-20__-41__'`);
   const past = hasPast ? 0 : await pastOrders(demo);
-  // The sandbox's receiver is on this machine, which webhooks may reach only if the setting allows it.
+  // The sandbox's webhook receiver is on this machine, so webhooks can reach it only with
+  // WEBHOOK_ALLOW_PRIVATE.
   const { context } = demo;
   const callbackUrl = context.config().WEBHOOK_ALLOW_PRIVATE
     ? `${sandboxAddress(context)}/sandbox/webhooks/demo`
@@ -113,7 +114,7 @@ const migration: Step = async (demo) => {
   );
   if (migrations.some(({ id, certifiedAt }) => id === 'consorcio' && certifiedAt !== null)) return null;
   const { startConsorcioSource } = await import('../consorcio/source.ts');
-  // The example's plan names this database.
+  // The example migration plan refers to the database by this name.
   const database = 'sandbox_consorcio';
   if (await exists(demo, 'SELECT FROM pg_stat_activity WHERE datname = $1', database))
     throw new ExpectedError(

@@ -21,7 +21,10 @@ const shown = [
   'joint signature',
 ];
 
-/** The last order's contract id, by which a second run detects that the orders exist. */
+/**
+ * The contract id of the last demo order. A repeated demo run looks for it to detect that the orders already
+ * exist.
+ */
 export const lastContract = `CCB-HOJE-${shown.length}`;
 
 const waitForDecision = async (session: Session, orderKey: string): Promise<OrderView> => {

@@ -19,8 +19,8 @@ const unusedViews = `
   CREATE TABLE sys.fulltext_indexes (object_id integer);`;
 
 /**
- * Emulates permissions: the single login has all that no REVOKE or DENY has withheld. Object 0 is the
- * database.
+ * Emulates permissions: the stand-in's only login has every permission that no REVOKE or DENY has withheld.
+ * Object id 0 means the database.
  */
 const security = `
   CREATE TABLE sys.withheld (permission_name text, object_id integer, state text);
@@ -47,7 +47,10 @@ const conversions = `
   CREATE FUNCTION sys.sysdatetimeoffset() RETURNS text LANGUAGE sql RETURN (now() AT TIME ZONE interval '${utcOffset}') || ' ${utcOffset}';
   CREATE FUNCTION sys.srid(text) RETURNS integer LANGUAGE sql STRICT RETURN 4326;`;
 
-/** The parts of SQL Server's catalog that a migration reads, as tables that scripts fill. `bit` is a smallint. */
+/**
+ * The parts of SQL Server's catalog that a migration reads, as PostgreSQL tables that are filled as T-SQL
+ * scripts run. `bit` columns are stored as smallint.
+ */
 export const catalogueSql = `
   CREATE SCHEMA sys;
   CREATE SCHEMA dbo;

@@ -151,8 +151,9 @@ export const addConstraint = async (
 };
 
 /**
- * `[WITH CHECK] CHECK CONSTRAINT` and `NOCHECK CONSTRAINT`; `name` may be ALL. A constraint that was off is not trusted until it
- * is enabled WITH CHECK. The stand-in does not enforce it again.
+ * Emulates `[WITH CHECK] CHECK CONSTRAINT` and `NOCHECK CONSTRAINT`; `name` may be ALL. A disabled constraint
+ * is not trusted until it is enabled WITH CHECK. Re-enabling only updates the catalog: the stand-in no longer
+ * enforces the constraint.
  */
 export const switchConstraint = async (
   db: Db,

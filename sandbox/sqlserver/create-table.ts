@@ -11,7 +11,7 @@ export type DeclaredColumn = {
   readonly type: string;
   readonly nullable: boolean;
   readonly identity: { readonly seed: string; readonly increment: string } | undefined;
-  /** The default expression, in T-SQL, like `computed`. */
+  /** The column's DEFAULT expression. This and `computed` are T-SQL text. */
   readonly default: string | undefined;
   readonly computed: string | undefined;
   readonly collation: string | undefined;
@@ -30,7 +30,7 @@ export type DeclaredConstraint = {
 };
 
 export type DeclaredTable = {
-  /** Schema and name, or the name alone. */
+  /** The table's schema and name, or its name alone. */
   readonly path: readonly string[];
   readonly columns: readonly DeclaredColumn[];
   readonly constraints: readonly DeclaredConstraint[];
@@ -72,7 +72,10 @@ const referencesAt = (nodes: readonly Node[], at: number): Partial<DeclaredConst
   };
 };
 
-/** Parses a table constraint. Returns undefined if the part declares a column. */
+/**
+ * Parses one comma-separated element of a table definition as a constraint. Returns undefined if it declares
+ * a column.
+ */
 const constraintOf = (part: readonly Node[]): DeclaredConstraint | undefined => {
   const named = isWord(part[0], 'constraint');
   const name = named ? unquoted(sourceText(part[1] ?? missing)) : undefined;
@@ -101,7 +104,7 @@ const ownConstraints = (column: string, nodes: readonly Node[]): DeclaredConstra
     return [];
   });
 
-/** A default's expression, which ends where the next option of its column begins. */
+/** Returns a column's DEFAULT expression, which ends where the next column option begins. */
 const valueAt = (nodes: readonly Node[], start: number): string => {
   const options = [
     'not',

@@ -18,7 +18,10 @@ export type SqlServerStandIn = {
   readonly close: () => Promise<void>;
 };
 
-/** Gives each query a transaction: its own, or the snapshot that its session has begun. */
+/**
+ * Runs each query in a transaction: a new one, or the snapshot transaction that the client's session has
+ * begun.
+ */
 const openSessions = (pool: pg.Pool) => {
   const snapshots = new WeakMap<Session, pg.PoolClient>();
   return {

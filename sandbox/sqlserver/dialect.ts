@@ -60,7 +60,7 @@ const cast = (value: string, type: string): string => {
   const [, hex] = /^'\\x(\w*)'::bytea$/.exec(value) ?? [];
   if (hex !== undefined && type.startsWith('nvarchar'))
     return `'${Buffer.from(hex, 'hex').toString('utf16le').replaceAll("'", "''")}'`;
-  // These types are stored as text, with a space before the time and before the offset.
+  // The `date…` types are stored as text, with a space before the time and before the UTC offset.
   const spaced = /^date/.test(type)
     ? value.replace(/^('[\d-]+)T([\d:.]+)/, '$1 $2 ').replace(" '", "'")
     : value;

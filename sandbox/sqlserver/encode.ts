@@ -23,7 +23,7 @@ const sized = (info: number[], encode: (value: string) => Buffer): Encoding => (
   },
 });
 
-/** SQL_Latin1_General_CP1_CI_AS, and the same with code page 850. */
+/** The wire bytes of the collation SQL_Latin1_General_CP1_CI_AS, and of its code page 850 variant. */
 const latin1 = [0x09, 0x04, 0xd0, 0x00, 0x34];
 const latin850 = [0x09, 0x04, 0xd0, 0x00, 0x31];
 

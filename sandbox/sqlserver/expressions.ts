@@ -15,8 +15,9 @@ import {
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { defaultCollation, utcOffset } from './catalogue.ts';
 
-// The stand-in has no T-SQL evaluator: it computes defaults, checks and views with the product's translator. It therefore
-// cannot reveal a wrong translation, and no test of a translation may take its expected value from it.
+// The stand-in has no T-SQL evaluator: it computes defaults, checks and views with the T-SQL translator of
+// `lastro migrate`. The stand-in therefore cannot reveal a wrong translation, and translator tests must not
+// take expected values from it.
 
 export type StoredColumn = {
   readonly name: string;
@@ -31,7 +32,10 @@ const environment: Environment = {
   sequence: (path) => ({ target: path.map((part) => quoted(part.toLowerCase())).join('.'), type: 'bigint' }),
 };
 
-/** Converts a stored column to the form in which the translator expects a migrated column. */
+/**
+ * Converts a column from the stand-in's storage type to the PostgreSQL type that the T-SQL translator expects
+ * after a migration.
+ */
 const loaded = ({ name, type, collation }: StoredColumn, prefix = ''): OutputColumn => {
   const sql = `${prefix}${quoted(name.toLowerCase())}`;
   const column = { name, type, collation: collation ?? undefined };
@@ -42,7 +46,7 @@ const loaded = ({ name, type, collation }: StoredColumn, prefix = ''): OutputCol
   return { ...column, sql: familyOf(type) === 'decimal' ? `${sql}::numeric` : sql };
 };
 
-/** A translated value in the form in which the stand-in stores its type. */
+/** Returns SQL that converts a translated expression to the stand-in's storage type. */
 const stored = (value: Typed): string => {
   if (value.type === 'bit') return `${value.sql}::integer::smallint`;
   if (baseOf(value.type) === 'datetimeoffset')

@@ -81,7 +81,8 @@ const columnsOf = async (db: Db, fields: readonly pg.FieldDef[]): Promise<Result
   );
   return fields.map(({ name }, at) => {
     const { declared, collation, type } = rows[at] ?? { declared: null, collation: null, type: 'text' };
-    // These types are sent as text, because `ownWords` drops the methods that convert them.
+    // hierarchyid, spatial and sql_variant columns are sent as text, because `ownWords` removes their
+    // conversion methods from the query.
     const own = /^(hierarchyid|geo|sql_variant)/.test(declared ?? '') ? 'nvarchar(max)' : declared;
     return { name, encoding: encodingOf(own ?? sourceType(type), collation) };
   });
@@ -118,7 +119,8 @@ export const runSelect = async (
     });
   try {
     await checkQuery(client, sql, isSnapshot);
-    // `assess` evaluates expressions on a derived table of this name.
+    // Migration assessment queries evaluate expressions on a derived table named `[probe]`, and need the
+    // typed T-SQL translator.
     const typed = sql.endsWith(' AS [probe]') ? await selectSql(client, sql) : undefined;
     const before = scanned ? await rowsScanned(client) : 0;
     await client.query(

@@ -13,7 +13,10 @@ const ignored =
 
 const part = String.raw`(?:\[[^\]]+\]|"[^"]+"|[\p{L}\p{N}_#$]+)`;
 
-/** A pattern for the beginning of a statement, in which a space is any white space and `@` captures a name. */
+/**
+ * Builds a regular expression for the start of a statement. In `pattern`, a space matches any whitespace and
+ * `@` captures an object name.
+ */
 const statement = (pattern: string): RegExp =>
   new RegExp(`^${pattern.replaceAll(' ', '\\s+').replaceAll('@', () => `(${part}(?:\\.${part})*)`)}`, 'isu');
 

@@ -48,7 +48,8 @@ const done = (rows?: number): Buffer => {
 
 const loginAnswer = (packetSize: number): Buffer =>
   Buffer.concat([
-    // Interface 1, TDS 7.4, SQL Server 14.0.1000 (2017); then the packet size that both use from now on.
+    // LOGINACK: interface 1, TDS 7.4, SQL Server 14.0.1000 (2017). Then an ENVCHANGE with the packet size
+    // that client and server use from now on.
     token(0xad, Buffer.of(1, 0x74, 0, 0, 4), shortText('Microsoft SQL Server'), Buffer.of(14, 0, 3, 0xe8)),
     token(0xe3, Buffer.of(4), shortText(String(packetSize)), shortText('4096')),
     done(),
@@ -77,7 +78,7 @@ const columnsToken = (columns: readonly ResultColumn[]): Buffer =>
     Buffer.of(0x81),
     word(columns.length),
     ...columns.flatMap(({ name, encoding }) => [
-      // User type, then the flags: nullable, updatable or not.
+      // The column's UserType (0), then its flags: nullable, updatability unknown.
       Buffer.of(0, 0, 0, 0, 9, 0),
       encoding.info,
       shortText(name),
@@ -190,7 +191,7 @@ export const serveTds = async ({
   const serve = async (socket: Socket): Promise<void> => {
     const session = { closed: new Promise((resolve) => socket.once('close', resolve)) };
     let [packetSize, isEncrypted, isInTransaction] = [4_096, false, false];
-    // An error may come after rows.
+    // Streams the response to a batch. If the query fails midway, the error follows the rows already sent.
     async function* answerBatch(body: Buffer): AsyncGenerator<Buffer> {
       try {
         if (isInTransaction && !body.subarray(10, 18).equals(descriptor))
@@ -216,7 +217,7 @@ export const serveTds = async ({
           wantsEncryption: isEncrypted,
           isReadOnlyIntent: ((body[26] ?? 0) & 0x20) !== 0,
         });
-        // The limit for encrypted connections ("network packet size").
+        // SQL Server limits its "network packet size" option to 16,383 bytes on encrypted connections.
         if (isEncrypted && requestedSize > 16_383) return void socket.destroy();
         await sendAnswer(socket, packetSize, [loginAnswer(requestedSize)]);
         packetSize = requestedSize;

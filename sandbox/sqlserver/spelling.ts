@@ -78,7 +78,10 @@ const spell = (node: Expression): string => {
   }
 };
 
-/** An expression as the catalog spells it. What cannot be parsed is kept as written. */
+/**
+ * Returns an expression in the normal form of SQL Server's catalog. An unparseable expression is kept as
+ * written.
+ */
 export const catalogueSpelling = (sql: string): string => {
   const spelled = attempt(() => spell(expressionOf(sql)));
   return `(${spelled instanceof Error ? sql : spelled})`;

@@ -87,7 +87,10 @@ const typedColumns = async (
   );
 };
 
-/** Sets a column's default. One that cannot be translated is only in the catalog. */
+/**
+ * Sets a column's default. A default that cannot be translated to PostgreSQL is recorded in the catalog but
+ * never applied.
+ */
 export const setDefault = async (
   db: Db,
   path: readonly string[],
@@ -108,7 +111,7 @@ export const setDefault = async (
 const columnSql = (column: DeclaredColumn, all: readonly StoredColumn[]): string => {
   const { name, type, nullable, identity, computed } = column;
   const parts = [nameSql(name), identity && /^(numeric|decimal)/.test(type) ? 'bigint' : storageType(type)];
-  // A computed column that cannot be translated is always NULL.
+  // A computed column whose expression cannot be translated to PostgreSQL is always NULL.
   const value = computed === undefined ? undefined : expressionSql(computed, all, { isImmutable: true });
   if (identity) parts.push(identitySql(identity));
   if (value) parts.push(`GENERATED ALWAYS AS (${value.sql}) STORED`);

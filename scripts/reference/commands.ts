@@ -27,7 +27,7 @@ const blocksOf = (command: Command, path: string): string[] => {
 };
 
 export const commandsPage = async (): Promise<string> => {
-  // Registering a command only captures the context; no action runs.
+  // A stub CLI context is enough, because registering a command does not run its action.
   const commands = await loadAllCommands({ env: {} } as CliContext);
   return page(
     'Commands',

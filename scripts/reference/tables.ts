@@ -1,7 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { code, page, table } from './markdown.ts';
 
-/** Headings for the column lists that the public surface identifies by their place in the source. */
+/**
+ * Headings for the tables that surface/current/lake-tables.json identifies only by source file and variable
+ * name.
+ */
 const headings: Record<string, string> = {
   'archive/table/lookup-index.ts orderLookupDefinition': '`ordens.ordens_arquivadas_busca`',
   'archive/table/schema.ts archivedOrdersDefinition': '`ordens.ordens_arquivadas`',
@@ -30,7 +33,7 @@ const headingOf = (label: string): string => {
   return heading;
 };
 
-/** Reads the columns from the generated public surface, so run `npm run surface` first. */
+/** Builds the lake tables page from surface/current/lake-tables.json, so run `npm run surface` first. */
 export const tablesPage = async (): Promise<string> => {
   const file = new URL('../../surface/current/lake-tables.json', import.meta.url);
   const tables: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));

@@ -106,8 +106,8 @@ export const openAlerts = async (deps: AlertsDeps) => {
     },
     close: async (): Promise<void> => {
       clearInterval(timer);
-      // Clearing the timer disables `look`, so that a partner outage during shutdown cannot reacquire the
-      // lease.
+      // Unsetting `timer` disables `look`, so that a partner outage during shutdown cannot trigger an
+      // evaluation, which would reacquire the evaluator's lease.
       timer = undefined;
       blocked.close();
       await watch.close();

@@ -34,15 +34,18 @@ export type Alert = {
   readonly acknowledged: { readonly by: string; readonly at: Date } | null;
 };
 
-/** One message to one address of a receiver. */
+/** One alert notification, sent to one address of a receiver (a person or an on-call rotation). */
 export type Message = {
   /** `alm_` and a ULID. Receivers can use it to detect duplicates. */
   readonly id: string;
   readonly receiver: string;
   readonly channel: string;
-  /** The value from the routes file: an address, or the name of the setting that contains it. */
+  /**
+   * The destination as written in the routes file: an address, or the name of the environment variable that
+   * contains it.
+   */
   readonly target: string;
-  /** The name shared by the message's alerts. */
+  /** The alert name that all alerts in this message share. */
   readonly group: string;
   /**
    * Why the message is sent. `again` repeats an unacknowledged alert; `escalated` sends it to a further

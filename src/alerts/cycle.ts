@@ -25,7 +25,7 @@ export const activeAlertsOf = (alerts: readonly Alert[]): ActiveAlert[] =>
 const opened = (trouble: ActiveAlert, now: Date): Alert => ({
   id: newId('alr', now),
   name: trouble.name,
-  // The casts are safe: a rule without these labels is rejected on load.
+  // The casts are safe: a rule without `type` and `severity` labels is rejected on load.
   type: trouble.labels['type'] as Alert['type'],
   severity: trouble.labels['severity'] as Alert['severity'],
   labels: trouble.labels,

@@ -74,7 +74,8 @@ it.skipIf(!there)(
     const { panels } = JSON.parse(await readFile(new URL('monitoring/grafana/desk.json', root), 'utf8')) as {
       panels: { title: string; targets: { expr: string }[] }[];
     };
-    // Produce data for every panel: a failure despite retries, verdicts, rejected tokens and a run.
+    // Produce data for every panel: a partner call that fails despite retries, order verdicts, rejected
+    // tokens and a background task run.
     desk.sandbox.faults.add({ partner: 'people', kind: 'error', times: 3 });
     await desk.place(orderOf('joint'));
     await desk.decide(orderOf('no_representatives'));

@@ -70,7 +70,7 @@ it("records a provider's error without personal data, and marks the message dead
     `SELECT attempts, last_error FROM alert_messages WHERE message_id = 'alm_2'`,
   );
   expect(rows).toEqual([{ attempts: 2, last_error: expect.not.stringContaining('ana@banco.example') }]);
-  // Simulate a redrive after the mailbox was created.
+  // Simulate redriving the dead job after the recipient's missing mailbox was created.
   await deliverMessage(
     deps(async () => {}),
     { messageId: 'alm_2' },

@@ -11,10 +11,16 @@ import { endSilence, findAlerts, insertSilence, setAcknowledgement } from './sto
 /** Dependencies of operator actions on alerts. Each action is recorded in the audit trail. */
 export type HandlingDeps = { readonly db: Pool; readonly clock: () => Date };
 
-/** The areas whose alerts a caller may see; null means all. Alerts without an area are always visible. */
+/**
+ * The bank departments (areas) whose alerts a caller may see; null means all. Alerts without a department are
+ * always visible.
+ */
 export type Areas = readonly string[] | null;
 
-/** Returns an alert. @throws Problem `not-found`, also if the caller may not see the alert's area */
+/**
+ * Returns an alert.
+ * @throws Problem `not-found`, also if the alert belongs to a bank department that the caller may not see
+ */
 export const findAlert = async (
   { db }: Pick<HandlingDeps, 'db'>,
   areas: Areas,

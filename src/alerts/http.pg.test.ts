@@ -21,7 +21,7 @@ beforeAll(async () => {
     metrics: openMetrics('test'),
     limits: { client: 1_000, address: 1_000, refused: 1_000 },
     ready: async () => {},
-    // The test token lists subject, area and scopes: `ana CRD01 ops:read`.
+    // A test token is the subject, bank department and scopes, separated by spaces: `ana CRD01 ops:read`.
     authenticate: async (authorization = '') => {
       const [subject = '', area = '', ...scopes] = authorization.split(' ');
       return {

@@ -23,7 +23,7 @@ const partnerQueries = {
   waiting: compileQuery('max by (partner) (lastro_orders_waiting{reason="waiting_partner"})'),
 };
 
-/** The metrics that every process must store for the operations view, whatever the rules need. */
+/** The metrics that every process must store for the operations page, even if no alert rule reads them. */
 export const operationsLookback = maxLookbacks(Object.values(partnerQueries).map(({ reach }) => reach));
 
 /** A process's metrics are stale if it has reported nothing for this long. */
@@ -70,7 +70,10 @@ const sourceSchema = z.object({
     .describe('Days (São Paulo time) that have windows, oldest first.'),
 });
 
-/** State of the desk as the API shows it. */
+/**
+ * The API's operations overview: who is on call, open alerts, partner health, job queues and ingestion
+ * status.
+ */
 export const operationsSchema = z
   .object({
     at: z.string().describe('RFC 3339, UTC.'),
@@ -142,7 +145,7 @@ const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners'
   });
 };
 
-/** Returns the ingestion state of the last six weeks from the ledger, by source and day. */
+/** Returns the ingestion status of each data source for each day of the last six weeks. */
 const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> => {
   const { rows } = await db.query<{
     kind: string;
@@ -171,7 +174,7 @@ const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> =
 
 export type OperationsDeps = AlertsReader & { readonly jobs: Pick<Jobs, 'overview'> };
 
-/** Returns the on-call overview. `areas` limits the visible alerts; null means all areas. */
+/** Returns the on-call overview. `areas` limits the alerts to those bank departments; null means all. */
 export const readOperations = async (
   deps: OperationsDeps,
   areas: readonly string[] | null,

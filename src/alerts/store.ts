@@ -30,7 +30,10 @@ export type AlertFilter = {
   readonly state: 'open' | 'resolved' | 'all';
   readonly type?: Alert['type'] | undefined;
   readonly severity?: Alert['severity'] | undefined;
-  /** Limits the result to these areas, plus alerts without an area; null means all. */
+  /**
+   * Limits the result to the alerts of these bank departments (areas), plus alerts without a department; null
+   * means all.
+   */
   readonly areas: readonly string[] | null;
   /** Cursor: the id of the previous page's last alert. */
   readonly after?: string | undefined;
@@ -89,7 +92,10 @@ export const saveAlerts = async (
   }
 };
 
-/** Acknowledges a firing alert, or withdraws that. Returns false if it is resolved, or acknowledged by someone else. */
+/**
+ * Acknowledges a firing alert, or removes the acknowledgement. Returns false if the alert is resolved, or
+ * acknowledged by someone else.
+ */
 export const setAcknowledgement = async (
   tx: Tx,
   id: string,
@@ -250,7 +256,10 @@ export const pruneAlerts = async (db: Db, now: Date): Promise<void> => {
   await db.query(`DELETE FROM alert_messages WHERE planned_at < $1::timestamptz - interval '1 year'`, [now]);
 };
 
-/** Keeps one reading per five minutes of those older than ten minutes: rules with a long lookback need only trends. */
+/**
+ * Thins out metric snapshots older than ten minutes to one per process every five minutes, because rules with
+ * a long lookback need only trends.
+ */
 export const downsampleReadings = async (
   db: Db,
   { before, now }: { before: Date; now: Date },

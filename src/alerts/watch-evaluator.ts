@@ -71,13 +71,19 @@ const save = async (
     await jobs.enqueue(tx, alertMessageQueue, { messageId }, { afterSeconds: 30 });
 };
 
-/** Stores the alerts and messages that the leader collected while the database was unreachable. */
+/**
+ * Stores the alerts and messages that the evaluating process (the leader) kept in memory while the database
+ * was unreachable.
+ */
 export const saveBacklog = async (deps: EvaluatorDeps, state: Isolated): Promise<Leading> => {
   await transaction(deps.db, (tx) => save(deps, tx, state.backlog));
   return leading(state.fence, state.known);
 };
 
-/** Plans the automatic actions of the stored alerts, and returns those alerts with their messages and the silences. */
+/**
+ * Loads the unclosed alerts, their messages and the active silences, and enqueues the alerts' automatic
+ * actions.
+ */
 export const loadKnown = async (deps: EvaluatorDeps, now: Date): Promise<Known> => {
   const alerts = await unclosedAlerts(deps.db);
   await planActions(deps, alerts, now);
@@ -89,7 +95,7 @@ export const loadKnown = async (deps: EvaluatorDeps, now: Date): Promise<Known> 
   };
 };
 
-/** Stores an evaluation, provided that the lease is still held. */
+/** Stores the results of a rule evaluation, provided that this process still holds the evaluator's lease. */
 export const saveOutcome = async (
   deps: EvaluatorDeps,
   { fence }: Leading,
@@ -103,7 +109,10 @@ export const saveOutcome = async (
   return leading(fence, outcome.known);
 };
 
-/** Adds an evaluation to the backlog, and tries to send each message that has not been sent yet. */
+/**
+ * During a database outage, adds an evaluation's results to the in-memory backlog and tries to send each
+ * unsent message.
+ */
 export const notifyDirectly = async (
   deps: EvaluatorDeps,
   { fence, backlog }: Isolated,
@@ -151,7 +160,10 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
       samples: await readRegistry(metrics, reach, service),
     }),
     add: history.add,
-    /** Loads the other processes' new readings, and periodically prunes the stored ones. */
+    /**
+     * Loads the other processes' new metric snapshots, and periodically prunes old snapshots and alerts from
+     * the database.
+     */
     loadOthers: async (now: Date): Promise<void> => {
       const ms = now.getTime();
       const since = new Date(Math.max(ms - keepMs, loadedUntilMs - 60_000));
@@ -163,7 +175,7 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
       }
       history.endSilent(ms - silentMs, ms);
     },
-    /** Keeps the other processes' last values while their readings cannot be loaded. */
+    /** Carries forward the other processes' last metric values while newer ones cannot be loaded. */
     holdOthers: (now: Date): void => history.hold(instance, now.getTime()),
     evaluate: (known: Known, now: Date): Outcome => {
       const moment = { ms: now.getTime(), series: history.series };

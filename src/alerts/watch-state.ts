@@ -9,7 +9,7 @@ import type { Outcome } from './cycle.ts';
 import type { Known } from './routing/plan.ts';
 import type { StoredMessage } from './store.ts';
 
-/** The results of evaluations, in the form in which they are stored. */
+/** The alerts and messages that rule evaluations produced, ready to be written to the database. */
 export type Changes = Pick<Outcome, 'alerts' | 'dropped'> & { readonly messages: readonly StoredMessage[] };
 
 /** The process only stores its own metrics. Another process may hold the lease. */

@@ -49,7 +49,7 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
   const syncFirewall = openFirewallSync(deps);
   let state: WatchState = following;
 
-  // Each transition is assigned as soon as it is complete, because the database can fail before the next one.
+  // Update `state` after each transition, because the database can fail before the next transition.
   const stepWithDatabase = async (now: Date): Promise<void> => {
     if (state.name === 'isolated') state = await saveBacklog(deps, state);
     if (state.name === 'leading') state = await renew(deps, state);
@@ -61,7 +61,8 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
     await evaluator.loadOthers(now);
     state = leading(fence, await loadKnown(deps, now));
     const outcome = evaluator.evaluate(state.known, now);
-    // If this commit fails, nothing was sent, and the isolated leader plans the same messages again.
+    // If this commit fails, nothing has been sent yet, and the leader creates the same messages again from
+    // its in-memory state.
     state = await saveOutcome(deps, state, outcome);
     deliver(outcome.messages);
   };
@@ -70,7 +71,8 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
     const now = deps.clock();
     const reading = await evaluator.readOwnMetrics(now);
     evaluator.add(reading);
-    // A leader skips a database that is known to be down, since calls to a lost host take long to time out.
+    // The leader does not call the database while its metrics show it as down, because calls to an
+    // unreachable host are slow to time out.
     if (state.name === 'following' || !reading.samples.some(isDatabaseDown)) {
       try {
         await saveReading(deps.db, reading);
@@ -105,8 +107,9 @@ export const openWatch = (deps: WatchDeps) => {
   let runningStep: Promise<void> | undefined;
   let isClosed = false;
 
-  // The leader delivers at once: the job is only for retries, and no worker may be running. Deliveries run in
-  // the background, so that a hanging provider does not stop evaluation or metric reporting.
+  // The leader sends notifications itself, because there might be no worker running; the queued job is only
+  // for retries. Deliveries run in the background, so that a hanging provider does not stop evaluation or
+  // metric reporting.
   const machine = openStateMachine(deps, (messages) => {
     const started = mapSettled(messages, maxConcurrentDeliveries, ({ id: messageId }) =>
       deliverMessage(deps, { messageId }, { attempt: 0 }).catch(() => {}),
@@ -114,7 +117,8 @@ export const openWatch = (deps: WatchDeps) => {
     deliveries = Promise.all([deliveries, started]).then(() => {});
   });
 
-  // During a database outage a step can take longer than the interval; a later call then joins it.
+  // During a database outage an evaluation can outlast the evaluation interval. The next call then waits for
+  // it instead of starting another.
   const tick = async (): Promise<void> => {
     runningStep ??= machine
       .step()
@@ -134,7 +138,7 @@ export const openWatch = (deps: WatchDeps) => {
     tick,
     /** Stores this process's metrics immediately, even if an evaluation is running, then evaluates again. Never throws. */
     refresh: async (): Promise<void> => {
-      // If the reading cannot be saved now, the next evaluation reports the metrics.
+      // Ignore a failure to store the metrics, because the next evaluation stores them too.
       await machine.saveOwnMetrics().catch(() => {});
       await runningStep;
       // After `close`, another evaluation would reacquire the released lease.

@@ -4,7 +4,7 @@ import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { selectOrders } from './dynamodb/scan.ts';
 import { type OrderRow, rowOf } from './table/row-codec.ts';
 
-/** An order that is still in the operational store, in the columns of the archive. */
+/** An order that is still in DynamoDB, converted to the archive table's columns. */
 export type CurrentOrderRow = Omit<OrderRow, 'data_criacao' | 'versao'> & {
   /** ISO 8601 UTC. */
   readonly data_criacao: string;

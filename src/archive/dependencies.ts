@@ -78,7 +78,7 @@ export const openArchive = async (context: CliContext) => {
 
 export type OpenedArchive = Awaited<ReturnType<typeof openArchive>>;
 
-/** Runs `work` with what the commands of the archive need. */
+/** Runs `work` with the dependencies of the archive commands. */
 export const withArchive = <Result>(
   context: CliContext,
   work: (archive: OpenedArchive) => Promise<Result>,

@@ -56,7 +56,7 @@ export const eligibilityOf = (item: Item, cutoff: Date): Eligibility => {
   return updated < cutoff ? 'due' : 'young';
 };
 
-/** Whether an order that an index lists must be read, to be archived or reported. */
+/** Whether an order's index entry shows that the full item must be read, to be archived or reported. */
 export const isCandidate = (item: Item, cutoff: Date): boolean =>
   !['open', 'young'].includes(eligibilityOf(item, cutoff));
 

@@ -79,7 +79,7 @@ describe('archiving of unusual orders', () => {
     const trip =
       '{"__proto__":{"S":"x"},"constructor":{"N":"1"},"":{"S":""},"$map":{"M":{"$binary":{"S":"x"}}},"_atributos":{"S":"mine"}}';
     const ours = { M: { _atributos: { M: { versao: { N: '9' } } } } };
-    // More attributes than a condition holds.
+    // More attributes than a DynamoDB condition expression can compare.
     const many = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`a${at}`, { BOOL: true }]));
     const unprovable = without(order('many and no version', many), 'versao');
     const items = [

@@ -6,10 +6,10 @@ import type { RunOptions } from './commands/options.ts';
 import { consolidateQuarantine } from './commands/quarantine-kind.ts';
 import type { ScheduleOptions } from './commands/schedules.ts';
 
-/** The quarantines that consolidation writes. */
+/** The kinds of quarantine table in which consolidation stores invalid input. */
 export const consolidateQuarantines = [consolidateQuarantine];
 
-/** The consolidation part of `lastro quarantine`. */
+/** Loads the implementation of `lastro quarantine` for consolidation's quarantine tables. */
 export const loadConsolidateQuarantine = () => import('./commands/quarantine.ts');
 
 /** `lastro consolidate` */

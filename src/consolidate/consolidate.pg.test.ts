@@ -107,14 +107,14 @@ describe('formats', () => {
       't/partition=0/t+0+0000000013.json.gz': gzipSync('{\r\n "a": [1,\n2]\n}'),
       'x-1-5': gzipSync('{"b":1}\n{"b":2}\n'),
       'free.ndjson': '1\n"\u2028"\n',
-      // This name must be escaped to fit on a line.
+      // This file name must be escaped to fit on one line of a staging file.
       'a\u0001b\nc"é%41.json': '{"c":1}',
       [`${'k'.repeat(200)}.json`]: '[]',
       'large.json': textOf(2_400_000),
       'broken.json.gz': gzipSync('{}').subarray(0, 12),
       'bad.json': bad,
       'document.json': textOf(2_600_000),
-      // Larger than the quarantine stores, so its content is truncated.
+      // This file exceeds the size that a quarantine entry stores, so its content is truncated.
       'file.json': textOf(8_600_000),
       'bomb.json.gz': gzipSync(`"${' '.repeat(8_600_000)}"`),
     };
@@ -192,7 +192,7 @@ describe('symbolic links', () => {
     expect(notices.join()).toContain('file/a.json was deferred to the next run: ');
     expect(notices.join()).toContain('links are not followed');
     expect(new Set(await documents())).toEqual(new Set(['"inside"']));
-    // Once restored, the files are ingested.
+    // Once the symlinks are replaced with the original file and folder, the files are ingested.
     rmSync(place('file/a.json'));
     renameSync(place('file/kept'), place('file/a.json'));
     rmSync(place('folder'));
@@ -276,7 +276,8 @@ describe('deduplication', () => {
        VALUES ($1, 'consolidate', $2, '', 'terminal', '', '', 1, now())`,
       [run.runId, run.table],
     );
-    // Each case has its own topic, with the ranges of two ingested batches and of a new third batch.
+    // Each case has its own Kafka topic, with the offset ranges of two ingested batches and of a new third
+    // batch.
     const cases = fc.sample(fc.tuple(offsetRanges, offsetRanges, offsetRanges), 100).map((ranges, at) => {
       const place = { topic: `t${at}`, kafkaPartition: at % 3 };
       const fresh = openRanges();

@@ -72,7 +72,7 @@ it('ingests S3 objects once across pages and retries, and defers objects deleted
   );
   isFirst = false;
   await put(s3, { 'raw/topics/t/partition=0/t+0+0000000000.json': '{"n":"other"}' });
-  // A source with a shorter prefix identifies the same objects by the same names.
+  // Listing from a shorter S3 prefix gives the objects the same names, so those already ingested are skipped.
   expect(await run(s3, 's3://kconnect')).toMatchObject({ files: 16, skipped: 12, rows: 4 });
   const found = (await fixture.rows()).map(({ document }) => document);
   expect(found).toHaveLength(16);

@@ -33,7 +33,7 @@ export type ConsolidateDeps = BatchDeps & {
   readonly clock: () => Date;
   /** Parent folder for staged files. Each table has a subfolder, which is emptied when a run starts. */
   readonly stagingFolder: string;
-  /** Models that are refreshed after the events. */
+  /** SQL models to refresh after the events are ingested. */
   readonly domains?: readonly Domain[];
   /** Other workers that may take batches of a large run. */
   readonly assistance?: Assistance | undefined;
@@ -44,7 +44,7 @@ export type ConsolidateRequest = {
   readonly table: string;
   /** Partitioning, used if this run creates the table. Default: day(ingested_at). */
   readonly partitionBy?: readonly PartitionBy[];
-  /** Defers input smaller than `bytes` to a later run, for at most `forMs`. */
+  /** Defers input smaller than `bytes` to a later run, until its oldest file is `forMs` old. */
   readonly wait?: { readonly bytes: number; readonly forMs: number };
   /** Input needed to restart the run; see `consolidateRun`. */
   readonly input?: object;
@@ -93,7 +93,7 @@ export const consolidate = async (
 ): Promise<Consolidated> => {
   const { lake } = deps;
   const { table, source, input, signal } = request;
-  // The readers do not need the lease, so they start before it is requested.
+  // The reader threads do not need the table's lease, so they start before it is requested.
   const readers = readersOf(deps, request);
   let interval = '';
   try {
@@ -157,8 +157,8 @@ const runHeld = async (
   const run = { ...held, table, source: source.url };
   const deps = { ...others, report: recorded(held, report) };
   const folder = join(deps.stagingFolder, table);
-  // We hold the lease, so delete a killed run's leftovers. A zombie run still writing there fails, as its
-  // commit would.
+  // This run holds the table's lease, so it can delete staging files left by a killed run. A run that lost
+  // the lease and is still writing there will fail, as its commit would anyway.
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   await using opened = new AsyncDisposableStack();

@@ -67,7 +67,7 @@ const delivery = (
   };
 };
 
-/** Runs `work` with what the commands of consolidation need. */
+/** Runs `work` with the dependencies of the consolidation commands. */
 export const withDeps = (
   context: CliContext,
   options: { domains?: string },

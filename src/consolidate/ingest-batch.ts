@@ -21,7 +21,10 @@ export type Failpoint = 'after-read' | 'after-parquet' | 'before-commit' | 'afte
 
 /** Callbacks through which a run reports its progress. */
 export type Report = {
-  /** Called for each round, with the totals so far and that round's batches. */
+  /**
+   * Called each time a portion of the source listing has been planned, with the totals so far and that
+   * portion's batches.
+   */
   readonly planned?: (plan: Plan) => void;
   /** Files and bytes that were read since the last call. */
   readonly progress?: (files: number, bytes: number) => void;
@@ -54,7 +57,7 @@ export type BatchTools = {
 export type BatchRequest = {
   readonly index: number;
   readonly batch: Batch;
-  /** Called between reading and writing. */
+  /** Called after the batch's files are read, and before its Parquet files are written. */
   readonly afterRead?: ((reading: BatchReading) => Promise<void>) | undefined;
   /** Extra work to run in the batch's commit transaction. */
   readonly also: (tx: Tx, committed: CommittedBatch) => Promise<void>;

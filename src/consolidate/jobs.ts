@@ -25,7 +25,7 @@ const consolidateInput = z.strictObject({
 
 export type ConsolidateInput = z.output<typeof consolidateInput>;
 
-/** The consolidation run kind. The next run picks up any files that a failed run left. */
+/** Defines how a worker runs a consolidation job. The next run ingests any files that a failed run left. */
 export const consolidateRun: RunKind<ConsolidateInput> = {
   name: 'consolidate',
   input: consolidateInput,
@@ -40,7 +40,8 @@ export const consolidateAssist = assistKind('consolidate', consolidateRun.docs);
 export const consolidateQueues = [runQueue(consolidateRun), runQueue(consolidateAssist)];
 
 /**
- * Registers the workers for consolidation runs and their assistants. They run until the job system is closed.
+ * Registers the job workers for consolidation runs, and for the helper jobs that take batches of a large run.
+ * They work until the job system is closed.
  */
 export const workOnConsolidation = async (deps: RunWorkDeps): Promise<void> => {
   await workOnRuns(deps, consolidateRun);

@@ -37,7 +37,7 @@ export function* enumerate(files: PlannedFiles): Generator<[number, PlannedFile]
   for (let index = 0; index < files.length; index++) yield [index, files.at(index)];
 }
 
-/** Files of one group, to be read, written and committed together. */
+/** Source files of one table partition that are read, written and committed together. */
 export type Batch = {
   /** The partition values shared by all files of the batch. */
   readonly group: { readonly topic: string | null; readonly kafkaPartition: number | null };
@@ -55,7 +55,10 @@ export type Plan = {
   readonly ignored: number;
   /** Number of ignored objects that are Kafka Connect key or header files. Absent if zero. */
   readonly keysAndHeaders?: number;
-  /** Number of files deferred to a later run, because their group is still small and recent. */
+  /**
+   * Number of files deferred to a later run, because the new input for their table partition is still small
+   * and recent.
+   */
   readonly deferred: number;
   /** Topics and Kafka partitions found in the file names, including those of skipped files. */
   readonly places: readonly { readonly topic: string; readonly kafkaPartition: number }[];
@@ -69,7 +72,10 @@ export type PlanOptions = {
   /** Max input bytes per batch. */
   readonly batchBytes: number;
   readonly batchFiles: number;
-  /** Defers a group that is smaller than `bytes` and whose oldest object is younger than `forMs`. */
+  /**
+   * Defers a table partition's new files if they total less than `bytes` and the oldest is younger than
+   * `forMs`.
+   */
   readonly wait?: { readonly bytes: number; readonly forMs: number; readonly now: Date } | undefined;
 };
 
@@ -162,7 +168,9 @@ const openKeptFiles = () => {
   /** Index of the folder, and of the file in it. */
   let folderOf = new Uint32Array(1024);
   let placeOf = new Uint32Array(1024);
-  /** Index of the topic, partition and offset; -1 where the name has none. */
+  /**
+   * Each file's Kafka topic (as an index into `topics`), partition and offset; -1 if the file name has none.
+   */
   let topicOf = new Int32Array(1024);
   let partitionOf = new Int32Array(1024);
   let offsetOf = new Float64Array(1024);
@@ -222,7 +230,9 @@ const openKeptFiles = () => {
     },
     fileAt: (index: number): PlannedFile =>
       new ListedFile(folderAt(index), placeOf[index] as number, kafkaAt(index), knownHashes.get(index) ?? []),
-    /** Returns all file indexes, sorted by group, then by topic, partition, offset and name. */
+    /**
+     * Returns all file indexes, sorted by table partition, then by topic, Kafka partition, offset and name.
+     */
     inOrder: ({ topic: byTopic, kafkaPartition: byPartition }: PlanOptions['split']): Uint32Array => {
       const compareTopics = (a: number, b: number): number =>
         topicOf[a] === topicOf[b] ? 0 : compareText(topicAt(a) ?? '', topicAt(b) ?? '');

@@ -142,7 +142,7 @@ const commitPieces = async (
     topic: columns.includes('topic') ? row.topic : null,
     kafkaPartition: columns.includes('kafka_partition') ? row.kafkaPartition : null,
   });
-  // Pieces of one source and one partition become one file.
+  // Write one data file for each combination of source URL and table partition.
   const groups = Map.groupBy(pieces, (piece) => JSON.stringify([piece.row.source, groupOf(piece)]));
   const written: DataFile[] = [];
   for (const group of groups.values()) {
@@ -197,7 +197,10 @@ const commitPieces = async (
   );
 };
 
-/** Stages the entries' documents as the readers would have, with the same key, position and offset. */
+/**
+ * Writes the quarantine entries' documents to a staging file as the reader threads would have, with the same
+ * object key, position and Kafka offset.
+ */
 const stagePieces = (path: string, pieces: readonly Piece[]): StagedDocuments => {
   const stage = openStage(path);
   let documents = 0;

@@ -16,9 +16,9 @@ import { quarantineTable } from './writing/tables.ts';
 export type RollbackDeps = Pick<ConsolidateDeps, 'pool' | 'lake' | 'files' | 'domains' | 'feedbackTopic'>;
 
 /**
- * Rolls back a run in one commit: its events, quarantine entries, SQL model rows, index of processed objects,
- * offsets, replays and ledger day. The next run ingests its objects again. Queues a `rolled_back` feedback
- * message.
+ * Rolls back a consolidation run in one commit: its events, quarantine entries, SQL model rows, records of
+ * processed objects, Kafka offsets and replays, and its day's ledger interval. The next run ingests the same
+ * objects again. Queues a `rolled_back` feedback message.
  *
  * It deletes rows instead of reverting snapshots, so it also works after compaction or snapshot expiry.
  * @throws ExpectedError if the run does not exist, was already rolled back, or another run replayed its
@@ -52,7 +52,7 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     throw new ExpectedError(`run ${runId} has already been rolled back`, 1);
   const replays = await replayingRuns(deps, session, run.subject, runId);
   if (replays.length > 0) {
-    // The next run would ingest the objects again and duplicate the replayed documents.
+    // After a rollback, the next run would ingest the objects again and duplicate the replayed documents.
     throw new ExpectedError(
       `${replays.join(', ')} replayed records that ${runId} quarantined: roll back the replay first`,
       1,
@@ -83,7 +83,7 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     await forget(tx, run, fence);
     const names = (deps.domains ?? []).map(({ name }) => name);
     if (deps.feedbackTopic !== undefined) await queueRollbackFeedback(tx, deps.feedbackTopic, run, rows);
-    // The counts are numbers of deleted rows.
+    // `rows` and `quarantined` count the rows deleted from the events table and the quarantine table.
     return { ...undone, rows, quarantined: deletedRows[quarantineTable(run.subject)] ?? 0, domains: names };
   });
 };
@@ -94,7 +94,7 @@ const forget = async (tx: Tx, run: Run, fence: Fence): Promise<void> => {
     await tx.query(`DELETE FROM ${table} WHERE run_id = $1`, [run.runId]);
   }
   await tx.query(`UPDATE runs SET state = 'rolled_back' WHERE run_id = $1`, [run.runId]);
-  // The day is now incomplete, whichever run last marked it done.
+  // Reopen the ledger interval for the run's day: it is now incomplete, even if another run marked it done.
   const days = await tx.query<{ id: string }>(
     `SELECT id FROM intervals WHERE pipeline = $1 AND source = $2 AND state = 'done' AND window_from <= $3 AND window_to > $3`,
     [pipeline, ledgerSource({ ...run, table: run.subject }), run.startedAt],

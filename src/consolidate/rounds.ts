@@ -5,17 +5,21 @@ import { openPlanner, type Plan, type PlanOptions } from './plan.ts';
 import type { Listing } from './reading/pool.ts';
 import { loadIngested } from './writing/processed-objects.ts';
 
-/** Objects whose earlier versions are looked up at once. */
+/** Number of listed objects to look up at once among those already ingested. */
 const lookedUpAtOnce = 20_000;
 
-/** Min objects per round. A smaller round would save little memory and split the groups. */
+/**
+ * Min objects per planning round. Smaller rounds would save little memory, and split files that could share a
+ * batch.
+ */
 const minRound = 100_000;
 
 export type Round = Plan & { readonly isLast: boolean };
 
 /**
- * Plans a listing in rounds of about `options.batchFiles` new files, so that memory does not depend on the size of the
- * source. Small groups wait for a later run only if the whole source is one round.
+ * Plans the batches for the listed files in rounds of about `options.batchFiles` new files, so that memory
+ * does not depend on the number of files. `options.wait`, which defers a partition's files while they are
+ * small and recent, applies only if all files fit in one round.
  */
 export async function* planRounds(
   { pool, table, sourceUrl }: { pool: Pool; table: string; sourceUrl: string },
@@ -36,7 +40,7 @@ export async function* planRounds(
   yield { ...planner.plan(), isLast: true };
 }
 
-/** Adds up the counts of two plans. The batches are dropped. */
+/** Adds up the counts of two consolidation plans. The result has no batches. */
 export const addPlans = (a: Plan, b: Plan): Plan => ({
   batches: [],
   files: a.files + b.files,

@@ -26,7 +26,7 @@ export type Summary = {
   readonly snapshotId: string | null;
 };
 
-/** The fields of a run that its batches need. */
+/** The fields of a consolidation run that are needed to write its batches. */
 export type TableRun = {
   readonly runId: string;
   readonly table: string;
@@ -44,7 +44,10 @@ export const leaseName = (table: string): string => runLease('consolidate', tabl
 /** Consolidation's pipeline name in the ledger. */
 export const pipeline = 'consolidate';
 
-/** The run kinds that write an events table: from its source, or from its quarantine. */
+/**
+ * The kinds of run that write an events table: a consolidation of input files, or a replay of quarantined
+ * documents.
+ */
 export const consolidateKinds = ['consolidate', 'replay'] as const;
 
 const dayOf = (at: Date): ledger.Window => {
@@ -52,14 +55,15 @@ const dayOf = (at: Date): ledger.Window => {
   return { from, to: new Date(from.getTime() + 86_400_000) };
 };
 
-// Effectively unlimited: a failed run's files stay in the source, and the next run ingests them.
+// Attempts are effectively unlimited: a failed run's input files stay where they are, and the next run
+// ingests them.
 const maxAttempts = 1_000_000;
 
-/** Returns the ledger's source name for a source and table. */
+/** Returns the name under which the ledger tracks the consolidation of one source folder into one table. */
 export const ledgerSource = ({ table, source }: { table: string; source: string }): string =>
   `${source} > ${table}`;
 
-/** Marks a run's day as running in the ledger, and returns the interval's id. */
+/** Marks the ledger interval for the run's UTC day as running, and returns the interval's id. */
 export const startDay = async (tx: Tx, run: TableRun): Promise<string> => {
   const place = { pipeline, source: ledgerSource(run) };
   const { intervals } = await ledger.plan(tx, { ...place, windows: [dayOf(run.at)], maxAttempts });
@@ -75,8 +79,8 @@ export const startDay = async (tx: Tx, run: TableRun): Promise<string> => {
 };
 
 /**
- * Marks the run's day as done, in the transaction of its last commit. Earlier unfinished days are marked done
- * too, because a run ingests everything in the source.
+ * Marks the ledger interval for the run's day as done, in the transaction of the run's last commit. Earlier
+ * unfinished days are marked done too, because a run ingests all input files, whatever their date.
  */
 export const finishDay = async (tx: Tx, run: TableRun, interval: string, summary: Summary): Promise<void> => {
   const { fence, runId } = run;

@@ -46,7 +46,8 @@ it('ingests each document once when two processes concurrently write batches wit
   const [written, mayCommit] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let assistant: Promise<number> | undefined;
   const request = async (runId: string): Promise<void> => {
-    // The assistant writes offsets 0 and 1, but commits only after the run has committed 1 and 2.
+    // The second process writes offsets 0 and 1, but commits only after the main process has committed 1 and
+    // 2.
     const failpoint = async (point: string): Promise<void> => {
       if (point !== 'after-parquet') return;
       written.resolve();
@@ -71,7 +72,7 @@ it('takes over the batch of an assistant that fails or stalls, and rejects the l
   const [written, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let stalled: Promise<unknown> | undefined;
   let isStalled = true;
-  // Drop the stalled assistant's heartbeats too.
+  // Drop the heartbeats of the stalled assisting process too.
   const pool = Object.assign(Object.create(database.pool), {
     query: (text: string, values: unknown[]) =>
       isStalled && text.startsWith('UPDATE run_tasks SET claimed_until')

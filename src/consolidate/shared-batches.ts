@@ -77,7 +77,7 @@ export const ingestTask = (
     also: (tx, { counts }) => finish(tx, counts),
   });
 
-/** DuckDB for writing batches, with 40 % of the memory that the process may use. */
+/** Opens a DuckDB session for writing batches, with 40 % of the memory that the process may use. */
 export const openBatchSession = (
   { lake, limits }: Pick<BatchDeps, 'lake' | 'limits'>,
   folder: string,
@@ -126,8 +126,8 @@ export const assistRun = async (
       tools ??= await open(task);
       const { limits, feedbackTopic, source, files } = task.input;
       await ingestTask({ ...deps, limits, feedbackTopic }, tools, task, async ({ unread }) => {
-        // Fail instead of committing: a commit would defer the whole batch, although the run's owner may be
-        // able to read it.
+        // If no file could be read, fail instead of committing. A commit would defer the whole batch to a
+        // later run, although the process that owns this run may be able to read the files.
         if (unread.length === files.length)
           throw new ExpectedError(`this worker cannot read ${source}: ${unread[0]?.message}`, 1);
       });

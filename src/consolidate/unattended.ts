@@ -39,8 +39,8 @@ export const consolidateUnattended = async (
   try {
     done = await consolidate(deps, request);
   } catch (error) {
-    // No incident if another run has the lease (it reports for itself), or if a person stopped or cancelled
-    // this run.
+    // Open no incident if another run holds the table's lease (that run reports its own failures), or if a
+    // person stopped or cancelled this run.
     const { state, error: words } = failedEnd(error);
     const isKnown = error instanceof LeaseHeldError || state === 'cancelled' || request.signal?.aborted;
     if (!isKnown) await reportIncident(words);

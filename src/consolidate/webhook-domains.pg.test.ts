@@ -17,7 +17,10 @@ eachTestConsolidates((made) => {
   ({ fixture } = made);
 });
 
-/** Payloads are stored verbatim, become pull requests and activity, and a second run changes nothing. */
+/**
+ * Checks that the payloads are stored verbatim and yield rows of pull requests and activity, and that a
+ * second consolidation changes nothing.
+ */
 const expectExampleDomains = async (webhooks: { path: string; text: string }[]): Promise<void> => {
   const domains = await loadDomains(join(root, 'examples/domains/github'));
   for (const { path, text } of webhooks) await fixture.put(path, text);

@@ -20,7 +20,7 @@ export type Comparison = {
 /** Results as JSON, keyed by a description of the query. */
 type Answers = ReadonlyMap<string, string>;
 
-/** Simulates every plan, including those of full or ended groups. */
+/** Simulates every plan, including those of consórcio groups that are full or have ended. */
 const simulationsOf = async (base: ConsorcioDatabase): Promise<Answers> => {
   const [plans, months] = [await base.plans(), await base.indexMonths()];
   return new Map(
@@ -60,9 +60,9 @@ const differencesOf = (old: Answers, current: Answers): Difference[] =>
     .filter((answer) => answer.old !== answer.new);
 
 /**
- * Runs the same queries on two databases: a simulation of every plan, and a limited number of quotas. Use it just
- * before applications switch to the new one; `lastro migrate validate` proves that all rows are equal. `today` is like
- * `2026-12-18`.
+ * Runs the same queries on two databases: a simulation of every plan, and the statements of a sample of
+ * quotas. Use it just before applications switch to the new database; to prove that all rows are equal, use
+ * `lastro migrate validate`. `today` is like `2026-12-18`.
  */
 export const compareDatabases = async (
   old: ConsorcioDatabase,

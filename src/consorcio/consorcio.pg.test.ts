@@ -43,8 +43,8 @@ beforeAll(async () => {
   database = await testDatabase();
   const source = await startConsorcioSource({ url: database.url, parcelas: minInstalments, seed: 1 });
   await source.close();
-  // The stand-in keeps the legacy database in PostgreSQL, where only the schema name differs from a migrated
-  // one.
+  // The simulated legacy database runs on PostgreSQL, and differs from a migrated database only in its schema
+  // name.
   await database.pool.query('ALTER SCHEMA dbo RENAME TO consorcio');
   base = openDatabase(database.url);
   app = await openApp(base);

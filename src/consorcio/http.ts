@@ -16,7 +16,7 @@ const operation = operationsOf('consorcios');
 
 type ConsorcioRoutesDeps = { readonly base: ConsorcioDatabase; readonly clock: () => Date };
 
-/** The routes of the consórcio's salespeople and members. */
+/** The HTTP routes used by consórcio salespeople and members. */
 export const consorcioRoutes =
   ({ base, clock }: ConsorcioRoutesDeps): Routes =>
   (app) => {

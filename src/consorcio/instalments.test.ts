@@ -85,7 +85,8 @@ describe('a bid', () => {
   it('a bid can pay off the last instalments: 30 % covers 15 of 1.95 % and part of another', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'last' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
-    // 1,170.00 each; 70,200.00 − 1,170.00 − 18,000.00 = 51,030.00 are left.
+    // Each instalment is 1,170.00. After one instalment and the bid, 70,200.00 − 1,170.00 − 18,000.00 =
+    // 51,030.00 is left.
     expect([left.length, left[0]?.total, left.at(-1)?.total]).toEqual([44, 117_000n, 72_000n]);
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });

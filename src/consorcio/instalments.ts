@@ -1,8 +1,9 @@
 import { dividedRound } from '../shared/decimal.ts';
 
 /**
- * The components of a debt or payment. By law, obligations are expressed as a share of the asset's price (Lei
- * 11.795/2008, art. 27, §1), so they follow that price.
+ * The components of a debt or payment: common fund, administration fee and reserve fund. By law, obligations
+ * are expressed as a percentage of the asset's price (Lei 11.795/2008, art. 27, §1), so they follow that
+ * price.
  */
 export type Parts = {
   readonly fundoComum: bigint;
@@ -12,13 +13,19 @@ export type Parts = {
 
 const partNames = ['fundoComum', 'taxaAdministracao', 'fundoReserva'] as const;
 
-/** 100% of the price, as a share. The scale is so fine that truncation in divisions never amounts to a cent. */
+/**
+ * 100% of the asset's price. A share is a fixed-point fraction of that price, at a scale so fine that
+ * truncation in divisions never amounts to a cent.
+ */
 export const fullShare = 10n ** 30n;
 
-/** Converts a percentage, in ten-thousandths of a percent, to a share: 15 % is `150_000n`. */
+/**
+ * Converts a percentage to a fixed-point fraction of `fullShare`. The input is in ten-thousandths of a
+ * percent: 15 % is `150_000n`.
+ */
 const shareOf = (percentage: bigint): bigint => (fullShare * percentage) / 1_000_000n;
 
-/** Converts a share to ten-thousandths of a percent, rounded. */
+/** Converts a fixed-point fraction of `fullShare` to ten-thousandths of a percent, rounded. */
 export const percentageOf = (share: bigint): bigint => dividedRound(share * 1_000_000n, fullShare);
 
 /**
@@ -35,7 +42,10 @@ export type Terms = {
   readonly seguroSobre: 'saldo' | 'credito';
 };
 
-/** A debt in shares of the price. A regular instalment is `regular.of` divided by `regular.months`. */
+/**
+ * A debt, in fixed-point fractions of the asset's price (see `fullShare`). A regular instalment is
+ * `regular.of` divided by `regular.months`.
+ */
 export type Debt = {
   readonly owed: Parts;
   readonly regular: { readonly of: Parts; readonly months: number };
@@ -75,15 +85,20 @@ export const newDebt = ({
   return { owed, regular: { of: owed, months: prazo }, months: prazo };
 };
 
-/** Subtracts a payment from a debt, as a share of the price on the day of payment. */
+/**
+ * Subtracts a payment from a debt, after converting it from cents to a fraction of the asset's price on the
+ * day of payment.
+ */
 const less = (owed: Parts, paid: Parts, price: bigint): Parts =>
-  // The division truncates, so the remainder errs upwards, and an exact half cent is still rounded up.
+  // The division rounds the payment down, so the remaining debt errs upwards, and a debt of exactly half a
+  // cent still rounds up.
   eachPart((part) => owed[part] - minOf((paid[part] * fullShare) / price, owed[part]));
 
 /**
- * Yields a debt's instalments at each month's price, in cents. Each component is rounded separately, because
- * it is printed and booked separately. The last instalment absorbs the remainder, so at a constant price each
- * component adds up to its share to the cent. No component is ever negative.
+ * Yields a debt's instalments in cents, at the asset's price in each month. Each component is rounded
+ * separately, because it is printed and booked separately. The last instalment absorbs the rounding
+ * remainder, so at a constant price each component adds up to the amount owed, to the cent. No component is
+ * ever negative.
  */
 export function* instalmentsOf(
   { owed, regular, months }: Debt,
@@ -109,14 +124,15 @@ export function* instalmentsOf(
 export const debtAfter = (owed: Parts, paid: readonly Instalment[]): Parts =>
   paid.reduce((left, instalment) => less(left, instalment, instalment.price), owed);
 
-/** Converts shares to cents at a given price. */
+/** Returns the total in cents of components that are given as fractions of the asset's price. */
 export const costOf = (shares: Parts, price: bigint): bigint =>
   dividedRound(sumOf(shares) * price, fullShare);
 
 /**
  * Returns the debt after a winning bid, which prepays future instalments (Resolução BCB 285/2023, art. 12).
- * The contract decides whether it pays the `last` ones, shortening the term, or reduces `each`. `bid` and
- * `price` are in cents on the day of the assembly. Returns undefined if the debt is paid off.
+ * The contract decides whether the bid pays the `last` instalments, shortening the term, or reduces `each`
+ * instalment. `bid` and `price` are in cents on the day of the group's assembly. Returns undefined if the
+ * debt is paid off.
  */
 export const afterBid = (
   debt: Debt,

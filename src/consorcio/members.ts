@@ -4,11 +4,12 @@ import { readCatalogue } from '../platform/privacy/catalogue.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { openDatabase, schema } from './database/open-database.ts';
 
-/** The table and column that store the members' documents, as named in an erasure report. */
+/** The table and column that store the members' CPFs and CNPJs, as named in an erasure report. */
 export const membersColumn = { table: `${schema}.consorciado`, column: 'documento' } as const;
 
 /**
- * Finds a person among the members of the consórcio database, if there is one. Lastro only reads it, so they are kept.
+ * Finds a person among the members in the consórcio database, if that database exists. Lastro only reads it,
+ * so an erasure keeps the rows found.
  * @throws if the database cannot be read
  */
 export const searchMembers = async (

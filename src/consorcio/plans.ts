@@ -1,22 +1,25 @@
 import { dividedRound } from '../shared/decimal.ts';
 import { instalmentsOf, newDebt, type Terms } from './instalments.ts';
 
-/** A credit that a group sells. */
+/** A consórcio plan: a credit amount that a group offers, with its instalment terms. */
 export type Plan = Terms & {
   readonly grupo: string;
   readonly segmento: string;
   readonly bem: string;
   /** Current price of the asset, in cents. */
   readonly credito: bigint;
-  /** Number of assemblies already held. A new member pays over the remaining months (`prazo`). */
+  /**
+   * Number of monthly assemblies that the group has already held. A new member pays over the remaining months
+   * (`prazo`).
+   */
   readonly realizadas: number;
   /** Number of available quotas. */
   readonly vagas: number;
-  /** Index that the price follows. */
+  /** The inflation index by which the asset's price is adjusted. */
   readonly indice: string;
 };
 
-/** What a customer is looking for: a credit, or an affordable instalment. Amounts are in cents. */
+/** What a customer is looking for: a minimum credit amount, or a maximum instalment. Amounts are in cents. */
 export type PlanCriteria = {
   readonly grupo?: string | undefined;
   readonly segmento?: string | undefined;
@@ -36,8 +39,9 @@ const firstInstalment = (plan: Plan): bigint => {
 };
 
 /**
- * Returns the matching plans, best first: for a credit, those that cover it, smallest first; for an
- * instalment, those that cost no more, largest credit first. Full and ended groups are excluded.
+ * Returns the matching plans, best first. Given a credit amount: the plans that offer at least that much,
+ * smallest credit first. Given an instalment: the plans that cost no more per month, largest credit first.
+ * Groups that are full or have ended are excluded.
  */
 export const plansFor = (
   plans: readonly Plan[],

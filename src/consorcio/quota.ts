@@ -9,7 +9,10 @@ type BookedInstalment = {
   readonly vencimento: string;
   readonly valor: bigint;
   readonly seguro: bigint;
-  /** The price at which it was booked, as a multiple of the price on the day of the sale, in units of 10⁻¹³. */
+  /**
+   * The asset's price when the instalment was booked, as a multiple of its price on the day the quota was
+   * sold, in units of 10⁻¹³.
+   */
   readonly indice: bigint;
   readonly pagaEm: string | undefined;
 };
@@ -62,7 +65,7 @@ export const quotaView = (quota: Quota, today: string) => {
     (share, instalment) => share + (instalment.valor * fullShare) / priceOf(instalment),
     0n,
   );
-  // If no instalment is open, any rounding remainder counts as paid.
+  // Once every instalment is paid, any rounding remainder counts as paid too.
   const paidPercent = open.length === 0 ? all : percentageOf(paidShare);
   const newest = open.at(-1) ?? parcelas.at(-1);
   return {

@@ -12,7 +12,8 @@ import {
 import type { Plan } from './plans.ts';
 
 /**
- * A bid, in ten-thousandths of a percent of the credit: from own funds, and deducted from the credit itself.
+ * A bid's two portions, in ten-thousandths of a percent of the credit: one paid from the member's own funds,
+ * and one deducted from the credit itself.
  */
 export type Bid = {
   readonly recursosProprios: bigint;
@@ -64,7 +65,7 @@ const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
 const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
   const [paid, price] = [all.slice(0, mes), plan.credito];
   const amount = (percentage: bigint): bigint => dividedRound(percentage * price, 1_000_000n);
-  // The bid is capped at the balance, and own funds are reduced first.
+  // The bid is capped at the outstanding balance. Any excess comes off the member's own funds first.
   const owed = costOf(debtAfter(debt.owed, paid), price);
   const embutido = minOf(amount(bid.embutido), owed);
   const proprio = minOf(amount(bid.recursosProprios), owed - embutido);
@@ -83,7 +84,9 @@ const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...b
   };
 };
 
-/** The price follows the index once a year, counted from the group's first assembly. */
+/**
+ * The asset's price is adjusted by the inflation index once a year, counted from the group's first assembly.
+ */
 const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
   const first = 13 - (plan.realizadas % 12);
   const prices = [plan.credito];

@@ -48,7 +48,8 @@ export type RunningApi = {
 };
 
 /**
- * Starts the API on `LASTRO_HOST:LASTRO_PORT`. `close` waits for running requests and leaves `parts` open.
+ * Starts the API on `LASTRO_HOST:LASTRO_PORT`. `close` waits for running requests, and leaves the shared
+ * services (`parts`) open.
  */
 export const startApi = async (parts: Parts): Promise<RunningApi> => {
   const { config, db, clock, authenticate } = parts;
@@ -88,7 +89,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     await sessionRoutes({ ...sessions, authenticate })(app);
     const documentSigner = await watchDocumentSigner({
       ...parts,
-      // Without this setting the secrets are in LASTRO_HOME, which all processes then share.
+      // If PERSON_ID_KEY is unset, the secrets are kept in LASTRO_HOME, which all processes then share.
       shared: config.PERSON_ID_KEY ? { store: parts.store.store, secret: config.PERSON_ID_KEY } : undefined,
     });
     await orderRoutes({

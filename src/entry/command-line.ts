@@ -31,8 +31,8 @@ export const commandPath = (command: Command): string =>
   command.parent ? `${commandPath(command.parent)} ${command.name()}`.trim() : '';
 
 /**
- * Matches the commands whose changes a trigger writes to the recovery journal. The CLI copies those entries
- * to the object store itself, because an API or worker might not be running.
+ * Matches the commands whose changes a database trigger records in the recovery journal. The CLI copies those
+ * journal entries to the object store itself, because an API or worker might not be running.
  */
 const journalling =
   /^(mandates (apply|import|confirm)|model (train|promote|rollback|cut-off)|secrets accept|database release-limits)$/;
@@ -80,7 +80,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
     return 1;
   } finally {
     await context.close();
-    // Even a command that writes only keys or temporary files creates the home folder, which Git must ignore.
+    // Even a command that writes only keys or temporary files creates LASTRO_HOME, which Git must ignore.
     if (dedicated) await ignoreInGit(home);
   }
 };

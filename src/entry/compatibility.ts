@@ -24,8 +24,8 @@ export const compatibilitySettings = async (config: Config, db: Db): Promise<Com
 const always = '1900-01-01T00:00:00Z';
 
 /**
- * Builds the civil record of a fully capable, unmarried adult, because contract 1 has no civil status. A
- * reported death still counts.
+ * Builds the civil record of a fully capable, unmarried adult, because version 1 of the partner API contract
+ * has no civil status. A reported death is kept.
  */
 const asAdult = (contact: PersonContact): CivilRecord => ({
   ...contact,
@@ -37,7 +37,10 @@ const asAdult = (contact: PersonContact): CivilRecord => ({
   marriage: { married: false },
 });
 
-/** The result of an operation that contract 1 does not have. It is never stored as evidence. */
+/**
+ * The empty result of a call that version 1 of the partner API contract lacks. It is never stored as
+ * evidence.
+ */
 const emptyAnswer = async (partner: PartnerName): Promise<PartnerResult<never[]>> => ({
   value: [],
   partner,
@@ -58,7 +61,8 @@ export const withContract = <Given extends Partners>(
         ...({
           civilRecords: async (documents, call) => {
             const answer = await partners.people(documents, call);
-            // In contract 1, a person who is missing from the list only has no contact details.
+            // In version 1 of the partner API contract, a person missing from the response is valid, and
+            // merely has no contact details.
             const contactOf = (document: string): PersonContact =>
               answer.value.find((each) => each.document === document) ?? {
                 document,

@@ -4,8 +4,8 @@ import { pendingMigrations } from '../platform/postgres/migrations.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 
 /**
- * Reports lake tables that every area can read by default, SQL models closed by their policies, and policy
- * entries that match no table.
+ * Reports lake tables that every bank area can read by default, SQL models that are unreadable because they
+ * cannot inherit masks or row filters, and policy entries that match no table.
  */
 export const checkTableReaders = async (config: Config) => {
   const unchecked = {

@@ -6,7 +6,10 @@ import pg from 'pg';
 /** The record that a running `lastro up` writes to `<home>/up.json`. */
 export type UpRecord = {
   readonly pid: number;
-  /** The process's `processName`. Absent in records written by earlier releases. */
+  /**
+   * The value of `processName()`, which tells this process from a later one with the same PID. Absent in
+   * records written by earlier releases.
+   */
   readonly process?: string;
   readonly api: string;
   readonly sandbox: string | null;
@@ -21,8 +24,8 @@ export const writeUpRecord = (home: string, record: UpRecord): Promise<void> =>
 export const removeUpRecord = (home: string): Promise<void> => rm(recordFile(home), { force: true });
 
 /**
- * Reads a home's `up.json`, or returns undefined. The record may be stale, because a killed process does not
- * remove it.
+ * Reads `up.json` in LASTRO_HOME, or returns undefined. The file may be stale, because a killed process does
+ * not remove it.
  */
 export const readUpRecord = async (home: string): Promise<UpRecord | undefined> => {
   const text = await readFile(recordFile(home), 'utf8').catch(() => undefined);
@@ -36,9 +39,9 @@ export const readUpRecord = async (home: string): Promise<UpRecord | undefined> 
 const upKey = 5_278_000_004;
 
 /**
- * Ensures that only one `lastro up` runs per home, using an advisory lock in the home's database. A killed
- * process loses the lock with its session, so there is no stale lock file. The lock is reacquired after a
- * database restart. Returns a release function, or undefined if another process holds the lock.
+ * Ensures that only one `lastro up` runs per LASTRO_HOME, using an advisory lock in its embedded database. A
+ * killed process loses the lock with its session, so there is no stale lock file. The lock is reacquired
+ * after a database restart. Returns a release function, or undefined if another process holds the lock.
  */
 export const lockHome = async (url: string): Promise<(() => Promise<void>) | undefined> => {
   let released = false;

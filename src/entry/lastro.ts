@@ -6,9 +6,9 @@ import { findHome } from '../platform/cli/home-dir.ts';
 import { serveCommands, warmArgument } from '../platform/jobs/warm-process.ts';
 
 /**
- * Enables Node's compile cache (stripped types and bytecode) in LASTRO_HOME. This saves half the CPU of a
- * short command, and 0.7 s of a consolidation with its threads. Does nothing if the home does not exist, so
- * that `--help` or a quorum command creates no folder.
+ * Enables Node's compile cache (stripped types and bytecode) in LASTRO_HOME. This saves half the CPU time of
+ * a short command, and 0.7 s of a consolidation with its worker threads. Does nothing if LASTRO_HOME does not
+ * exist, so that `--help` or a quorum command creates no folder.
  */
 const setUpCompileCache = (home: string): void => {
   if (!existsSync(home)) return;

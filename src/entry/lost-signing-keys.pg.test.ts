@@ -23,7 +23,8 @@ it('a running API does not replace a deleted key file', async () => {
 
 it('`quorum keys list` does not replace a deleted key file', async () => {
   await rm(join(desk.home, file), { force: true });
-  // The test database is elsewhere; this marks the home as one that has an embedded database.
+  // The test database is elsewhere, so fake the data folder that shows that LASTRO_HOME has an embedded
+  // database.
   await mkdir(join(desk.home, 'postgres', 'data'), { recursive: true });
   await writeFile(join(desk.home, 'postgres', 'data', 'PG_VERSION'), '');
   await expect(

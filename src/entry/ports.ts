@@ -40,8 +40,8 @@ export const describePortError = (
 };
 
 /**
- * Whether the recorded `lastro up` currently responds on this port. The record may be left over from a killed
- * process.
+ * Whether the `lastro up` recorded in `up.json` currently responds on this port. That file may be left over
+ * from a killed process.
  */
 export const servesPort = async (record: UpRecord | undefined, port: number): Promise<boolean> => {
   if (record === undefined || Number(new URL(record.api).port) !== port) return false;

@@ -16,7 +16,7 @@ import { auditCheckQueue } from '../platform/security/audit-check.ts';
 import { backupRun, drillRun, recoveryQueues } from '../recovery/jobs.ts';
 import { reportQueues, retryReport } from '../reports/jobs.ts';
 
-/** The job queues of all capabilities. */
+/** The job queues of all of Lastro's modules. */
 export const allQueues: readonly Queue<object>[] = [
   ...orderQueues,
   ...reportQueues,

@@ -1,6 +1,8 @@
 import type { Addresses } from './up.ts';
 
-/** Fetches the request of the first sandbox case that reaches quorum, for use as an example. */
+/**
+ * Fetches an example order request: that of the first sandbox test case whose expected verdict is `quorum`.
+ */
 export const sampleRequest = async (sandbox: string): Promise<unknown> => {
   const answer = await fetch(`${sandbox}/sandbox/cases`, { signal: AbortSignal.timeout(5_000) });
   const cases = (await answer.json()) as { request: unknown; expect: { verdict?: string } }[];

@@ -19,7 +19,10 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 beforeEach(() => transaction(desk.db, allowRollback));
 
-/** The migrator is unchanged since 0.3.0. `npm run test:upgrade` runs the release itself. */
+/**
+ * The migrations of release 0.3.0. Applying them simulates its start, because the migration runner has not
+ * changed since. `npm run test:upgrade` runs the real release.
+ */
 const migrationsOfRelease = (await readMigrations()).slice(0, 34);
 const releaseStarts = (): Promise<boolean> =>
   migrate(desk.db, migrationsOfRelease).then(

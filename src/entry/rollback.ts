@@ -10,7 +10,10 @@ import { recordAudit } from '../platform/security/audit.ts';
 const openOrders = `SELECT envelope_id AS name FROM envelopes e
   WHERE status_envelope = 'concluido' AND desfecho_assinatura IS NULL`;
 
-/** The restrictions in the database that release 0.3.0 would ignore. Each query names those that still apply. */
+/**
+ * The restrictions in the database that release 0.3.0 would ignore. Each query returns the names of the
+ * records that still have that restriction.
+ */
 const restrictions = [
   {
     what: 'Mandates with revokedAt, hasAmount or the term of an instrument',

@@ -68,7 +68,9 @@ export type Parts = {
   store: OpenedStore;
   identity: Identity;
   authenticate: Authenticate;
-  /** Whether a download link's holder has lost rights since it was issued. */
+  /**
+   * Whether the person or client that a download link was issued to has since had access rights withdrawn.
+   */
   isWithdrawn: (holder: string) => boolean;
   orders: OrdersDeps;
   reports: ReportRoutesDeps & { maker: ReportMaker };
@@ -157,7 +159,8 @@ export const openParts = async (
   const plainStore = await openConfiguredStore(config, { links });
   opening.defer(plainStore.close);
   const store = { ...plainStore, store: measuredStore(plainStore.store, metrics) };
-  // Start the journal first: after a restore, it replays the withdrawals and secrets that are checked next.
+  // Start the recovery journal first: after a restore, it replays the access withdrawals and secret rotations
+  // that the next lines check.
   opening.defer(await keepJournal(config, { db, store: store.store, jobs, clock, metrics, log }));
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);

@@ -34,8 +34,8 @@ export type Running = { readonly addresses: Addresses; readonly stop: () => Prom
 /**
  * Starts PostgreSQL, the sandbox, the API and the worker, and returns their addresses. `stop` shuts them down
  * in reverse order: requests, then jobs, then their dependencies.
- * @throws ExpectedError if a setting is missing, a port is in use, `lastro up` already runs on this home, or
- * a service cannot start. Everything already started is stopped first.
+ * @throws ExpectedError if a setting is missing, a port is in use, `lastro up` already runs for this
+ * LASTRO_HOME, or a service cannot start. Everything already started is stopped first.
  */
 export const up = async ({
   config,
@@ -95,8 +95,8 @@ export const up = async ({
       // The sandbox always implements this release's partner contract.
       PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? (config.PARTNERS_URL ? undefined : '2'),
       SMTP_URL: config.SMTP_URL ?? addresses?.smtp,
-      // The example routes name fictitious people, so use them only with the sandbox's mail server, which
-      // delivers nothing.
+      // The example alert routes name fictitious people, so use them only with the sandbox's mail server,
+      // which delivers nothing.
       ALERT_ROUTES: config.ALERT_ROUTES ?? (config.SMTP_URL || !addresses ? undefined : exampleRoutes),
     },
     databaseUrl: postgres.url,

@@ -37,9 +37,9 @@ type ReachedPoint = (point: string) => void | Promise<void>;
 export type RunningWorker = { close: () => Promise<void> };
 
 /**
- * Starts a worker on `parts` opened with `works`. Any number of workers may run. `close` waits for running
- * jobs and closes the job queue, but leaves the other parts open. `reached` is called at each named
- * failpoint, so that tests can interrupt a job there.
+ * Starts a worker on the shared services (`parts`), which must have been opened with `works: true`. Any
+ * number of workers may run. `close` waits for running jobs and closes the job queue, but leaves the other
+ * services open. `reached` is called at each named failpoint, so that tests can interrupt a job there.
  */
 export const startWorker = async (
   parts: Parts,
@@ -149,7 +149,7 @@ export const startWorker = async (
       reportRunning(parts.metrics, 'worker', false);
       reports.stop();
       insights.stop();
-      // Long runs stop between two commits, and resume at the next start.
+      // Long-running jobs stop between two commits, and resume when a worker next starts.
       stopping.abort();
       await streams.close();
       await orders.close();

@@ -27,7 +27,8 @@ export const openCallCounter = ({
   prices: Readonly<Record<string, number>> | undefined;
 }) => {
   let counted = new Map<string, Counted>();
-  // The day is refreshed only at each flush, since computing it costs more than the rest of counting a call.
+  // Today's date is recomputed only at each flush, since computing it costs more than the rest of counting a
+  // call.
   let today = dayInBrazil(clock());
   const add = (key: string, { consultas, duracao_ms, custo }: Counted): void => {
     const known = counted.get(key);

@@ -47,7 +47,10 @@ export type CommitRequest = {
 export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
   /** Overrides the commit's id. Two changes of one table in one commit need different ids. */
   readonly id?: string;
-  /** The groups of incremental models that the change touches. Default: every model that reads the table is rebuilt. */
+  /**
+   * The partitions of incremental SQL models that this change makes stale. By default, every model that reads
+   * the table is rebuilt in full.
+   */
   readonly groups?: ChangedGroups;
   /** Changes the columns in the same transaction. New files must be written for `withSchemaChanges(table, schema)`. */
   readonly schema?: readonly SchemaChange[] | undefined;
@@ -63,7 +66,7 @@ export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
       }
     | {
         readonly table: Table | string;
-        /** Raw values in the order of the table's partition spec. */
+        /** The partitions to replace, each as raw values in the order of the table's partition spec. */
         readonly replacePartitions: readonly (readonly PartitionValue[])[];
         readonly with: readonly DataFile[];
       }
@@ -81,9 +84,11 @@ export type CommitResult = {
 };
 
 /**
- * The one way to change rows in the lake. In a single PostgreSQL transaction it checks the fence, applies the changes
- * in the order of their table names (so that two commits cannot deadlock), marks the SQL models that read them as stale, and calls `also` for whatever must become
- * visible with them: ledger rows, positions, outbox messages. Empty changes are skipped.
+ * The only way to change rows in the lake. In a single PostgreSQL transaction it checks that the writer still
+ * holds its lease, applies the changes in the order of their table names (so that two commits cannot
+ * deadlock), and marks the SQL models that read those tables as stale. It then calls `also` to write whatever
+ * must become visible with the changes: ledger rows, stream positions, outbox messages. Empty changes are
+ * skipped.
  * @throws FenceLostError the lease has passed to another holder; nothing was committed
  * @throws TableConflictError another writer changed the files that a change replaces; nothing was committed
  */
@@ -112,7 +117,8 @@ export async function commit<T>(
     const deletedRows: Record<string, number> = {};
     for (const change of ordered) {
       const name = nameOf(change);
-      // Glue cannot join the transaction. The lease's row stays locked while its pointer moves, so the fence holds.
+      // Glue cannot join the transaction. The lease's row stays locked while Glue updates the table's
+      // metadata location, so no other writer can take the lease meanwhile.
       const applied = await apply(
         lake,
         change,
@@ -124,8 +130,8 @@ export async function commit<T>(
       snapshots[name] = applied.snapshotId;
       if (applied.deletedRows !== undefined) deletedRows[name] = applied.deletedRows;
     }
-    // Mark models stale only after all tables are locked: holding these rows while waiting for a table could
-    // deadlock with that table's writer.
+    // Mark SQL models stale only after all tables are locked: holding locks on `sql_model_stale` rows while
+    // waiting for a table could deadlock with that table's writer.
     for (const change of request.branch === undefined ? ordered : []) {
       if (nameOf(change) in snapshots) await markStale(tx, nameOf(change), change.groups);
     }
@@ -186,7 +192,7 @@ const apply = async (lake: Lake, change: Change, options: CommitOptions): Promis
       change.replace === 'all'
         ? (await tableFiles(lake, basis)).filter(({ content }) => content === 'data')
         : change.replace;
-    // A change with a summary is committed even if it has no files.
+    // A change that sets snapshot summary properties is committed even if it adds and removes no files.
     if (remove.length === 0 && add.length === 0 && !change.summary) return null;
     return overwriteFiles(lake, name, { basis, remove, add }, options);
   }

@@ -13,7 +13,8 @@ import type { Lake } from './iceberg/table.ts';
 import { append, createTable, loadTable, openLake, tableFiles } from './iceberg/tables.ts';
 import { writeDataFiles } from './parquet/writer.ts';
 
-// The lake as on AWS: objects in S3, pointers in Glue, DuckDB on local copies.
+// Sets up the lake as on AWS: objects in S3, table metadata pointers in Glue, and DuckDB reading local
+// copies.
 
 let glue: GlueStandIn;
 let session: DuckSession;

@@ -14,7 +14,10 @@ export type PinnedFiles = Disposable & {
   readonly release: () => void;
 };
 
-/** Remote objects as local files for DuckDB, in a bounded folder. For a directory store: the files themselves, no copy. */
+/**
+ * Makes remote objects available to DuckDB as local files, in a folder of limited size. If the store is a
+ * local directory, its files are used directly.
+ */
 export type FileCache = {
   /**
    * Downloads the files and pins them in the cache until `release` is called or the `using` scope ends.

@@ -25,7 +25,7 @@ const everyMinute = '* * * * *';
 
 export const maintenanceInput = z.strictObject({ scope: z.enum(['metadata', 'files']) });
 
-/** See `maintainTable`. */
+/** The scheduled job that runs `lastro table maintain`; see `maintainTable`. */
 export const maintenanceRun: RunKind<z.output<typeof maintenanceInput>> = {
   name: 'maintenance',
   input: maintenanceInput,
@@ -40,9 +40,10 @@ export const maintenanceRun: RunKind<z.output<typeof maintenanceInput>> = {
 export const lakeQueues: readonly Queue<object>[] = [publishQueue, runQueue(maintenanceRun)];
 
 /**
- * Registers the lake's background jobs. Every minute it publishes all tables, including commits of other or
- * crashed processes; the lake is opened on the first run. Table maintenance runs hourly and nightly in child
- * processes. Returns a `close` function for the lake.
+ * Registers the lake's background jobs. One job publishes all tables for other engines (Glue entries, Hive
+ * manifests) every minute, which also covers commits of other or crashed processes; it opens the lake on its
+ * first run. Table maintenance runs hourly and nightly in child processes. Returns a `close` function for the
+ * lake.
  */
 export const workOnLake = async (
   deps: RunWorkDeps & { readonly openLake: () => Promise<ConfiguredLake> },

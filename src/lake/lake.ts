@@ -1,8 +1,9 @@
 /**
- * The lake's entry point: other capabilities import only this file.
+ * The lake's entry point: Lastro's other modules import only this file.
  *
- * To write: `ensureTable`, then `writeDataFiles` (nothing is visible yet), then `commit`. To read: `scan` gives DuckDB a
- * table's rows, and `openEngine` runs a user's SQL. Functions that change rows without `commit` are not exported.
+ * To write: `ensureTable`, then `writeDataFiles` (nothing is visible yet), then `commit`. To read: `scan`
+ * gives DuckDB a table's rows, and `openEngine` runs a user's SQL. Functions that change rows without
+ * `commit` are not exported.
  */
 
 export { jdbcCatalog } from './catalog/jdbc.ts';

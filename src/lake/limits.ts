@@ -7,7 +7,7 @@ import type { Lake } from './iceberg/table.ts';
 const megabyte = 1e6;
 const minMemory = 400 * megabyte;
 
-/** Sorts and joins need room for each thread before they can spill. */
+/** Memory per DuckDB thread. Sorts and joins need some in every thread before they can spill to disk. */
 const memoryPerThread = 200 * megabyte;
 
 export type Machine = {
@@ -34,7 +34,10 @@ export const jobLimits = (
   };
 };
 
-/** This machine, or the container if it has lower limits. `folder` is where jobs spill. */
+/**
+ * Returns the memory, cores and free disk space of this machine, or of the container if it has lower limits.
+ * `folder` is where jobs spill to disk.
+ */
 export const describeMachine = async (folder: string): Promise<Machine> => {
   const { bavail, bsize } = await statfs(folder).catch(() => statfs(tmpdir()));
   return {

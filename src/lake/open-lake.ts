@@ -58,7 +58,8 @@ export const openConfiguredLake = async ({
   const glue = name === 'jdbc' ? undefined : await openGlue(config, store, name === 'jdbc+glue');
   const { catalog, changed } = trackChanges(glue && name === 'glue' ? glue : jdbc);
   const time = clock ? { now: clock, close: () => {} } : await openDatabaseClock(pool);
-  // A Glue-only catalog is not restored with the database, so it needs no recovery window.
+  // A Glue-only catalog is not restored with the database, so unreferenced files need not be kept for a
+  // restore.
   const recovery = name === 'glue' ? undefined : { db: pool, windowMs: config.BACKUP_KEEP_DAYS * 86_400_000 };
   const mirror = glue && name === 'jdbc+glue' ? mirrorCatalog({ from: jdbc, to: glue }) : undefined;
   const cluster = await openCluster(config, { jdbc, mirror, openGlue: () => openGlue(config, store, false) });
@@ -85,7 +86,7 @@ export const openConfiguredLake = async ({
   return {
     lake,
     publish: async () => {
-      // A failure of one publisher must not stop the other.
+      // A failure to publish the Glue entries must not stop the Hive manifests, or the reverse.
       const [mirrorResult, hiveResult] = await Promise.allSettled([
         mirror?.publishAll(lake.warehouse),
         listTables(lake).then(publishHive),

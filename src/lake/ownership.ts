@@ -13,7 +13,7 @@ import type { Lake, Table, TableDefinition } from './iceberg/table.ts';
 import { createTable, findTable, loadTable, setProperties, TableExistsError } from './iceberg/tables.ts';
 import { builtInTables } from './policies/policies.ts';
 
-/** A writer named a table that belongs to another one. */
+/** Thrown if a writer, such as a pipeline or a load, tries to use a table that belongs to another writer. */
 export class TableOwnerError extends ExpectedError {
   constructor(table: string, reason: string, wanted: string) {
     super(`${wanted} cannot write to ${table}: ${reason}. Choose another name`, 1);
@@ -21,10 +21,13 @@ export class TableOwnerError extends ExpectedError {
   }
 }
 
-/** A writer's claim to an existing table. */
+/** What a writer supplies to take or confirm ownership of an existing table. */
 export type Claim = Pick<TableDefinition, 'readers'> & {
   readonly owner: string;
-  /** Whether a table without an owner (created by release 0.2 or earlier, or by another engine) is this writer's. */
+  /**
+   * Whether this writer may take over a table that records no owner (created by release 0.2 or earlier, or by
+   * another engine).
+   */
   readonly adopts: (table: Table) => boolean;
 };
 
@@ -59,8 +62,9 @@ const create = async (lake: Lake, name: string, definition: TableDefinition): Pr
 };
 
 /**
- * Checks that an existing table belongs to the writer, and records its owner and readers if they have changed. A table
- * from before readers were recorded keeps its readers until the definition declares some.
+ * Checks that an existing table belongs to the writer, and records its owner and readers if they have
+ * changed. A table created before Lastro recorded readers keeps its current access until its definition
+ * declares readers.
  * @throws TableOwnerError
  */
 export const claimTable = async (
@@ -109,8 +113,9 @@ const hasRequiredColumns = (table: Table, { columns }: TableDefinition): boolean
 };
 
 /**
- * The pipeline that writes a table, or undefined. A gold table may move between pipelines, so it gives `NAME`. Bronze,
- * change tables and tables of early releases record no owner, and are recognised by their columns.
+ * Returns the name of the pipeline that writes a table, or undefined. A gold table may move between
+ * pipelines, so for it the result is the literal placeholder `NAME`. Bronze tables, change tables and tables
+ * of early releases record no owner, and are recognised by their columns.
  */
 export const owningPipeline = ({ name, metadata }: Table): string | undefined => {
   const owner = metadata.properties[ownerProperty];

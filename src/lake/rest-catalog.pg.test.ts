@@ -65,7 +65,8 @@ it('lists and loads only the tables that the token may see in full', async () =>
   const listed = async (token: string) =>
     (await get('namespaces/silver/tables', token)).identifiers.map(({ name }) => name);
   expect([await listed(own), await listed(other)]).toEqual([['credito', 'publica'], ['publica']]);
-  // Tables that belong to another area, are admin-only, are filtered by area, and have personal columns.
+  // In order: a table of another area, an admin-only table, a table with a row filter, and a table with
+  // personal columns.
   for (const path of [
     'silver/tables/credito',
     'silver/tables/fechada',

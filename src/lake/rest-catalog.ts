@@ -107,7 +107,7 @@ export const restCatalogRoutes =
           request,
           `${request.params.namespace}.${request.params.table}`,
         );
-        // Built as text: snapshot ids have 63 bits.
+        // The JSON is assembled as text, because JavaScript numbers would round the 63-bit snapshot ids.
         const body = `{"metadata-location":${JSON.stringify(metadataLocation)},"config":{},"metadata":${formatMetadata(metadata)}}`;
         return reply.type('application/json').send(body);
       },

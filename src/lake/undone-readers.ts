@@ -15,10 +15,15 @@ import type { Lake, Table } from './iceberg/table.ts';
 import { findTable, listTables, setProperties } from './iceberg/tables.ts';
 import { declassifiedProperty } from './lineage/lineage.ts';
 
-/** When the history that the restore abandoned was written. */
+/**
+ * The period between the restore point and the restore. The restore discarded the table changes made in it.
+ */
 type Period = { readonly since: Date; readonly until: Date };
 
-/** The last metadata that the abandoned history wrote for a table. */
+/**
+ * Finds the last metadata file of a table that was written after the restore point, and that the restore
+ * discarded.
+ */
 const findAbandoned = async (
   { store }: Lake,
   { metadata, metadataLocation }: Table,
@@ -31,13 +36,14 @@ const findAbandoned = async (
     ...(metadata['metadata-log'] ?? []).map((each) => each['metadata-file']),
   ];
   const own = new Set(locations.map((location) => keyOf(store, location)));
-  // The metadata log drops old versions. Files older than its first entry also belong to the restored
-  // history.
+  // The metadata log drops its oldest entries, so an unlisted file that is older than the first entry was not
+  // discarded by the restore.
   const from = Math.max(+since, metadata['metadata-log']?.[0]?.['timestamp-ms'] ?? 0);
   let last: { key: string; lastModified: Date } | undefined;
   for await (const object of store.list(folder)) {
     const { key, lastModified } = object;
-    // S3 gives whole seconds. Names start with the version, which breaks a tie.
+    // S3 modification times have whole seconds. File names start with the metadata version, which breaks a
+    // tie.
     const isInPeriod = +lastModified > from - 1_000 && lastModified <= until;
     if (!key.endsWith('.metadata.json') || own.has(key) || !isInPeriod) continue;
     if (!last || (+lastModified - +last.lastModified || key.localeCompare(last.key)) > 0) last = object;
@@ -64,8 +70,8 @@ const commonReaders = (one: Readers, other: Readers): Readers => {
 const strictness = { clear: 0, masked: 1, hidden: 2 };
 
 /**
- * Returns the table properties needed to re-apply the masks in `later`, and to end a declassification that
- * `later` no longer has.
+ * Returns the table properties that re-apply the column masks of the discarded metadata `later`, and that end
+ * a declassification if `later` had ended it.
  */
 const missingProtection = (
   { properties }: TableMetadata,
@@ -94,10 +100,10 @@ const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date):
 };
 
 /**
- * After a restore: narrows each table's readers to those that it still had at the end of the abandoned history. Readers
- * are a property of the table's metadata, whose later files are still in the store, so they need no journal entry.
- * @param undeclared who reads a table that declares no readers
- * @param except a table to leave as it is
+ * After a database restore: revokes the read access to each table that had been revoked since the restore
+ * point. Readers are stored in the table's metadata, and the discarded metadata files are still in the object
+ * store, so this needs no journal entry. @param undeclared who reads a table that declares no readers @param
+ * except a table to leave as it is
  */
 export const narrowUndoneReaders = async (
   lake: Lake,

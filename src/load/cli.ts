@@ -7,7 +7,7 @@ import type { LoadFlags } from './commands/load.ts';
 import { loadQuarantine } from './commands/quarantine-kind.ts';
 import type { AlterFlags } from './commands/table.ts';
 
-/** The quarantines that loads write. */
+/** The kinds of quarantine table that loads write. */
 export const loadQuarantines = [loadQuarantine];
 
 const commands = () => import('./commands/load.ts');

@@ -56,8 +56,8 @@ export const recordFiles = async (
 };
 
 /**
- * Adds a load to the ledger. Loads have no schedule, so each window starts where the previous one ended and
- * leaves no gap.
+ * Records a load as a time interval in the pipeline ledger. Loads have no schedule, so each interval starts
+ * where the previous one ended and leaves no gap.
  */
 export const recordInterval = async (
   tx: Tx,
@@ -88,8 +88,8 @@ export const recordRollback = async (tx: Tx, { runId, fence }: Run): Promise<voi
     'SELECT id FROM intervals WHERE pipeline = $1 AND run_id = $2',
     [loadKind, runId],
   );
-  // Mark the interval done rather than a hole: nothing is missing, and a hole would raise an alert that no
-  // later load clears.
+  // Mark the ledger interval as done, not as missing data: nothing is missing, and a missing interval would
+  // raise an alert that no later load clears.
   for (const { id } of rows) {
     await ledger.reopen(tx, { id, fence, to: 'planned', reason: `run ${runId} was rolled back` });
     await ledger.start(tx, { id, fence, runId });

@@ -214,7 +214,7 @@ describe('replacing and upserting loads', () => {
       [3, null, 8],
       [4, null, 9],
     ]);
-    // The source went back to its earlier state.
+    // Loading the first file again must restore its values, and not be skipped as a duplicate.
     expect(await t.load(first, 'b.keyed', '--key', 'id')).toMatchObject({ rows: 2, updated: 2 });
     expect((await t.load(first, 'b.keyed', '--key', 'id')).rows).toBe(0);
   });

@@ -174,7 +174,10 @@ const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<W
   return results;
 };
 
-/** A load's changes with its new recipe. Their snapshots record the old one, for `lastro table rollback`. */
+/**
+ * Adds the new recipe to a load's table changes. Each snapshot records the previous recipe, so that `lastro
+ * table rollback` can restore it.
+ */
 const withRecipe = (
   { runId, target }: Work,
   table: Table,
@@ -245,7 +248,10 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   return committed;
 };
 
-/** A load whose files are all in the table writes no rows, but still sets the readers and the personal columns. */
+/**
+ * Finishes a load whose files were all loaded before. It writes no rows, but still sets the table's readers
+ * and personal-data columns.
+ */
 const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
   const { deps, request, notices } = work;
   if (request.personal) {

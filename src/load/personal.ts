@@ -114,7 +114,10 @@ const cpfColumns = async (
   });
 };
 
-/** Adds a notice for the columns of these rows that have CPFs, and that neither the table nor a policy declares personal. */
+/**
+ * Warns about columns of `relation` that contain CPFs, but that neither the table nor an access policy
+ * declares as personal data.
+ */
 export const noteUndeclared = async (
   { deps: { lake, policies }, request, session, notices }: Work,
   relation: string,

@@ -39,8 +39,8 @@ const sheetOf = async (file: DataFile | PostgresFile, options: InspectOptions = 
 };
 
 /**
- * Returns the fingerprint suffix for added columns. Files from different days may have the same content and
- * differ only by the date in their names or by a constant.
+ * Returns a fingerprint suffix from the values of the columns that the load adds. Files from different days
+ * may have the same content, and differ only by the date in their names or by a constant column.
  */
 const valuesOf = (origin: readonly OriginColumn[]): string => {
   const values = origin.flatMap(({ value }) => value ?? []);
@@ -54,8 +54,8 @@ export const recordedName = (name: string): string =>
   /^\w+:\/\/|^standard input/.test(name) ? name : resolve(name);
 
 /**
- * Returns the loaded files to check for duplicates. An upsert may restore an older state, so it is compared
- * only with the last load.
+ * Returns the previously loaded files that count as duplicates. An upsert may load an older file again to
+ * restore its values, so only the last load's files count for an upsert.
  */
 const comparable = (
   { replace, force, key }: LoadRequest,
@@ -96,7 +96,8 @@ export const selectFiles = async ({
     const version = await versionOf(file.path);
     const origin = originOf(target.recipe, request, file.name, runId);
     const content = (await hashOf(file.path, signal)) + (await sheetOf(file, request.reader));
-    // A file that was loaded before the table had added columns is still the same file.
+    // A file that was loaded before the table had added columns (from file names or constants) has no suffix
+    // in its fingerprint, and must still count as loaded.
     const isKnown = target.loaded.some(
       (one) => one.fingerprint === content && recordedName(one.name) === recordedName(file.name),
     );
@@ -135,7 +136,8 @@ const readingOptions = (
   name: string,
 ): StageRowsOptions => {
   step(name);
-  // Line numbers cost time, and only added columns and the checks that SQL makes need them.
+  // Tracking line numbers is slow, so do it only if SQL needs them: for added columns, or to report rows that
+  // fail a key or type check.
   const withLines =
     request.key !== undefined ||
     Object.values(recipe.columns).some(({ from }) => from) ||
@@ -203,7 +205,10 @@ export const readPart = (
     zoneOf: (name) => zoneOf(work, reading, name),
   });
 
-/** The number of a part's rows. Without a key every value is computed, so that a dry run fails where a load would. */
+/**
+ * Counts the valid rows of one file. In a load without a key, this evaluates every value, so that a dry run
+ * fails where the real load would.
+ */
 export const countRows = async ({ connection }: DuckSession, { rows, keys }: Part): Promise<number> => {
   const [found] = await allRows(
     connection,

@@ -35,7 +35,10 @@ export type LoadRequest = {
   readonly fromName?: string;
   /** Add columns with these values. */
   readonly constants?: Readonly<Record<string, string>>;
-  /** Accept a file that has new columns and lacks existing ones, and widen the types of a table from before recipes. */
+  /**
+   * Accept a file that has new columns and lacks existing ones, and widen the column types of a table that
+   * has no stored recipe.
+   */
   readonly evolve?: boolean;
   /** Load files that were loaded before, and let `replace` empty the table. */
   readonly force?: boolean;

@@ -26,8 +26,8 @@ export type RolledBack = {
 const recipeChange = z.object({ before: z.string(), after: z.string() });
 
 /**
- * The recipe without what a load taught it, unless a later load or change has built on that. Earlier loads that were
- * rolled back while this one remained are forgotten too.
+ * Returns the recipe without the settings that a load added, unless the recipe has changed again since. Also
+ * removes the settings of earlier loads that were rolled back while this load was still in effect.
  */
 const recipeBefore = async (
   { pool }: LoadDeps,
@@ -50,7 +50,8 @@ const recipeBefore = async (
 };
 
 const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<RolledBack> => {
-  // Read under the lease: another rollback may have come first.
+  // Read the run's state while holding the table's lease, because a concurrent rollback may already have
+  // undone it.
   const run = await findRun(deps.pool, runId);
   if (run?.state !== 'done')
     throw new ExpectedError(

@@ -37,7 +37,7 @@ export type ApplyOptions<Preview> = {
   /** False if a partner system defines the powers and platforms, so that their keys cannot be checked. */
   checksKeys: boolean;
   dryRun?: boolean | undefined;
-  /** Reads the staged records, in the table `staged`, before anything is stored. */
+  /** Hook that can read the incoming records from the staging table `staged`, before anything is stored. */
   preview?: (db: Db) => Promise<Preview>;
   /** Hook that runs under the mandates write lock. It can abort the commit by throwing. */
   beforeCommit?: (tx: Tx) => Promise<void>;
@@ -48,7 +48,10 @@ export type ApplyResult<Preview> =
   | { ok: true; counts: Partial<Record<Kind, Counts>>; warnings: FileIssue[]; preview: Preview | undefined }
   | { ok: false; errors: FileIssue[]; errorCount: number };
 
-/** Further errors are counted, so that memory stays bounded for a file in which every entry is wrong. */
+/**
+ * Errors beyond this limit are only counted, so that memory stays bounded for a file in which every entry is
+ * wrong.
+ */
 const maxErrors = 10_000;
 const maxWarnings = 100;
 
@@ -69,7 +72,8 @@ export const applyEntries = async <Preview>(
   const refuse = (issue: FileIssue): void => {
     if (errorCount++ < maxErrors) errors.push(issue);
   };
-  // The file may define a key after it has used it.
+  // Check unknown power, platform and signature method keys at the end, because the file may define a key
+  // after using it.
   const undefinedKeys: (KeyUse & FileIssue)[] = [];
 
   for await (const raw of entries) {
@@ -177,7 +181,8 @@ const resolveDocuments = async (
     const file = await readDocument(resolve(folder, text));
     if ('problem' in file) refuse({ path, message: file.problem });
     else found.push({ line: 0, sha256: file.sha256, file });
-    // A placeholder keeps the schema from reporting the same field again.
+    // Use a placeholder hash for an unreadable file, so that schema validation does not report the same field
+    // again.
     const sha256 = 'problem' in file ? '0'.repeat(64) : file.sha256;
     Reflect.set(valueAt(value, path.slice(0, -1)) as object, path.at(-1) ?? '', `sha256:${sha256}`);
   }

@@ -35,8 +35,8 @@ export const auditReads = async (
 };
 
 /**
- * Returns the audit resource names of records. A person's is just `people`, because a CPF could not be erased from a
- * sealed row.
+ * Returns the resource name to audit for each record. For a person it is just `people`, because a CPF could
+ * not be erased from a sealed audit row.
  */
 export const resourcesOf = (records: readonly { kind: string; key: string }[]): string[] =>
   records.flatMap(({ kind, key }) => (kind === 'companies' ? [key] : kind === 'people' ? [kind] : []));

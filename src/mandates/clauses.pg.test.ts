@@ -22,8 +22,8 @@ const clauses = (
   .filter(({ right }) => right)
   .map((clause, n) => ({ ...clause, n, case: asOfToday(clause.case) }));
 
-// Mock powers service that serves each clause as a company. Stored mandates take precedence, and replace the
-// other five partners.
+// Mock powers service that serves each test clause as one company's mandate. Stored mandates take precedence
+// over it, and replace the other five partner systems.
 const answers = new Map(
   clauses.map(({ n, case: input }) => [cnpjNumber(200 + n), asPowersResponse(input, cnpjNumber(200 + n))]),
 );
@@ -69,8 +69,8 @@ describe.each([
     async ({ n, right, case: input }, { expect }) => {
       const cnpj = cnpjNumber(base + n);
       const isDeclared = way === 'declared signing';
-      // Two clauses assume R$ 290.000 already used this month. Only a request can declare usage, so the other
-      // modes place orders to consume it.
+      // Two clauses assume that R$ 290.000 of a monthly limit is already used. Only an order that declares
+      // its own signing rules can state that usage, so otherwise place orders to consume it.
       if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
         for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
           expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');

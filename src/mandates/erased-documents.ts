@@ -49,7 +49,10 @@ export const removeDocuments = async (db: Db, documents: readonly CitedDocument[
   );
 };
 
-/** Records whose these documents are, because the erased entries no longer say so. */
+/**
+ * Links these documents to the erased person's opaque id, because the mandate entries that linked them are
+ * gone.
+ */
 export const rememberDocuments = async (
   db: Db,
   personId: string,

@@ -23,8 +23,9 @@ const companiesIn = (json: string): Company[] => {
 };
 
 /**
- * Finds a person in the instrument ids of records or changes. An id names them by the CPF, by any of their names if only
- * they hold it, and otherwise by their first name or two names that no other representative has too.
+ * Finds the instrument ids that name a person, and maps each to a random replacement. An id names the person
+ * if it contains their CPF; any word of their name, if only they hold the instrument; or their first name or
+ * two words of their name, unless another representative's name has those words too.
  */
 export const idsNaming = (jsons: readonly string[], cpf: string): ErasedIds => {
   const companies = jsons.flatMap(companiesIn);

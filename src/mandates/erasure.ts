@@ -21,7 +21,10 @@ import { activate, lockMandates, rowOf } from './store/records.ts';
 export type MandateErasure = {
   /** Number of versions and proposed changes from which the person was removed. */
   versions: number;
-  /** Current records that still need the person. Nothing is erased from these, nor from their history. */
+  /**
+   * Current records from which the person cannot be erased, with the reason. Their past versions are left
+   * unchanged too.
+   */
   kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold' }[];
   /**
    * Outcome for the person's own documents and those cited by their entries. A document that is also cited
@@ -38,13 +41,13 @@ type Request = {
   reference: string;
   dryRun: boolean;
   isHeld: boolean;
-  /** The opaque id under which later runs find the person's documents. */
+  /** The person's opaque id, by which a later erasure or access request finds their documents. */
   personId?: string;
 };
 
 const erasedName = 'Pessoa apagada';
 
-/** Whether a response from a past version has a placeholder where an erased person was. */
+/** Whether a response built from a past mandate version contains the placeholder name of an erased person. */
 export const namesErasedPerson = ({ raw }: { raw: string }): boolean => raw.includes(`"${erasedName}"`);
 
 /** Reduces the powers of attorney that only this person holds to their kind and dates. */
@@ -120,7 +123,7 @@ const withoutPerson = (
     people: company.people?.filter((entry) => entry.cpf !== cpf),
   };
   const json = JSON.stringify(rest);
-  // An id that another's entry cites is still in use, so it is not replaced behind their back.
+  // An instrument id that names the person is not replaced while another representative's entry cites it.
   const isCited = hasIds(JSON.stringify(rest.people ?? []), ids);
   const isNamed = json.includes(`"${cpf}"`) || hasTexts(json, namesPerson) || isCited;
   return isNamed ? 'named_by_others' : JSON.parse(withoutIds(json, ids));
@@ -219,8 +222,8 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
   });
 
 /**
- * Determines which documents to remove with the erased versions. With `withOwn`, includes those of the
- * person's own record.
+ * Determines which documents to remove along with the person's erased entries. If `withOwn` is set, this
+ * includes the documents of the person's own record.
  */
 const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], withOwn: boolean) => {
   const { rows: own } = await tx.query<CitedDocument>(

@@ -14,7 +14,7 @@ import type { Preview } from './view/schema.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {
-  // The sandbox's partner delivers the notifications.
+  // The sandbox's mock partner system delivers the notifications.
   desk = await openMandatesDesk({ PARTNERS_URL: undefined, MANDATES_FIRST: 'true' });
   await desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico', notify: true }] });
 });

@@ -28,7 +28,10 @@ export const workListQueue: Queue<object> = {
   expireInSeconds: 300,
 };
 
-/** Leaves time for the last company's analysis before the next minute's job. */
+/**
+ * Time budget for analyses in one work list job. It leaves the last company's analysis time to finish before
+ * the next minute's job.
+ */
 const analysisMs = 35_000;
 
 export type RetentionDeps = { db: Pool; store: Store; clock: () => Date; retentionDays: number };
@@ -72,7 +75,7 @@ export const removeExpiredMandates = async ({
   clock,
   retentionDays,
 }: RetentionDeps): Promise<{ versions: number; objects: number }> => {
-  // A restored database may lack a legal hold.
+  // Remove nothing until a restored database is reconciled, because the restore may have lost a legal hold.
   if ((await awaitsReconciliation(db)) || (await areasOnLegalHold(db)).length > 0)
     return { versions: 0, objects: 0 };
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
@@ -104,7 +107,8 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
         await store.remove(objectKey(sha256));
         removed += 1;
       }
-      // A contract that other orders use is a template, and says nothing about the person.
+      // Unlink removed files from their people. Also unlink a contract that other orders still use: it is a
+      // template, with no personal data.
       await tx.query(
         'DELETE FROM released_files WHERE sha256 = ANY ($1) AND (is_contract OR sha256 <> ALL ($2))',
         [rows.map(({ sha256 }) => sha256), rows.filter(({ isUsed }) => isUsed).map(({ sha256 }) => sha256)],

@@ -54,7 +54,7 @@ it("a preview lists the companies affected by a person's death or incapacity, in
     (await desk.apply({ people: [{ ...person, ...more }] }, '--dry-run')).stdout;
   for (const change of [{ deceased: true }, { capacity: 'represented' }])
     expect(await preview(change)).toContain('also changes who signs for: Filha, Holding');
-  // Without a people system, the first record replaces nothing.
+  // No partner system supplies civil records here, so a person's first record replaces no data.
   expect(await preview({ email: 'otavio@holding.example' })).not.toMatch(/also changes|replaces/);
 });
 

@@ -26,7 +26,7 @@ const contentOf = (types: readonly string[]) => ({
 export const fileName = storableText(255).min(1).describe('The name of the file.');
 export const sha256Parameter = z.string().regex(/^[0-9a-f]{64}$/, 'expected a SHA-256 in lower-case hex');
 
-/** For a route's schema: a file as the whole request body, and a document as the whole response. */
+/** Route schema fragments for a request body that is one file, and for a response that is one document. */
 export const uploadBody = { body: binary, consumes: ['application/octet-stream'] };
 export const documentResponse = { description: 'The document.', ...contentOf(documentTypes) };
 

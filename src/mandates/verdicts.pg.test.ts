@@ -187,7 +187,8 @@ describe("an area's settings", () => {
   });
 
   it('sends a guarantor to review, and names the setting, if its power is not in the reference data', async () => {
-    // Store the area directly, because power keys are not validated when a partner system defines them.
+    // Store the department's settings directly, because power keys are not validated when a partner system
+    // defines them.
     const entry = { kind: 'areas' as const, content: { ...area, guarantorPower: 'avalizar' } };
     const change = {
       id: 'chg_1',

@@ -31,7 +31,10 @@ Exit codes: 0 success, 1 blocked or failed, 2 invalid usage.`,
 
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
-/** `assess` rehearses what `plan` writes, so both take the same options. */
+/**
+ * Adds the options shared by `assess` and `plan`. They are the same because `assess` tests the DDL that
+ * `plan` would write.
+ */
 const withDesign = (command: Command): Command =>
   command
     .argument('[source]', 'address of the SQL Server (default: MIGRATE_SOURCE)')

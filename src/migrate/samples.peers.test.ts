@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { withMigration } from '../../test/services/sqlserver.ts';
 import { testData } from '../../test/services/test-data.ts';
 
-// Public sample databases on the stand-in. AdventureWorks loads its rows from files, so only its schema is moved.
+// Migrates public sample databases from the simulated SQL Server. AdventureWorks loads its rows from files,
+// so only its schema is migrated.
 
 it.for([
   { script: 'chinook/Chinook_SqlServer.sql', tables: 11, views: 0, rows: 15_607, manual: 0 },

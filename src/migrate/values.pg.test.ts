@@ -111,7 +111,10 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-/** Placeholder for U+0000, which the stand-in cannot store because it keeps its rows in PostgreSQL. */
+/**
+ * Placeholder for U+0000, which the simulated SQL Server cannot store because it keeps its rows in
+ * PostgreSQL.
+ */
 const nul = '\ue000';
 
 let fixture: Awaited<ReturnType<typeof openMigrationFixture>>;

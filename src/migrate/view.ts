@@ -169,7 +169,8 @@ export const readMigration = async (db: Db, name: string): Promise<MigrationView
   );
   const jws = certificates[0]?.certificate;
   const certificate = jws === undefined ? undefined : certificateIn(jws);
-  // After a later copy or a failed validation, the last certificate no longer describes the current state.
+  // After a later data copy or a failed validation, the last certificate no longer describes the migration's
+  // current state.
   const current = row.state === 'proven' || row.state === 'switched' ? certificate : undefined;
   const staged = (source: string) =>
     addLosses(...(journal.get(source)?.ranges ?? []).map((range) => range.losses));

@@ -43,7 +43,7 @@ export const trainRun: RunKind<Input> = {
   docs,
 };
 
-/** Monitors a model, and queues retraining if there is a reason. */
+/** Monitors a model, and queues retraining if the monitoring result asks for it. */
 export const monitorRun: RunKind<Input> = {
   name: monitorKind,
   input,

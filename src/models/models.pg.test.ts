@@ -98,7 +98,7 @@ describe('champion and challenger roles', () => {
     expect(promoted.body.champion?.number).toBe(2);
     expect((await post('rollback', { reason: 'Engano' })).body.champion?.number).toBe(1);
     expect((await post('rollback', { reason: 'Engano' })).status).toBe(409);
-    // A rollback that names the champion is safe to retry after a lost response.
+    // A rollback request that names the champion it replaces is safe to retry after a lost response.
     const third = await givenVersion(desk.db, { months: 8 });
     for (const version of [second, third]) await put(version);
     for (const back of [

@@ -47,7 +47,8 @@ test('detects a shock once outcomes mature and retrains, over a 24-month portfol
     reasons.push(asOf);
     const { version, role } = await learn(asOf);
     if (role !== 'challenger') continue;
-    // Compare with the champion on all applicants, with explored ones representing the refused.
+    // Compare with the champion on all applicants. Those approved below the cut-off for exploration represent
+    // the refused ones.
     const comparison = (await monitorModel(deps, model, { asOf }))?.report.comparison;
     const { champion, challenger, error = 1 } = comparison ?? {};
     const gain = (challenger?.auc ?? 0) - (champion?.auc ?? 1);
@@ -55,11 +56,11 @@ test('detects a shock once outcomes mature and retrains, over a 24-month portfol
     await decide(version);
     learned.push({ asOf, ranksBetter: gain > 2 * error });
   }
-  // The shock is in November 2025. That month's last contracts start in December and mature in June; those of
-  // the next month, which confirms it, mature in July.
+  // The default rate jumps in November 2025. The last contracts from that month's applications start in
+  // December and mature in June. Those from the next month, which confirms the jump, mature in July.
   expect(reasons[0]).toBe('2026-08-01');
-  // The first successor ranks as well as the champion, which the gate accepts with a better calibration. The second has
-  // seen enough outcomes after the shock to rank better.
+  // The first retrained version ranks only as well as the champion, and passes the gate by its better
+  // calibration. The second has seen enough outcomes after the jump in defaults to rank better.
   expect(learned).toEqual([
     { asOf: '2026-08-01', ranksBetter: false },
     { asOf: '2026-12-01', ranksBetter: true },

@@ -51,7 +51,7 @@ describe('API authentication', () => {
     const open = all.filter((operation) => operation.open).map(({ path }) => path);
     expect([...new Set(open)].sort()).toEqual([
       '/.well-known/jwks.json',
-      // Public, so that it can report that there is no session.
+      // `/session` is public, so that it can tell a caller who is not signed in that there is no session.
       '/session',
       '/session/end',
       `/v1/objects/${order.orderKey}`,

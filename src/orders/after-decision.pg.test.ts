@@ -30,7 +30,10 @@ const anyOne = [{ power: '*', signers: [{ diretor: 1 }] }];
 
 let desk: ChangingDesk;
 let folder: string;
-/** Companies in which A signs alone: at once, or only after a review. */
+/**
+ * Two companies in which person A signs alone. Orders of `plain` are decided at once, and those of `reserved`
+ * only after a review.
+ */
 let plain: string;
 let reserved: string;
 

@@ -11,8 +11,8 @@ type EndedOrder = {
 };
 
 /**
- * Cancels or abandons an open order and posts its message. Decided orders are unchanged. Returns whether the
- * order was still open.
+ * Ends an undecided order as cancelled or abandoned, and posts the message that announces it. Decided orders
+ * are unchanged. Returns whether the order was still undecided.
  */
 export const endWithoutVerdict = async (
   { clock, ...outbox }: OutboxDeps & { clock: () => Date },

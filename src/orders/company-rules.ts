@@ -46,7 +46,7 @@ export const companyRules = async (
     found.operators,
     facts.contacts,
   );
-  // No order is being decided here: the caller fills in the amount.
+  // Drop `openAmount`: no order is being decided here, and the caller supplies the amount.
   const { openAmount: _open, ...act } = input.act;
   return {
     document: company,

@@ -39,7 +39,8 @@ const companyParams = z.object({
   cnpj: z
     .string()
     .overwrite(plainDocument)
-    // A `pattern` in the API description would make generated clients refuse the punctuation.
+    // Use `refine`, because a `pattern` in the OpenAPI document would make generated clients reject a
+    // punctuated CNPJ.
     .refine((text) => /^[0-9A-Z]{12}\d{2}$/.test(text), 'expected a CNPJ of 14 characters')
     .describe('With or without punctuation. Write its slash as `%2F`.'),
 });

@@ -16,7 +16,10 @@ export type PersonsOrder = {
   kept: { ground: 'open' | 'legal_hold' | 'retention'; until: Date | null } | null;
 };
 
-/** Scans every table that the catalogue ties to an order, evidence included. Erasures are rare, and may take that long. */
+/**
+ * SQL for the orders that mention a CPF. It scans every table that the data catalogue links to an order,
+ * including evidence. A slow scan is acceptable, because erasures are rare.
+ */
 const ordersSql = (cpf: string): string => {
   const selects = cataloguedTables().flatMap(({ table, order, erased }) => {
     const mentions = erased.map((column) => mentionSql(column, { cpf, aliases: [] }));
@@ -60,15 +63,18 @@ const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrd
     : { ground: 'retention', until: row.excluir_em };
 };
 
-/** How many files await their removal, and how many stay because something else has them too. */
+/**
+ * The number of files that await deletion (`released`), and the number kept because another order or a
+ * mandate also uses them (`shared`).
+ */
 export type OrderFiles = { readonly released: number; readonly shared: number };
 
 const papersSql = `SELECT hash_sha256 AS sha256, hash_sha256 IS NOT DISTINCT FROM e.pedido->'contract'->>'sha256' AS is_contract
   FROM papeis_assinados JOIN envelopes e USING (envelope_id) WHERE envelope_id = ANY ($1)`;
 
 /**
- * The files that outlive a person's deleted orders and mandate entries.
- * @param orders those to count as deleted already, for a dry run
+ * Counts the files that remain stored after a person's orders and mandate entries are deleted. @param orders
+ * orders to treat as already deleted, for a dry run
  */
 export const filesOfPerson = async (
   db: Pool,
@@ -86,7 +92,10 @@ export const filesOfPerson = async (
   return rows[0] ?? { released: 0, shared: 0 };
 };
 
-/** Records that these orders' files are about a person. Deleting an order does so only for its participants and signers. */
+/**
+ * Records that these orders' files concern the given person. Deleting an order records this only for the
+ * order's participants and signers.
+ */
 export const rememberFiles = async (
   db: Pool,
   personId: string,
@@ -148,7 +157,7 @@ export const eraseStoredMessages = async (db: Pool, store: Store, cpf: string): 
   const held = new Set(await areasOnLegalHold(db));
   for (const key of await Array.fromAsync(store.list(storedBodyFolder), (object) => object.key)) {
     const body = await readText(store, key).catch((error: unknown) => {
-      // A lifecycle rule removed it after it was listed.
+      // A bucket lifecycle rule removed the object after it was listed.
       if (error instanceof ObjectNotFoundError) return '';
       throw error;
     });

@@ -2,8 +2,9 @@
 const ordersPerStep = 100;
 
 /**
- * Decay time constant: after this long, an order counts about a third. A longer one would rank an area with
- * steady traffic behind a flood that has just begun.
+ * Decay time constant: after this long, an order has about a third of its initial weight. With a larger
+ * constant, a bank department (area) with steady traffic would rank behind one that has just begun to flood
+ * the queue.
  */
 const decayMs = 10_000;
 

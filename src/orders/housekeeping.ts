@@ -69,7 +69,7 @@ export const removeExpired = async ({
   messages: number;
   partnerChanges: number;
 }> => {
-  // A restored database may lack a legal hold.
+  // Delete nothing until a restored database is reconciled, because the restore may have lost a legal hold.
   if (await awaitsReconciliation(db))
     return { idempotencyKeys: 0, orders: 0, messages: 0, partnerChanges: 0 };
   const now = clock();

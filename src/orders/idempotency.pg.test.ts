@@ -167,7 +167,8 @@ describe('a repeated Idempotency-Key', () => {
     const late = await placeOrder(
       {
         ...desk.parts.orders,
-        // Let the duplicate request complete while this one is fetching the area's standards.
+        // Let the duplicate request complete while this request is still fetching reference data from the
+        // partner.
         partners: {
           ...desk.parts.partners,
           domains: async (call) => {

@@ -177,8 +177,8 @@ describe('query plans with 10,000 orders', () => {
       `INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)
        SELECT 'msg_' || n, 'A' || (n % 20), 'ord_' || n, 't', '{}', now() FROM generate_series(1, 10000) n`,
     );
-    // Wait for older transactions in any database. Until they end, the rows cannot be returned, and the
-    // planner may pick any index.
+    // Wait for older transactions in any database to end. Until then, `readMessages` cannot return the new
+    // rows, and the planner may pick any index.
     await transactionsOver(explained.pool);
     await explained.pool.query('ANALYZE mensagens');
     explained.plans();

@@ -40,7 +40,7 @@ export const partiesOf = (request: Pick<OrderRequest, 'requester' | 'guarantors'
     role: index === 0 ? 'requester' : 'guarantor',
   }));
 
-/** A snapshot of the area's parameters at the time the order was placed. */
+/** A snapshot of the parameters of the order's bank department (area), taken when the order was placed. */
 export type OrderTerms = Pick<
   AreaParameters,
   | 'product'
@@ -80,7 +80,8 @@ export type Participant = {
   email: string | null;
   phone: string | null;
   /**
-   * True if a reservation blocks the person for this act. They remain a representative, but are not enabled.
+   * True if a restriction on the person (a reservation) bars them from this act. They remain a
+   * representative, but `enabled` is false.
    */
   reserved: boolean;
   /** True if the person may sign this order: they are in office and not blocked. */
@@ -129,8 +130,8 @@ export type OpenOrder = {
 };
 
 /**
- * Returns the retry delay of an order that waits for a partner. A recovered partner resumes its orders
- * directly (`resumeWaiting`), so these retries cover what the circuit breaker misses: a failure for one
+ * Returns the retry delay of an order that waits for a partner. When a partner's circuit breaker closes, its
+ * orders resume at once (`resumeWaiting`), so these retries cover only the other cases: a failure for one
  * company, or a breaker in another process. Persistent failures are retried less often.
  */
 export const secondsToNextAttempt = (attempts: number): number =>

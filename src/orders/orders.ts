@@ -72,8 +72,9 @@ export const placeOrder = async (
   } catch (error) {
     // A caller who has lost access to the area must not get the replayed response either.
     if (error instanceof Problem && error.type === 'forbidden') throw error;
-    // Look up a stored response only after a failure, which saves a query for every new order. A retry always
-    // fails: on its key, or earlier if a partner is down or the standards have changed.
+    // Look up a stored response only after a failure, which saves a query for every new order. A repeated
+    // request always reaches this point: its idempotency key is already in use, or it fails earlier because a
+    // partner is down or the validation rules have changed.
     const answered = key && (await previousResponse(deps.db, key, deps.clock()));
     if (answered) return { ...answered, replayed: true };
     throw error;

@@ -44,7 +44,8 @@ const injectFault = (fault: FaultInput): Disposable & { end: () => void } => {
 
 const askedFor = (key: string) => desk.sandbox.calls.snapshot(demo(key).company.cnpj).company;
 
-// Must run first, because standards are cached for minutes once they have been read.
+// Must run first, because an area's parameters and the reference data are cached for minutes once they have
+// been read.
 describe('unavailable area standards', () => {
   it.each([
     ['domains', 'CRD01'],

@@ -166,7 +166,7 @@ const loadedOrder = (orderKey: string, row: OpenOrderRow): LoadedOrder => ({
     wait: row.motivo_espera,
   },
   evidence: row.evidencias.map((item) => ({ ...item, receivedAt: new Date(item.receivedAt).toISOString() })),
-  // Newest first, so that a later review of the same doubt overrides an earlier one.
+  // Newest first, so that a later answer to the same review question overrides an earlier answer.
   settlements: (row.acertos ?? []).reverse().flat(),
   reviews: row.revisoes,
 });
@@ -207,7 +207,7 @@ export const insertEvidence = batched<Pool, { orderKey: string; items: readonly 
   },
 );
 
-/** Keeps responses as evidence in the transaction that uses them. */
+/** Stores partner responses as evidence, within the caller's transaction. */
 export const appendEvidence = async (
   tx: Tx,
   orderKey: string,

@@ -2,13 +2,13 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { isStorableText } from '../shared/storable-text.ts';
 import { type PartnerName, partnerNames } from './contract.ts';
 
-/** Wildcard subject for events without a usable key. */
+/** Stored instead of a CPF or CNPJ for an event without a usable key. It matches every person and company. */
 const everyone = '*';
 
 /** Strips punctuation, so that `12.345.678/0001-95` and `12345678000195` are the same company. */
 const plain = (document: string): string => document.replaceAll(/[./-]/g, '');
 
-/** A key may be JSON text: a string in its quotes, or a record with one field. */
+/** Unwraps an event key that is JSON text: a quoted string, or an object with one field. */
 const unwrapped = (key: string): string | undefined => {
   if (!/^["{]/.test(key)) return key;
   try {
@@ -36,8 +36,8 @@ const documentsOf = (key: string | null): string[] => {
 const isPartner = (name: string): name is PartnerName => partnerNames.some((each) => each === name);
 
 /**
- * Records the subjects of a stream's events, by their keys, if the stream is named after a partner. That partner's
- * earlier responses about them count as expired from then on. `at` is the database's time.
+ * If an event stream is named after a partner, records the CPFs and CNPJs in its event keys as changed. That
+ * partner's earlier responses about them count as expired from then on. `at` is the database's time.
  */
 export const recordChanges = async (
   tx: Tx,

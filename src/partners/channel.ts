@@ -18,7 +18,10 @@ export type Channel = {
     call: Call,
     read: (reply: Reply) => T,
   ): Promise<PartnerResult<T>>;
-  /** One measured call that may send several requests, each with its own retries and timeout. */
+  /**
+   * Runs one partner call that may send several requests. Metrics count it as one call, but each request has
+   * its own retries and timeout.
+   */
   converse<T>(
     operation: string,
     call: Call,
@@ -40,8 +43,8 @@ export type ChannelDeps = ExchangeDeps & {
 const tracer = trace.getTracer('lastro.partners');
 
 /**
- * Rebuilds a reply from recorded evidence. The status is inferred: only a "not found" 404 has the expected
- * `codigo`.
+ * Rebuilds a partner's reply from recorded evidence, which has no HTTP status. The status is 404 if the
+ * body's `codigo` is the request's "not found" code, and 200 otherwise.
  */
 const replyAgain = (exchange: Exchange, { raw, sha256, receivedAt }: RecordedResult): Reply => {
   const json: unknown = JSON.parse(raw);

@@ -24,7 +24,10 @@ export const partnerConnections = (
   );
 };
 
-/** One address and one fixed token for all partners. */
+/**
+ * Builds the connection that all partners share: a URL, an optional second URL and an optional fixed bearer
+ * token.
+ */
 export const sharedConnection = (
   url: string,
   secondUrl: string | undefined,

@@ -28,7 +28,10 @@ export type PartnerResult<T> = {
   readonly fromCache: boolean;
   /** The address that responded. Set only if the partner has a second address. */
   readonly address?: string;
-  /** True if the result has only stored records, because the partner that completes them did not respond. */
+  /**
+   * True if the result has only Lastro's stored records, because the partner that supplies the remaining
+   * records did not respond.
+   */
   readonly isPartial?: boolean;
 };
 
@@ -50,15 +53,15 @@ export type Call = {
   /** Passed on as `X-Request-Id`. */
   readonly requestId: string;
   /**
-   * The area and flow to which the call's cost and latency are attributed. Absent for data shared by all
-   * areas.
+   * The bank department (area) and the kind of work (`flow`) to which the call's cost and latency are
+   * attributed. Absent for data shared by all areas.
    */
   readonly account?: CallAccount;
   /** Aborts the call. The signal's reason is thrown instead of `PartnerUnavailable`. */
   readonly signal?: AbortSignal;
   /**
-   * The companies that the query concerns. A source that stores contacts per company prefers those of these
-   * companies.
+   * The companies that the query concerns. If a person's contact details are stored per company, the details
+   * stored for these companies are preferred.
    */
   readonly companies?: readonly string[];
   /**
@@ -92,8 +95,8 @@ const powersWithAmount = new Set([
 ]);
 
 /**
- * Whether every act of a power involves an amount, in which case omitting the amount must not bypass a
- * ceiling.
+ * Whether every act under a power involves an amount. If so, an order must not bypass an amount limit by
+ * omitting its amount.
  */
 export const hasAmount = (power: { key: string; hasAmount?: boolean | undefined }): boolean =>
   power.hasAmount === true || powersWithAmount.has(power.key);
@@ -102,21 +105,30 @@ export const hasAmount = (power: { key: string; hasAmount?: boolean | undefined 
 export type Precedence = {
   /** Ids of free-text clauses that replace the other permitting rules for the acts that they cover. */
   clauses: string[];
-  /** The rules under which a group with sub-delegates may sign. `limitedGroup` is its copy with the rule's limits. */
+  /**
+   * For each group whose members have sub-delegates, the rules under which the group may sign. `limitedGroup`
+   * is the id of a copy of the group that carries the rule's limits.
+   */
   delegators: { group: string; rule: string; limitedGroup?: string }[];
 };
 
 export type Representative = {
-  /** CPF, or CNPJ if `company`. A company that signs under two sets of rules appears again, with `#` and a number. */
+  /**
+   * A CPF, or a CNPJ if `company` is set. A company that signs under two sets of rules is listed a second
+   * time, with `#` and a number appended to its CNPJ.
+   */
   document: string;
   name: string;
   /** A company that signs through its own representatives, under the rules that are `for` it. */
   company?: true;
-  /** The instants at which a stored mandate revokes the representative's grants. Only the wording depends on them. */
+  /**
+   * The instants at which a stored mandate revokes the representative's powers. They affect only the
+   * explanation text, not the decision.
+   */
   revokedAt?: string[];
   /**
-   * The representative's reservations. `usedCents` is null here, because Lastro computes the usage of period
-   * limits.
+   * The restrictions on the representative, such as amount limits or a suspension. `usedCents` is null here,
+   * because Lastro computes the usage of period limits.
    */
   reservations: Reservation[];
 };
@@ -143,9 +155,12 @@ export type CompanyPowers = {
   groupNames?: Record<string, string>;
   /** Conditions that the rules name in `needs` and `unless`, such as a board's approval. */
   facts?: Fact[];
-  /** Approvals on record, which answer open facts for the orders that they cover. */
+  /**
+   * Recorded approvals. For the orders that an approval covers, it supplies the value of a fact that is
+   * otherwise unknown.
+   */
   approvals?: Approval[];
-  /** The source has no record of the company. */
+  /** Set if the system that was queried has no record of the company. */
   isUnknown?: true;
   /** Stored mandates only: the CNPJ of the company whose record has each group, by the group's id. */
   grantors?: Record<string, string>;
@@ -176,18 +191,27 @@ export type Approval = ApprovalTerms &
         settlement: unknown;
         review: string;
         reviewer: string;
-        /** The reviewer's other subject ids, if any are known. */
+        /** Other user ids (token subjects) of the same reviewer, if any are known. */
         aliases?: string[] | undefined;
         reviewerName: string | null;
         reviewedAt: string;
-        /** The second person who approved `maxCents`, and the ceiling without that approval. */
+        /**
+         * Set if a second person approved a higher `maxCents`: who approved it, and the amount limit without
+         * that approval (`fromCents`).
+         */
         raised?: { by: string; aliases?: string[] | undefined; fromCents: number } | undefined;
       }
   );
 
-/** Approvals that are stored in Lastro and added to any source's answer. */
+/**
+ * Provides the approvals stored in Lastro. They apply in addition to the signing powers from a partner or a
+ * stored mandate.
+ */
 export type ApprovalSource = {
-  /** `parties` are CNPJs and CPFs. Newest first; a party without approvals is absent. */
+  /**
+   * Returns each party's approvals, newest first. `parties` are CNPJs and CPFs; a party without approvals is
+   * absent from the result.
+   */
   approvals(parties: readonly string[], call: Call): Promise<PartnerResult<Record<string, Approval[]>>>;
   /** True if the representatives of stored mandates are looked up in Lastro's own database. */
   storesPeople?: boolean;
@@ -218,8 +242,8 @@ export type CivilRecord = PersonContact & {
   birthdays: { sixteenth: string; eighteenth: string } | null;
   emancipated: boolean;
   /**
-   * Legal capacity, regardless of age. `assisted` signs together with the assistants, and `represented`
-   * cannot sign.
+   * Legal capacity, regardless of age. An `assisted` person signs together with the people in `assistants`,
+   * and a `represented` person cannot sign.
    */
   capacity: 'full' | 'assisted' | 'represented' | null;
   /** CPFs of the parents, the guardian or the curator who sign with the person. */

@@ -19,7 +19,10 @@ export type Exchange = {
   readonly idempotencyKey?: string;
   readonly notFound?: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Present for an adapter's request: the 4xx statuses that it reads itself. Its responses may be empty. */
+  /**
+   * Set only for requests made by a partner adapter: the 4xx statuses that the adapter handles itself.
+   * Responses to such requests may be empty.
+   */
   readonly allow?: readonly number[] | undefined;
   /** Set to skip parsing the response as JSON. */
   readonly text?: boolean | undefined;
@@ -39,7 +42,10 @@ export type Reply = {
   readonly receivedAt: string;
 };
 
-/** The largest body that is read. The largest legitimate response (500 people, 200 rules) is about a tenth of it. */
+/**
+ * Maximum size of a response body. The largest legitimate response (500 people, 200 signing rules) is about a
+ * tenth of this size.
+ */
 export const maxResponseBytes = 4 * 1024 * 1024;
 
 /** Parses `Retry-After` from seconds into milliseconds. The date form is ignored. */
@@ -130,8 +136,8 @@ export type ExchangeDeps = {
 };
 
 /**
- * Resolves a request's URL. An adapter must stay below the base URL, so that a next-page link cannot send the
- * credentials elsewhere.
+ * Resolves a request's URL. A URL requested by an adapter must be under the partner's base URL, so that a
+ * next-page link cannot send the credentials elsewhere.
  */
 const addressOf = ({ partner, baseUrl }: ExchangeDeps, { path, allow }: Exchange): string => {
   const address = path.startsWith('/') ? `${baseUrl.replace(/\/+$/, '')}${path}` : path;

@@ -27,7 +27,7 @@ export const areaSchema = z
       z.object({
         poder: z.string().min(1),
         consulta_poderes: z.boolean(),
-        // Default to fiança, the guarantee with the stricter requirements.
+        // Default to fiança (surety), which has stricter requirements than the other kind of guarantee, aval.
         garantia: z.enum(['fianca', 'aval']).default('fianca'),
       }),
     ),
@@ -58,21 +58,25 @@ export const areaSchema = z
     name: area.nome_area,
     costCentre: area.centro_custo,
     active: area.ativa,
-    /** The `act.product` of the quorum contract, or null if the area has no specific product. */
+    /**
+     * The product sent as `act.product` in quorum requests, or null if the bank department (area) has no
+     * specific product.
+     */
     product: area.produto,
     platforms: area.plataformas,
     signatureMethods: area.meios_assinatura,
     requesterTypes: area.tipos_requisitante,
     /**
-     * The powers that the area may use. If `consultsPowers` is false, the request declares the
-     * representatives and signing rules. `guarantee` is the kind of guarantee that guarantors give.
+     * The signing powers that the bank department (area) may use. If `consultsPowers` is false, the order
+     * request itself declares the representatives and signing rules. `guarantee` is the kind of guarantee
+     * that guarantors give.
      */
     powers: area.poderes.map(({ poder, consulta_poderes, garantia }) => ({
       power: poder,
       consultsPowers: consulta_poderes,
       guarantee: garantia,
     })),
-    /** The power that a guarantor company needs; absent: `sign_guarantee`. */
+    /** The signing power needed to sign for a company that acts as guarantor. Default: `sign_guarantee`. */
     ...(area.poder_garantidor ? { guarantorPower: area.poder_garantidor } : {}),
     /**
      * Amount limits, both inclusive; null means no limit. If `required`, an order without an amount is
@@ -87,11 +91,11 @@ export const areaSchema = z
     /** Maximum number of representatives that one request may declare. */
     maxRepresentatives: area.maximo_representantes,
     /**
-     * Maximum age of a powers or registry response that may be reused. 0 means that it is always fetched
-     * again.
+     * Maximum age at which a stored response of the powers service or the operator registry may be reused. 0
+     * means that it is always fetched again.
      */
     evidenceMaxAgeSeconds: area.idade_maxima_evidencia_segundos,
-    /** How long an order may stay undetermined before it fails with `undetermined`. */
+    /** How long an order may wait for a quorum decision before it fails with the reason `undetermined`. */
     undeterminedLimitSeconds: area.limite_indeterminado_segundos,
     /** How long an order with quorum may await signatures before it expires; absent: it never expires. */
     ...(area.prazo_assinatura_segundos ? { signingLimitSeconds: area.prazo_assinatura_segundos } : {}),
@@ -100,14 +104,14 @@ export const areaSchema = z
     evidenceRetentionDays: area.retencao_evidencia_dias,
     callbackAllowed: area.permite_callback,
     notifyParticipants: area.notifica_participantes,
-    /** E-mail address for notifying the area of refused orders, or null for none. */
+    /** E-mail address at which the bank department (area) is notified of refused orders, or null for none. */
     refusalEmail: area.email_recusas ?? null,
   }));
 
-/** An area's standards and legal limits. */
+/** The settings and legal limits that apply to the orders of one bank department (area). */
 export type AreaParameters = z.output<typeof areaSchema>;
 
-/** Fetches one area's parameters; null if the partner has no such area. */
+/** Fetches the parameters of one bank department (area); null if the parameters service does not know it. */
 export const fetchParameters = (
   channel: Channel,
   areaId: string,

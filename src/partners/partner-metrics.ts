@@ -13,8 +13,8 @@ export type PartnerMetrics = {
 const gaugeValues: Record<BreakerState, number> = { closed: 0, half_open: 1, open: 2 };
 
 /**
- * How long a rejection streak is reported, so that a process that no longer calls a partner does not keep its
- * alert firing.
+ * How long the count of consecutive rejected calls is reported after the last rejection, so that a process
+ * that no longer calls a partner does not keep the alert firing.
  */
 const rejectionsKeptMs = 15 * 60_000;
 

@@ -79,7 +79,9 @@ export {
  * response.
  */
 export type Partners = {
-  /** Returns an area's parameters, or null if the partner has no such area. */
+  /**
+   * Returns the parameters of a bank department (area), or null if the parameters service does not know it.
+   */
   parameters(areaId: string, call: Call): Promise<PartnerResult<AreaParameters | null>>;
   domains(call: Call): Promise<PartnerResult<ReferenceData>>;
   /**
@@ -90,13 +92,14 @@ export type Partners = {
   /** Returns people's contact details, in any order. Unknown people are omitted. */
   people(documents: readonly string[], call: Call): Promise<PartnerResult<PersonContact[]>>;
   /**
-   * Returns the civil records of people who sign for themselves, and of their spouses and assistants, in any
-   * order. Unknown people are omitted. Never cached, because the verdict depends on it.
+   * Returns the civil records of people who sign on their own behalf, and of their spouses and legal
+   * assistants, in any order. Unknown people are omitted. Never cached, because the quorum decision depends
+   * on these records.
    */
   civilRecords(documents: readonly string[], call: Call): Promise<PartnerResult<CivilRecord[]>>;
   /**
-   * Returns one operator per document, in input order. Someone missing from the registry is inactive and has
-   * no access.
+   * Returns one online banking operator record per CPF in `documents`, in input order. A person missing from
+   * the operator registry is returned as inactive and without account access.
    */
   registry(
     input: { company: string; documents: readonly string[] },
@@ -132,11 +135,14 @@ export type PartnersDeps = {
    * resumed.
    */
   readonly onStateChange?: (partner: PartnerName, state: BreakerState) => void;
-  /** Called after each partner call, but not for responses served from the cache or evidence. */
+  /**
+   * Called after each partner call, but not for responses served from the cache or replayed from stored
+   * evidence.
+   */
   readonly onCall?: (call: FinishedCall) => void;
   /**
-   * Returns the time of a partner's latest change event for any of the documents. Absent if partners send no
-   * events.
+   * Returns the time of a partner's latest change event for any of these CPFs or CNPJs. Absent if partners
+   * send no events.
    */
   readonly changedAt?:
     | ((partner: PartnerName, documents: readonly string[]) => Promise<Date | null>)
@@ -155,8 +161,8 @@ export type OpenPartners = Partners & {
 const minute = 60_000;
 
 /**
- * Parameters, reference data, contacts and names change rarely, so they are cached. Powers and operators
- * determine verdicts, so they never are.
+ * Parameters, reference data, contacts and company names change rarely, so they are cached. Signing powers
+ * and account operators determine quorum decisions, so they are never cached.
  */
 const cacheRules = {
   parameters: {
@@ -191,7 +197,8 @@ const openAddress = (
       ),
       health: healthCheckOf(partner, connection),
       onCall: deps.onCall,
-      // Only the first address reports the partner's breaker state.
+      // Only the circuit breaker of the primary URL is reported as the partner's state, not that of the
+      // fallback URL.
       metrics: isSecond ? { ...metrics, breakerState: () => {} } : metrics,
       onStateChange: (state) => {
         const address = isSecond ? 'second' : 'first';
@@ -218,7 +225,10 @@ const unconfigured = (metrics: PartnerMetrics, partner: PartnerName): Channel =>
   return { ask: refuse, converse: refuse, state: () => 'closed', close: async () => {} };
 };
 
-/** The channel to a partner. While the breaker of its first address is open, its second address is used if it has one. */
+/**
+ * The channel to a partner. While the circuit breaker of the primary URL is open, it uses the fallback URL,
+ * if there is one.
+ */
 const openPartner = (deps: PartnersDeps, metrics: PartnerMetrics, partner: PartnerName): Channel => {
   const { baseUrl, token } = deps;
   const connection =
@@ -286,7 +296,8 @@ export const openPartners = (deps: PartnersDeps): OpenPartners => {
     input: Input<Name>,
     call: Call,
   ): Promise<PartnerResult<Value<Name>>> => {
-    // Evidence is read in the form in which it was stored, even if an adapter was added or removed since.
+    // Parse a response stored as evidence in its original format (adapter or built-in protocol), even if an
+    // adapter was added or removed since.
     if (call.recorded && isAdapterEvidence(call.recorded))
       return responseOfEvidence(operation, input, call.recorded);
     const adapter: PartnerAdapter<Name> | undefined = call.recorded ? undefined : deps.adapters?.[operation];
@@ -294,8 +305,8 @@ export const openPartners = (deps: PartnersDeps): OpenPartners => {
     return adapter ? callAdapter(channel, adapter, input, call) : builtIn[operation](channel, input, call);
   };
   /**
-   * Calls an operation through the cache. `documents` are the query's subjects, used for the cache key and
-   * for invalidation by events.
+   * Calls an operation through the cache. `documents` identify what is being queried (such as CPFs or CNPJs),
+   * for the cache key and for invalidation by change events.
    */
   const cached = <Name extends keyof typeof cacheRules>(
     operation: Name,

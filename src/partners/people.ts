@@ -85,7 +85,8 @@ const birthday = (born: string, age: number): string => {
 
 const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
   const { cpf, data_nascimento: born, estado_civil: status, regime_bens: regime } = given;
-  // If a record lists the person as their own assistant or spouse, treat that relative as unknown.
+  // If a record lists the person as their own legal assistant or spouse, treat the assistants or the spouse
+  // as unknown.
   const assistants = given.assistentes?.includes(cpf) ? null : given.assistentes;
   const spouse = given.conjuge === cpf ? null : given.conjuge;
   return {
@@ -105,8 +106,8 @@ const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
 };
 
 /**
- * Fetches the civil records of people who sign for themselves, and of those whom they may need to sign with
- * (`vinculos`).
+ * Fetches the civil records of people who sign on their own behalf, and of the spouses and legal assistants
+ * who may have to co-sign (`vinculos`).
  */
 export const fetchCivilRecords = (
   channel: Channel,

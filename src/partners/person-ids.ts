@@ -2,8 +2,8 @@ import type { Group, Rule } from '../quorum/contract.ts';
 import { isDocumentNumber } from '../quorum/quorum.ts';
 
 /**
- * Fields of groups and rules that refer to people (`people`), and to groups, rules or alternatives
- * (`others`).
+ * Names of the fields in signer groups and signing rules that hold ids: `people` for ids of persons, `others`
+ * for ids of groups, rules or alternatives.
  */
 const people = new Set(['person', 'mandatory', 'notTogether', 'for']);
 const others = new Set(['id', 'group']);
@@ -22,11 +22,11 @@ const mapStrings = (value: unknown, change: (text: string, key: string) => strin
 };
 
 /**
- * Replaces CPFs and CNPJs with opaque ids, as the quorum contract requires. This covers every person
- * (memberships, `mandatory`, `notTogether`), and any group, rule or alternative whose id happens to be a
- * valid CPF or CNPJ, as one in a hundred 11-digit numbers is. Pure; `idOf` must return different ids for
- * different documents. Accepts any shape, because declared rules are validated later by the contract's
- * parser.
+ * Replaces CPFs and CNPJs with opaque ids, as the quorum contract requires. This covers every reference to a
+ * person (memberships, `mandatory`, `notTogether`), and any group, rule or alternative whose id happens to be
+ * a valid CPF or CNPJ (1% of all 11-digit numbers are). The function is pure; `idOf` must return different
+ * ids for different CPFs or CNPJs. It accepts any shape, because rules declared in a request are validated
+ * later by the contract's parser.
  */
 export const withPersonIds = (
   { groups, rules }: { groups: readonly unknown[]; rules: readonly unknown[] },

@@ -8,8 +8,9 @@ import { amount } from './money.ts';
  * amounts ("válida até 2026-12-31", "até 200000.00"); the contract uses half-open ranges of instants and
  * cents.
  *
- * Restrictions are parsed strictly. An unknown field in a reservation or rule might restrict it, so the item
- * is marked for review (kind `other`, coverage `unknown`) instead of being read without that field.
+ * Signing rules and restrictions on a representative (reservations) are parsed strictly. An unknown field
+ * might limit who can sign, so the rule or restriction is marked for review (coverage `unknown`, kind
+ * `other`) instead of being read without that field.
  */
 
 const openDate = z.string().refine(isLocalDate, 'expected a date such as "2026-12-31"').nullish();
@@ -110,7 +111,8 @@ const reservationSchema = z.discriminatedUnion('tipo', [
 ]);
 
 /**
- * Parses a reservation. One that cannot be read with certainty becomes kind `other` and applies to every act.
+ * Parses a restriction on a representative (ressalva). If it cannot be parsed with certainty, it gets the
+ * kind `other` and applies to every act.
  */
 export const readReservation = (given: Record<string, unknown>): Reservation => {
   const parsed = reservationSchema.safeParse(given);
@@ -136,19 +138,22 @@ export const groupSchema = z.object({
         desde: openDate,
         ate: openDate,
         /**
-         * Extension after the term: directors of an S.A. stay until their successors take office (Lei 6.404,
-         * art. 150, § 4).
+         * Extension beyond the term of office: directors of a corporation (S.A.) stay until their successors
+         * take office (Lei 6.404, art. 150, § 4).
          */
         prorrogacao: z.enum(['em_vigor', 'a_confirmar']).nullish(),
         prorrogacao_ate: openDate,
-        /** Shares or quotas. */
+        /** The member's voting weight: the number of company shares or quotas held. */
         peso: z.int().min(0).nullish(),
-        /** The grant that a sub-delegation depends on. */
+        /**
+         * For a sub-delegated power: the group membership from which it was delegated, and on which it
+         * depends.
+         */
         origem: z
           .strictObject({ grupo: z.string(), ...named })
           .refine(isNamedOnce, namedOnce)
           .nullish(),
-        /** Reservations that apply only to this membership. */
+        /** Restrictions that apply only to this membership. */
         ressalvas: z.array(z.record(z.string(), z.unknown())).nullish(),
       })
       .refine(isNamedOnce, namedOnce)
@@ -165,8 +170,10 @@ type Term = Pick<Membership, 'extension'> & {
 };
 
 /**
- * Joins terms that overlap: a mandate renewed before its end counts once, and the contract refuses overlaps.
- * @throws if overlapping terms differ in weight, source or reservations, because neither can be preferred
+ * Merges a member's overlapping terms of office: a mandate renewed before its end counts once, and the quorum
+ * contract rejects overlaps.
+ * @throws if overlapping terms differ in voting weight, delegating membership or restrictions, because
+ * neither term can be preferred
  */
 const joined = (person: string, terms: Term[]): Membership[] => {
   const sorted = terms.toSorted((one, other) => ((one.from ?? '') < (other.from ?? '') ? -1 : 1));
@@ -190,7 +197,7 @@ const joined = (person: string, terms: Term[]): Membership[] => {
   }));
 };
 
-/** A group with its memberships, by CPF. */
+/** Converts a signer group to the quorum contract's format, with members identified by CPF. */
 export const readGroup = (given: z.output<typeof groupSchema>): Group => {
   const terms = new Map<string, Term[]>();
   for (const member of given.membros) {
@@ -226,7 +233,8 @@ const alternativeSchema = z
       .default([]),
     contagem: z.enum(['pessoas_distintas', 'por_exigencia']).default('pessoas_distintas'),
     obrigatorios: z.array(z.string()).default([]),
-    // "The president together with another director" takes two people, unless the service says otherwise.
+    // By default, mandatory signers do not count towards group minimums: "the president together with another
+    // director" takes two people.
     obrigatorios_contam: z.boolean().default(false),
     nao_juntos: z.array(z.tuple([z.string(), z.string()])).default([]),
     exceto_solicitante: z.boolean().default(false),
@@ -257,7 +265,7 @@ const ruleSchema = z
     leitura: z.enum(['completa', 'nao_estruturada']),
     poder: z.string().min(1),
     exceto_poderes: keys,
-    /** The CNPJ of the representative whose own representation this rule governs. */
+    /** If a representative is itself a company and this rule says who signs for that company: its CNPJ. */
     representada: z.string().nullish(),
     /** Facts that lift a prohibition. */
     salvo: keys,
@@ -277,8 +285,8 @@ const ruleSchema = z
   .refine(({ efeito, salvo }) => efeito === 'veda' || salvo.length === 0)
   .transform((given): Rule => {
     const permits = given.efeito === 'permite';
-    // The contract cannot express a forbidding rule with combinations (a partial prohibition) or a permitting
-    // rule without any, so both need a review.
+    // The quorum contract cannot express a forbidding rule that lists signer combinations (a partial
+    // prohibition), or a permitting rule that lists none, so both need a review.
     const readable = given.leitura === 'completa' && permits === given.combinacoes.length > 0;
     return {
       id: given.id,
@@ -301,8 +309,9 @@ const ruleSchema = z
 const ruleHeadSchema = z.object({ id: z.string().min(1), versao: z.int().min(0) });
 
 /**
- * Parses a rule. One that cannot be read with certainty gets coverage `unknown` and applies unconditionally
- * to the requested power. If its effect is also unknown, it is treated as forbidding, the safer choice.
+ * Parses a signing rule. If it cannot be parsed with certainty, it gets `coverage: 'unknown'` and applies
+ * unconditionally to the requested power. If its effect (permit or forbid) is also unknown, it is treated as
+ * forbidding, the safer choice.
  * @throws if the rule has no id or version
  */
 export const readRule = (given: Record<string, unknown>, askedPower: string): Rule => {

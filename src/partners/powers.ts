@@ -28,7 +28,10 @@ const powersSchema = z.object({
   ),
   grupos: z.array(groupSchema),
   regras: z.array(anyObject),
-  /** Conditions that rules depend on. `consta`: whether a document on record shows it; null if none does. */
+  /**
+   * Facts that signing rules depend on. `consta`: whether the fact holds according to a document on file;
+   * null if no document says.
+   */
   fatos: z
     .array(
       z.object({
@@ -39,7 +42,7 @@ const powersSchema = z.object({
       }),
     )
     .default([]),
-  /** The sources that the service itself could not reach. */
+  /** The upstream data (groups or rules) that the powers service itself could not fetch. */
   fontes_indisponiveis: z.array(z.enum(['grupos', 'regras'])).default([]),
 });
 
@@ -73,8 +76,8 @@ export const assertConsistent = ({ representatives, groups, rules }: CompanyPowe
 };
 
 /**
- * If the groups source was unavailable, returns empty placeholders for the groups that rules refer to. They
- * are never counted.
+ * If the powers service could not fetch the signer groups, returns an empty placeholder for each missing
+ * group that a rule refers to. Placeholders never count towards a quorum.
  */
 const standIns = (
   groups: readonly Group[],

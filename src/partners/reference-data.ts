@@ -29,7 +29,10 @@ export const referenceDataSchema = z
         key: platform.plataforma_id,
         name: platform.nome_plataforma,
         kind: platform.tipo_plataforma,
-        /** Signers need an active operator with access to an account (bankline). */
+        /**
+         * Whether signers on this platform must be active online banking (bankline) operators with access to
+         * an account.
+         */
         requiresRegistry: platform.exige_cadastro_unico,
       })),
     signatureMethods: meios_assinatura
@@ -41,14 +44,16 @@ export const referenceDataSchema = z
         key: power.poder_id,
         name: power.nome_poder,
         /**
-         * Set if the power always involves an amount, so that an order cannot bypass a ceiling by omitting
-         * it.
+         * Set if the power always involves an amount, so that an order cannot bypass an amount limit by
+         * omitting its amount.
          */
         ...(power.tem_valor ? { hasAmount: true } : {}),
       })),
   }));
 
-/** The valid keys with their names. Only those in force are listed. */
+/**
+ * The keys and names of the valid platforms, signature methods and powers. Only active entries are listed.
+ */
 export type ReferenceData = z.output<typeof referenceDataSchema>;
 
 /** Fetches all reference data at once: it is small and rarely changes. */

@@ -5,7 +5,7 @@ import type { Call, CompanyName, PartnerResult, RegistryOperator } from './contr
 const account = z.object({
   cnpj_titular: z.string(),
   situacao: z.enum(['aberta', 'bloqueada', 'encerrada']),
-  /** What the operator may do; only `transacao` signs. */
+  /** The operator's access level on the account; only `transacao` allows signing. */
   acesso: z.enum(['transacao', 'consulta']),
 });
 
@@ -33,9 +33,9 @@ const registrySchema = z.object({
 const missing = (document: string): RegistryOperator => ({ document, active: false, accountAccess: false });
 
 /**
- * Parses the registry's operators for a company. An account counts only if it is open, allows transactions
- * and belongs to this company, so that an operator of two companies cannot carry access from one to the
- * other.
+ * Parses a company's online banking operators from a registry response. An account gives access only if it is
+ * open, allows transactions and belongs to this company, so that an operator of two companies cannot carry
+ * access from one to the other.
  */
 export const readRegistry = (
   json: unknown,

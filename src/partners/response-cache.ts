@@ -155,7 +155,8 @@ export const openResponseCache = (deps: {
       load: (call: Call) => Promise<PartnerResult<T>>,
       changedAt?: ChangedAt,
     ) => {
-      // Replayed evidence bypasses the cache, so that it is never confused with a current response.
+      // A response replayed from stored evidence bypasses the cache, so that it is never confused with a
+      // current response.
       if (call.recorded) return load(call);
       let answer = pending.get(key) as Promise<PartnerResult<T>> | undefined;
       if (!answer) {

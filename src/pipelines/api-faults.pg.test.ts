@@ -87,10 +87,10 @@ describe('API failures', () => {
       () => false,
       () => {},
     );
-    // A hole is retried only six hours after its last attempt.
+    // An abandoned window (state `hole`) is not retried until six hours after its last attempt.
     expect((await api.run(pipeline)).windows).toHaveLength(1);
     expect(await api.states(pipeline)).toEqual(['hole', 'done']);
-    // Ledger timestamps come from the database's clock, so advance from the real time.
+    // A window's timestamps come from the database's clock, so set the test clock relative to the real time.
     api.fixture.setClock(new Date(Date.now() + 7 * 3_600_000).toISOString());
     const { windows } = await api.run(pipeline).finally(() => api.fixture.setClock('2024-01-03T02:00:00Z'));
     expect(windows[0]).toMatchObject({ state: 'done' });

@@ -30,8 +30,8 @@ export const dueOrChanged = async (
 };
 
 /**
- * Abandons capture sets that silver rejected if the source has changed since, so that a corrected file replaces the
- * faulty one.
+ * If the source has changed since an extraction (capture set) that could not be merged into silver, abandons
+ * that extraction, so that a corrected file replaces the faulty one.
  */
 export const abandonOutdatedSets = async (deps: Deps, pipeline: Pipeline): Promise<void> => {
   const version = await versionOf(deps, pipeline);

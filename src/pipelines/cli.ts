@@ -11,13 +11,13 @@ import type { RunCommandOptions } from './commands/run.ts';
 const load = () => import('./commands/run.ts');
 const loadChanges = () => import('./commands/change.ts');
 
-/** The quarantines that pipelines and streams write. */
+/** The kinds of quarantine table that pipelines and streams write to. */
 export const pipelineQuarantines = [pipelineQuarantine, streamQuarantine];
 
-/** The pipelines' part of `lastro quarantine`. */
+/** Loads the code that `lastro quarantine` uses for pipelines. */
 export const loadPipelineQuarantine = () => import('./commands/quarantine.ts');
 
-/** The pipelines' part of `lastro schedules`. */
+/** Loads the code that `lastro schedules` uses for pipelines. */
 export const loadPipelineSchedules = () => import('./commands/schedules.ts');
 
 /** `lastro pipeline` */

@@ -1,4 +1,5 @@
-// The import path of release 0.1.0. New pipeline files import from 'lastro'.
+// Keeps this import path working for pipeline files written for release 0.1.0. New pipeline files import from
+// 'lastro'.
 export type {
   BaseUrl,
   Cadence,

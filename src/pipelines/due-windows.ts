@@ -14,13 +14,13 @@ import {
   stepsOf,
 } from './definition/windows.ts';
 
-/** Delay after which the next run retries a hole caused by an API failure. */
+/** Delay before a window that was abandoned after API failures (state `hole`) is retried. */
 const holeRetryMs = 6 * hourMs;
 
 /**
- * Why a window is due: it has ended (`due`), was missed (`gap`), was planned but not started (`planned`),
- * failed or lost its run (`retry`), or is a hole to retry (`hole`). `again` reloads a completed window,
- * outside the ledger.
+ * Why a window is due: it has ended (`due`), was missed (`gap`), was planned but not started (`planned`), its
+ * run failed or died (`retry`), or it was abandoned and is now retried (`hole`). `again` reloads a completed
+ * window without changing the interval ledger.
  */
 export type DueReason = 'due' | 'gap' | 'planned' | 'retry' | 'hole' | 'again';
 
@@ -30,7 +30,7 @@ export type DueOptions = {
   readonly now: Date;
   /** Restricts the result to this cadence. */
   readonly cadence?: CadenceName | undefined;
-  /** Includes all holes, even those made by an operator. */
+  /** Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. */
   readonly refill?: boolean | undefined;
 };
 
@@ -39,7 +39,7 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
   const due: DueWindow[] = [];
   for (const { name } of cadencesOf(pipeline)) {
     if (options.cadence !== undefined && options.cadence !== name) continue;
-    // Completed windows are not loaded, since a minutely cadence has half a million per year.
+    // Do not query completed windows, since a minutely cadence has half a million per year.
     const open = {
       pipeline: pipeline.name,
       source: name,
@@ -78,7 +78,8 @@ const missingWindows = async (
   if ('full' in pipeline.windows) {
     const { from, to } = snapshotWindow(stepsOf(pipeline, pipeline.windows), now);
     if (last && last >= to) return [];
-    // A snapshot covers any missed ones, so its window starts where the last one ended.
+    // A full snapshot makes up for any missed snapshots, so its window starts where the previous window
+    // ended.
     return [{ from: last && last < from ? last : from, to, cadence: name, reason: 'due' }];
   }
   const cadence = cadenceNamed(pipeline, name);
@@ -90,15 +91,16 @@ const missingWindows = async (
     .map((window) => ({ ...window, cadence: name, reason: last && window.from < last ? 'gap' : 'due' }));
 };
 
-/** Splits a range into windows of at most `catchUpSpan` steps. */
+/** Splits a range into windows of at most `catchUpSpan` cadence units (minutes, hours or days). */
 const windowsIn = ({ from, to }: Window, pipeline: Pipeline, cadence: Cadence): Window[] =>
   cutRange({ from, to }, stepsOf(pipeline, cadence), cadence.catchUpSpan ?? 366);
 
 export type BackfillRange = Window & { readonly cadence: CadenceName };
 
 /**
- * Returns the windows that backfill a range: its gaps and holes as ledger windows, and its completed parts as
- * `again` windows. For a full list, returns one window per step.
+ * Returns the windows that backfill a range. Missing and abandoned windows are tracked in the interval ledger
+ * as usual; completed parts are reloaded with the reason `again`. For a full snapshot pipeline, returns one
+ * window per hour or day.
  */
 export const backfillWindows = async (
   db: Db,

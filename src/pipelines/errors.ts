@@ -13,7 +13,10 @@ export class PipelineError extends ExpectedError {
   }
 }
 
-/** The data no longer fits the contract, in a column or as a whole, and the contract says to stop. */
+/**
+ * The data violates the pipeline's data contract, in one column or in the table's schema, and the contract
+ * requires the run to stop.
+ */
 export class ContractError extends PipelineError {
   constructor(pipeline: string, message: string, options?: ErrorOptions) {
     // Mask the values, which may be personal data. The quarantine and bronze keep them in full.

@@ -9,8 +9,8 @@ export type Failpoint =
   | 'at-gold-commit'
   | 'after-gold'
   /**
-   * During a plan: after its scratch branch is created, after rows are written to it, and before it is
-   * dropped.
+   * Points in a dry run (`pipeline plan`): after its scratch branch is created, after rows are written to the
+   * branch, and before the branch is dropped.
    */
   | 'after-branch'
   | 'after-scratch'

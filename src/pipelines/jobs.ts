@@ -84,17 +84,21 @@ export const pipelineRetries = { [pipelineKind]: retryOf(pipelineRun), [goldKind
 export type PipelineWorkDeps = RunWorkDeps &
   AlertDeps & {
     readonly metrics: Metrics;
-    /** Folder of the user's own files. */
+    /** Folder with the user's pipeline definition files. */
     readonly folder: string | undefined;
     /** Max number of pipelines that run concurrently. */
     readonly concurrency: number;
-    /** The setting that a pipeline needs before it is scheduled, if any. */
+    /**
+     * Returns the name of the unset environment variable for a pipeline's source URL, if there is one. Such a
+     * pipeline is not scheduled.
+     */
     readonly missingAddress?: (pipeline: Pipeline) => string | undefined;
   };
 
 /**
  * Runs pipelines on schedule until the job system is closed. Windows missed during downtime are due at the
- * first poll, because due windows are computed from the ledger.
+ * first poll, because due windows are computed from the stored record of loaded windows (the interval
+ * ledger).
  */
 export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => {
   const { jobs, folder } = deps;
@@ -122,9 +126,9 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
 };
 
 /**
- * Queues a run for every cadence that has due windows at its last scheduled time. The map records the
- * scheduled times that this process has already checked. Runs of one pipeline are serialised, so a duplicate
- * finds nothing to do.
+ * Queues a run for every pipeline cadence that has due windows at its last scheduled time. `checkedAt`
+ * records the scheduled times that this process has already checked. Runs of one pipeline are serialised, so
+ * a duplicate run finds nothing to do.
  */
 export const startDue = async (
   {
@@ -150,10 +154,16 @@ export const startDue = async (
   }
 };
 
-/** By pipeline: the marks of its gold tables when a refresh was last queued, and the time of that. */
+/**
+ * For each pipeline: when its last gold refresh was queued (`at`), and the versions of its gold tables'
+ * staleness markers at that time (`marks`).
+ */
 type Queued = Map<string, { readonly marks: string; readonly at: number }>;
 
-/** A table such as `gold.envelopes` changes every few seconds. Its models are refreshed at most this often. */
+/**
+ * Minimum interval between queued refreshes of a pipeline's gold models, since an input table such as
+ * `gold.envelopes` changes every few seconds.
+ */
 const refreshEveryMs = 5 * 60_000;
 
 /** Queues a refresh for each pipeline with a gold table that any writer's commit has marked stale. */

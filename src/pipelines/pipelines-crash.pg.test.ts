@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { stateAfterCrashes, stateWithoutCrashes } from '../../test/crash/pipeline-crash.ts';
 
 describe('pipeline crash recovery', () => {
-  // pipelines.crash.test.ts runs 200 seeds and real SIGKILLs.
+  // pipelines.crash.test.ts has the longer version of this test, with 200 seeds and real SIGKILLs.
   it('produces the same tables, windows and watermark after crashes as an uninterrupted run', async () => {
     const calm = await stateWithoutCrashes();
     expect(calm['silver']).toHaveLength(8);

@@ -134,7 +134,8 @@ describe('planPipeline with a changed model', () => {
     const left = await refsOf(silver);
     expect(left).toEqual(['main', expect.stringMatching(/^scratch_/)]);
 
-    // The branch may belong to a running plan, so the next plan keeps it and creates its own.
+    // The leftover scratch branch could belong to a plan that is still running, so the next plan keeps it and
+    // creates its own.
     expect((await plan(changed(pipeline))).changes).toMatchObject(difference);
     expect(await refsOf(silver)).toEqual(left);
     expect((await plan(changed(pipeline), { lake: later(7) })).changes).toMatchObject(difference);

@@ -80,7 +80,10 @@ export const planPipeline = (
     };
   });
 
-/** `difference` goes from DuckDB's rows to the other engine's. `error`: one of them does not accept the SQL. */
+/**
+ * A comparison of a gold table on two SQL engines. `difference` lists the changes from DuckDB's rows to the
+ * other engine's. `error` is set if either engine rejects the SQL.
+ */
 export type EngineComparison = { table: string; engine: string } & (
   | { difference: Difference }
   | { error: string }
@@ -136,7 +139,7 @@ const modelChanges = async (
   const scratch = openScratch(deps, session);
   try {
     if (sets) {
-      // Scratch branches are written by DuckDB.
+      // Leave out the cluster engine, because scratch branches are always written by DuckDB.
       const tools = { ...deps, session, lake: { ...deps.lake, cluster: undefined } };
       await withProposal(
         tools,

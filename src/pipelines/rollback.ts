@@ -25,13 +25,13 @@ import type { PipelineDeps } from './types.ts';
 
 /**
  * Restores silver and its watermark to the state after (or before) a run, then refreshes gold. Later runs are
- * undone: their windows become holes, and their captures stay in bronze but are excluded from silver.
+ * undone: the ledger marks their time windows as missing (holes), and their captured responses stay in bronze
+ * but are excluded from silver.
  *
- * If the snapshots of that time have expired, silver is rebuilt from bronze without the undone runs.
+ * If the Iceberg snapshots of that time have expired, silver is rebuilt from bronze without the undone runs.
  *
- * The holes are not refilled automatically, since the source may still be wrong. Use `lastro pipeline run
- * --refill`.
- * @throws ExpectedError if the run does not exist
+ * The missing windows are not reloaded automatically, since the source's data may still be wrong. Use `lastro
+ * pipeline run --refill`. @throws ExpectedError if the run does not exist
  */
 export const rollbackPipeline = (
   deps: PipelineDeps,
@@ -50,7 +50,8 @@ export const rollbackPipeline = (
       );
       const needsRebuild = isExpired || (wasRetyped && wasRedefined);
       const done = await commit(deps, { fence }, changes, async (tx) => {
-        // No definition has this hash, so the next run rebuilds silver unless that happens below.
+        // 'rolled back' matches no pipeline's code hash, so the next run rebuilds silver if this rollback
+        // does not get to do it.
         await restoreState(
           tx,
           pipeline,
@@ -74,8 +75,8 @@ export const rollbackPipeline = (
     await recordFreshness(deps, async () => session, pipeline, gold);
     if (ownError) throw ownError;
     for (const { error } of failures) deps.notice?.(error);
-    // `to` is the run whose state was restored, or null for the state before the first run. `windows` are now
-    // holes.
+    // `to` is the run whose state was restored, or null for the state before the first run. `windows` are the
+    // time windows that the ledger now marks as missing.
     return { pipeline: pipeline.name, to: target?.runId ?? null, undone, windows, gold };
   });
 
@@ -101,7 +102,7 @@ const chooseRuns = async (
   const later = done.slice(keep);
   if (later.length === 0)
     throw new ExpectedError(`nothing to roll back: silver has not changed since run ${id}`, 1);
-  // A run that found nothing new has no snapshots, so use those of the last run that has.
+  // A run that found nothing new records no table snapshots, so go back to the last run that recorded them.
   return { target: done.slice(0, keep).findLast(({ snapshots }) => snapshots !== null), later };
 };
 
@@ -129,8 +130,8 @@ const restoreTables = async (
 };
 
 /**
- * Whether a column's type has ever changed. Only a rebuild restores the earlier type of a widened column, or
- * of a table that had no snapshot then.
+ * Whether a column's type has ever changed. Only a rebuild restores the earlier types if a column was
+ * widened, or if the table had no snapshot at the rollback's target.
  */
 const hadOtherTypes = ({ metadata }: Table): boolean =>
   currentSchema(metadata).fields.some(({ name, type }) =>

@@ -25,7 +25,7 @@ import type { PipelineDeps } from './types.ts';
 
 export type RunOptions = {
   readonly cadence?: CadenceName | undefined;
-  /** Also loads holes that an operator made. */
+  /** Also loads the time windows that an operator skipped or rolled back. */
   readonly refill?: boolean | undefined;
   /** Max windows to load. The rest is left for the next run. */
   readonly limit?: number | undefined;
@@ -54,7 +54,10 @@ export type PipelineRun = {
   /** `attemptId` is the name that release 0.1.0 gave `runId`. */
   readonly windows: readonly (WindowOutcome & { readonly attemptId: string })[];
   readonly gold: readonly GoldOutcome[];
-  /** Models of other pipelines that read this one's tables and could not be built. Absent if there are none. */
+  /**
+   * Gold models of other pipelines that read this pipeline's tables and could not be built. Absent if there
+   * are none.
+   */
   readonly goldFailures?: readonly GoldFailure[];
 };
 
@@ -91,7 +94,10 @@ export const runPipeline = (
     };
   });
 
-/** A change of `readers` takes effect with the next run, even if nothing is due. @throws TableOwnerError */
+/**
+ * Claims the pipeline's silver and gold tables, so that a change of `readers` takes effect with the next run
+ * even if no window is due. @throws TableOwnerError
+ */
 const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {
   await claimSilver(deps.lake, pipeline);
   for (const gold of pipeline.gold ?? [])
@@ -99,8 +105,8 @@ const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void
 };
 
 /**
- * Measures the freshness of the tables that the run changed. The run succeeds without it: `status` or the next run
- * measures whatever is missed here.
+ * Measures the freshness of the tables that the run changed. A failure here does not fail the run: the
+ * `status` command or the next run measures whatever was missed.
  */
 export const recordFreshness = async (
   deps: PipelineDeps,
@@ -126,7 +132,10 @@ const hasWork = async (run: Unheld, options: RunOptions): Promise<boolean> =>
   (await isSilverStale(run, options)) ||
   (await dueOrChanged(run.deps, run.pipeline, options)).length > 0;
 
-/** Whether silver is behind bronze: an earlier run was killed between them, or the model has changed. */
+/**
+ * Whether silver is behind bronze: an earlier run was killed after writing bronze and before merging, or the
+ * silver definition has changed.
+ */
 const isSilverStale = async (
   { deps: { pool }, pipeline }: Unheld,
   { rebuild = false }: RunOptions,
@@ -170,7 +179,7 @@ const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<Wi
   if (await isSilverStale(run, options)) outcomes.push(await rebuildSilver(run, options.rebuild === true));
   const due = options.windows ?? (await dueOrChanged(deps, pipeline, options));
   const taken = due.slice(0, options.limit ?? due.length);
-  // Captured windows that wait for a single rebuild to merge them all.
+  // Windows that are already in bronze and wait for a single rebuild of silver to merge them all.
   const deferred: WindowOutcome[] = [];
   for (const window of taken) {
     signal.throwIfAborted();
@@ -183,7 +192,10 @@ const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<Wi
   return deferred.length > 0 ? [...outcomes, ...(await mergeDeferred(run, deferred))] : outcomes;
 };
 
-/** Merges deferred windows when the window that was to merge them has failed. If its merge failed, they failed with it. */
+/**
+ * Merges the deferred windows after the failure of the later window that should have merged them. If that
+ * window failed in the merge itself, the deferred windows are marked as failed too.
+ */
 const mergeDeferred = async (
   run: LeasedPipeline,
   deferred: readonly WindowOutcome[],
@@ -237,7 +249,8 @@ const loadWindow = async (
   const { name, source } = pipeline;
   const { cadence, from, to } = due;
   const window = { from, to };
-  // A manual reload gets no restart input, since a scheduled run would not load that window.
+  // A manual reload records no input for restarting the run, since a scheduled run would not load that
+  // window.
   const input = due.reason === 'again' ? undefined : { pipeline: name, cadence };
   let runId = '';
   let interval: string | undefined;
@@ -289,8 +302,8 @@ const loadWindow = async (
     };
   } catch (error) {
     if (!(error instanceof PipelineError)) throw error;
-    // Too few records affect only this window. Other errors, such as an API outage, would hit the next ones
-    // too.
+    // A response with too few records fails only this window, so the run continues. Other errors, such as an
+    // API outage, would hit the next windows too.
     const retryOthers = error instanceof ExpectationError;
     return { runId, cadence, from, to, state: 'failed', report: {}, error: error.message, retryOthers };
   }
@@ -347,8 +360,8 @@ const acknowledge = async (
 const maxAttempts = 5;
 
 /**
- * Marks a window as running and returns its interval id. For a completed window it returns undefined: the
- * ledger then changes only when the new responses are merged.
+ * Marks a window as running in the ledger and returns the id of its ledger interval. Returns undefined when a
+ * completed window is reloaded: the ledger then changes only when the new responses are merged.
  */
 const beginWindow = async (
   tx: Tx,

@@ -13,7 +13,7 @@ export const goldKind = 'gold';
 /** The job in which another worker helps to parse a run's responses. */
 export const pipelineAssist = assistKind(pipelineKind, 'docs/data/pipelines.md');
 
-/** The counts of a run. */
+/** A run's statistics, such as API calls, bytes, and rows added or removed. */
 export type RunReport = {
   readonly calls?: number;
   readonly bytes?: number;
@@ -37,7 +37,9 @@ export type RunSnapshots = {
   readonly codeHash: string;
 };
 
-/** Pipeline details in a run's record. `inputHash` and `snapshots` are set at its commit. */
+/**
+ * The pipeline-specific details stored with a run. `inputHash` and `snapshots` are set when the run commits.
+ */
 export type RunDetails = {
   readonly window?: Window;
   readonly codeHash?: string;
@@ -45,7 +47,10 @@ export type RunDetails = {
   readonly snapshots?: RunSnapshots;
 };
 
-/** A run as `pipeline status` prints it: the record, and beside it the fields that release 0.1.0 printed. */
+/**
+ * A run as `pipeline status` prints it: the stored run, plus the fields that release 0.1.0 printed, for
+ * compatibility.
+ */
 export const runView = (run: Run) => {
   const { window = null, codeHash = '', inputHash = null, snapshots = null } = run.details as RunDetails;
   const report = run.counts as RunReport | null;

@@ -15,13 +15,13 @@ export type PipelineDeps = {
   readonly env: NodeJS.ProcessEnv;
   readonly send: Transport;
   readonly engine: () => Promise<LakeEngine>;
-  /** The same engine, if it is Trino or Athena. */
+  /** Opens the lake's engine for queries. Set only if that engine is Trino or Athena. */
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Every declared pipeline: gold tables may read the silver of several. */
   readonly pipelines: readonly Pipeline[];
   /** Parent folder of DuckDB's temporary folders. */
   readonly stagingFolder: string;
-  /** Other workers that may share the typing of a large run. */
+  /** Lets other workers help to convert a large run's responses to typed rows. */
   readonly assistance?: Assistance | undefined;
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly failpoint?: FailpointHook;

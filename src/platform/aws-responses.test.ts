@@ -29,7 +29,7 @@ it('every AWS client has a timeout', async () => {
     connectionTimeout: expect.any(Number),
     socketTimeout: expect.any(Number),
   });
-  // These two get their settings from src/alerts/alerts.ts.
+  // The ECS and firewall clients get their timeouts from src/alerts/alerts.ts.
   const configuredByCaller = /^src\/alerts\/actions\/(ecs|firewall)\.ts$/;
   const clients = (await readTree(['src'])).filter(
     ({ path, text }) => !isTest(path) && text.includes('@aws-sdk/client-') && /new [\w.]+Client\(/.test(text),

@@ -68,8 +68,9 @@ const schema = z.object(
 );
 
 /**
- * Parses the environment once, at the edge. An empty variable counts as absent.
- * @throws ExpectedError naming every variable that is wrong, what was expected and what was found (never a secret's value).
+ * Parses the environment variables, once, at the process's entry point. An empty variable counts as absent.
+ * @throws ExpectedError naming every variable that is wrong, what was expected and what was found (never a
+ * secret's value).
  */
 export const parseConfig = (env: NodeJS.ProcessEnv): Config => {
   const given = Object.fromEntries(

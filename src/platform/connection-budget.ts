@@ -24,8 +24,9 @@ const between = (least: number, most: number, value: number): number =>
 export const commandJobConnections = 1;
 
 /**
- * Divides the connections of a process. `lastro up` runs the API and a worker, and counts as two processes.
- * @param parts what the process runs; neither for a command
+ * Divides a process's database connections among its pools. `lastro up` runs the API and a worker, and counts
+ * as two processes. @param parts whether the process runs the API and a worker; both are false for a CLI
+ * command
  */
 export const connectionBudget = (
   { DATABASE_POOL, CONSORCIO_URL, REGION_LEASE }: Settings,
@@ -33,7 +34,8 @@ export const connectionBudget = (
 ): ConnectionBudget => {
   const limit = api && worker ? 2 * DATABASE_POOL : DATABASE_POOL;
   const isService = api || worker;
-  // The WAL supervisor, the health probe, the listener for urgent jobs, and the region's fence.
+  // Connections outside the pools: the WAL supervisor, the health probe, the listener for urgent jobs, and
+  // the check of the region's lease.
   const single = 1 + Number(isService) + Number(worker) + (isService && REGION_LEASE ? 2 : 0);
   const jobs = worker ? between(2, 6, limit / 4) : api ? between(1, 2, limit / 8) : commandJobConnections;
   const consorcio = api && CONSORCIO_URL === undefined ? between(1, 4, limit / 10) : 0;

@@ -13,7 +13,7 @@ export type Egress = {
    * proxy could resolve the name differently.
    */
   readonly lookup?: LookupFunction | undefined;
-  /** Certificates, if not the defaults. */
+  /** The TLS certificates to use instead of the defaults. */
   readonly tls?: { readonly secureContext: SecureContext } | undefined;
 };
 

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const longStepMs = 10;
 
 /**
- * Long enough for a short request to finish. That takes several event-loop ticks, so one `setImmediate` is
- * not enough.
+ * The pause is long enough for a short request to finish. That takes several event-loop ticks, so one
+ * `setImmediate` is not enough.
  */
 const pauseMs = 25;
 

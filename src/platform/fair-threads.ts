@@ -20,9 +20,9 @@ export type RunInThread<Task, Result> = (
 ) => Promise<Result>;
 
 /**
- * Runs a module's default export in threads, so that large input does not block the event loop. Each caller has one
- * task running or queued in the pool at a time, so callers take turns, and another waits for at most one task of each.
- * Threads start on demand, end when idle, and do not keep the process alive.
+ * Runs a module's default export in threads, so that large input does not block the event loop. Each caller
+ * has at most one task running or queued in the pool, so a new caller waits for at most one task of every
+ * other caller. Threads start on demand, end when idle, and do not keep the process alive.
  */
 export const openFairThreads = <Task, Result>(module: URL): RunInThread<Task, Result> => {
   let pool: Piscina<Task, Result> | undefined;

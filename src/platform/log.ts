@@ -5,9 +5,9 @@ import { maskJsonText } from '../shared/mask.ts';
 export type Log = Logger;
 
 /**
- * JSON logs on standard error. Every line is masked as text before it is written: a CPF, an e-mail or a
- * phone can reach a log by many ways (a partner's error, a database's detail), and a list of fields to
- * redact would miss the next one.
+ * Opens a logger that writes JSON to standard error. Personal data is masked in the text of each whole line:
+ * a CPF, e-mail address or phone number can reach a log in many ways (a partner's error message, a database
+ * error's detail), and a list of fields to redact would miss some.
  */
 export const openLog = ({
   level,

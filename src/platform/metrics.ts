@@ -16,7 +16,7 @@ export const openMetrics = (service: string): Metrics => {
   return registry;
 };
 
-/** Reports that this process runs a component. `lastro up` runs both. */
+/** Sets the gauge that shows whether this process runs the API or the worker. `lastro up` runs both. */
 export const reportRunning = (metrics: Metrics, part: 'api' | 'worker', isRunning = true): void => {
   const name = 'lastro_running';
   const known = metrics.getSingleMetric(name) as Gauge<'part'> | undefined;

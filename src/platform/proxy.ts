@@ -26,7 +26,10 @@ type AwsTimeouts = { connectionTimeout?: number; requestTimeout?: number; socket
  */
 const defaultTimeouts: AwsTimeouts = { connectionTimeout: 5_000, socketTimeout: 12_000 };
 
-/** The `requestHandler` of an AWS client. The SDK has no timeout by default, and only warns when one passes. */
+/**
+ * The `requestHandler` options of an AWS client. By default the SDK has no timeout, and only logs a warning
+ * when a request exceeds a configured timeout.
+ */
 export const awsRequests = (timeouts: AwsTimeouts = defaultTimeouts) => ({
   throwOnRequestTimeout: true,
   ...timeouts,

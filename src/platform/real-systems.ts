@@ -5,8 +5,9 @@ import { connectionsOf } from './connections/connections.ts';
 const realSystems = ['DATABASE_URL', 'OBJECT_STORE', 'OIDC_ISSUER', 'PARTNERS_URL'] as const;
 
 /**
- * Whether the sandbox replaces the issuer and the partners. It does so only if no real system is configured,
- * since anyone can get an admin token from its issuer and its partners' data is made up.
+ * Whether the sandbox stands in for the OIDC issuer and the partner services. It does so only if no real
+ * system is configured, since anyone can get an admin token from the sandbox's issuer and its partner data is
+ * made up.
  */
 export const usesSandbox = (
   config: Pick<Config, (typeof realSystems)[number] | 'LASTRO_CONNECTIONS'>,

@@ -13,13 +13,13 @@ export type KafkaTopic = KafkaAddress & {
   readonly keyFormat?: KeyFormat;
 };
 
-/** A stream of Kinesis. Credentials are those of AWS' own settings. */
+/** An Amazon Kinesis stream. Credentials come from the standard AWS configuration. */
 export type KinesisStream = { readonly kind: 'kinesis'; readonly region: string; readonly stream: string };
 
-/** The stream of messages that the order desk itself sends (its outbox). */
+/** The stream of messages that Lastro's signature-order service itself sends through its outbox. */
 export type DeskMessages = { readonly kind: 'outbox' };
 
-/** Where a stream's events come from; its name is that of its table, `bronze.<name>`. */
+/** A stream's name and the source of its events. The events are stored in the table `bronze.<name>`. */
 export type StreamSetting = {
   readonly name: string;
   readonly source: KafkaTopic | KinesisStream | DeskMessages;

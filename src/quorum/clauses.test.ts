@@ -5,8 +5,8 @@ import { decide } from './engine/engine.ts';
 import { parseInput } from './input/parse.ts';
 
 /**
- * A clause from a real document, its version 2 case, and either the expected verdict or the pointer at which
- * the case is rejected.
+ * A test fixture: a signing clause from a real document, the same clause as a version 2 quorum input, and
+ * either the expected verdict or the JSON pointer at which that input is rejected.
  */
 type Clause = {
   id: string;

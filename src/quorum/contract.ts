@@ -13,14 +13,18 @@ const id = anyId.refine((text) => !isDocumentNumber(text), 'an opaque id');
 const anInstant = 'an RFC 3339 instant like 2026-11-22T12:00:00-03:00';
 const instantText = z.string(anInstant).meta({ format: 'date-time' });
 const instant = instantText.refine((text) => parseInstant(text) !== undefined, anInstant);
-// `abort` skips the later checks, so that band bounds are not compared if one is not a valid amount.
+// `abort` skips the later checks, so that the bounds of an amount range are not compared if either is
+// invalid.
 export const cents = z.int({ abort: true }).min(0, { abort: true }).describe('Cents of BRL.');
 const names = z.array(z.string()).optional();
 
 /** The validity interval `[from, to)`. A null or absent bound is open. */
 const validity = { from: instant.nullable().optional(), to: instant.nullable().optional() };
 
-/** A reservation exists only for acts that match; an absent or empty list matches any act. */
+/**
+ * The acts to which a reservation (a restriction on a signer) applies. An absent or empty list matches any
+ * act.
+ */
 const scope = { powers: names, channels: names, products: names };
 
 /**
@@ -45,9 +49,9 @@ const afterFrom = expected('an instant after "from"', 'to');
 const isEmpty = (list: unknown): boolean => !Array.isArray(list) || list.length === 0;
 
 /**
- * Pairs of people, checked by hand: there can be hundreds of thousands, and a schema result for each would
- * take most of a decision's memory. They are described as lists, because not every OpenAPI 3.1 consumer
- * supports tuples.
+ * Pairs of person ids, validated by custom code: there can be hundreds of thousands, and a zod result for
+ * each would take most of a decision's memory. The schema describes a pair as an array, because not every
+ * OpenAPI 3.1 consumer supports tuples.
  */
 const pairs = z
   .array(z.custom<[string, string]>())
@@ -135,17 +139,17 @@ const newInputSchema = (version: 1 | 2) => {
       person: id,
       ...validity,
       /**
-       * The status after the term ends, until `to`: `in_force` if it continues by law, `unconfirmed` if it
-       * may have been renewed.
+       * Extends the membership past the end of its term, until the extension's `to`: `in_force` if the term
+       * continues by law, `unconfirmed` if it may have been renewed.
        */
       extension: second(
         z.strictObject({ status: z.enum(['in_force', 'unconfirmed']), to: instant.nullable().optional() }),
       ),
-      /** The grant that this one depends on. */
+      /** The membership from which this one was delegated, and on whose validity it depends. */
       source: second(z.strictObject({ group: id, person: id })),
-      /** The member's voting weight, in shares or quotas. */
+      /** The member's voting weight: the number of company shares or quotas that the member holds. */
       weight: second(z.int().min(0).max(1_000_000_000_000)),
-      /** Reservations that apply only to this membership. */
+      /** Restrictions (such as an amount limit or a suspension) that apply only to this membership. */
       reservations: second(z.array(reservation)),
     })
     .refine(isOrdered, afterFrom)
@@ -241,10 +245,15 @@ const newInputSchema = (version: 1 | 2) => {
       .array(
         z.strictObject({
           id,
-          /** The person's operator record; null if the registry did not respond. */
+          /**
+           * The person's status as an operator of the bank's channels; null if the operator registry did not
+           * respond.
+           */
           operator: z.strictObject({ active: z.boolean(), accountAccess: z.boolean() }).nullable().optional(),
           reservations,
-          /** A company that may represent the party, by rules of its own. */
+          /**
+           * Whether this is a company, which may represent the party and signs according to its own rules.
+           */
           company: second(z.boolean()),
         }),
       )
@@ -266,7 +275,7 @@ const byReservation = z
   })
   .meta({ title: 'ReservationReason' });
 const operatorReason = z.enum(['operator_inactive', 'no_account_access', 'operator_unknown']);
-/** Reasons that come from a representing company's own rules. */
+/** Reasons why a company that represents the party cannot sign, or may be unable to, under its own rules. */
 const companyReason = z.enum(['company_no_quorum', 'company_undetermined']);
 const personReason = z
   .union([byReservation, z.object({ code: operatorReason }), z.object({ code: companyReason })])
@@ -283,7 +292,7 @@ export const quorumOutputSchema = z
         'forbidden',
         'source_unavailable',
         'unread_restriction',
-        // Version 2: a document is not on record.
+        // Only in version 2: a required fact has no document on record.
         'facts_missing',
         'uncertain_people',
         'unread_rule',
@@ -336,7 +345,10 @@ export const quorumOutputSchema = z
               person: anyId,
               action: z.literal('lift_reservation'),
               reservation: z.int(),
-              /** If set, the reservation belongs to the person's membership in this group. */
+              /**
+               * If set, the restriction to lift is in the `reservations` of the person's membership in this
+               * group.
+               */
               group: inVersion2(anyId),
             }),
             z.object({
@@ -350,7 +362,7 @@ export const quorumOutputSchema = z
             }),
           ]),
         ),
-        /** Facts that must be documented in addition to the repairs. */
+        /** Facts that must also be documented, besides the changes listed in `repairs`. */
         facts: inVersion2(people),
         coalition: people,
       }),

@@ -5,7 +5,7 @@ import { parseInput } from './input/parse.ts';
 
 const document = readFileSync(new URL('../../docs/desk/quorum-examples.md', import.meta.url), 'utf8');
 
-/** Title, case and decision of each worked example of the document. */
+/** The title, input and expected decision of each worked example in `docs/desk/quorum-examples.md`. */
 const examples = [
   ...document.matchAll(
     /^## (.+)$[\s\S]*?^```json case\n([\s\S]*?)^```[\s\S]*?^```json decision\n([\s\S]*?)^```/gm,

@@ -180,7 +180,8 @@ describe('POST /v1/quorum/decisions', () => {
       await sleep(5);
     }
     expect((await decision).statusCode).toBe(200);
-    // On the main thread the decision would block the event loop, allowing at most one response before it.
+    // On the main thread, the decision would block the event loop, so at most one other request would be
+    // answered before it finished.
     expect(answers).toBeGreaterThan(5);
   });
 

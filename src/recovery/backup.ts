@@ -23,7 +23,7 @@ export type BackupDeps = {
 };
 
 /**
- * Takes a base backup and removes expired ones, as a run.
+ * Takes a base backup and removes expired ones, under a lease, and records the job's progress and result.
  * @throws LeaseHeldError if another backup is in progress
  */
 export const runBackup = ({ pool, store, config, signal, origin }: BackupDeps): Promise<BaseBackup> =>

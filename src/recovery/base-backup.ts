@@ -54,8 +54,8 @@ const descriptionKey = (backup: Pick<BaseBackup, 'system' | 'id'>): string =>
 const homeKey = (backup: Pick<BaseBackup, 'system' | 'id'>): string => `${folderOf(backup)}home.json`;
 
 /**
- * Reads the home files stored with a backup (see `home-files.ts`). Only backups of an embedded database have
- * them.
+ * Reads the keys, secrets and database password from `LASTRO_HOME` that were stored with a backup (see
+ * `home-files.ts`). Only backups of an embedded database have them.
  */
 export const readHome = async (store: Store, backup: BaseBackup): Promise<string | undefined> => {
   try {
@@ -66,7 +66,10 @@ export const readHome = async (store: Store, backup: BaseBackup): Promise<string
   }
 };
 
-/** Replaces the home files of a backup with the present ones. */
+/**
+ * Replaces the `LASTRO_HOME` files (keys, secrets, database password) stored with a backup by the current
+ * ones.
+ */
 export const updateHome = async (store: Store, backup: BaseBackup, homeFiles: string): Promise<void> => {
   if ((await readHome(store, backup)) !== homeFiles) await store.put(homeKey(backup), homeFiles);
 };
@@ -80,14 +83,17 @@ export const listBaseBackups = async (store: Store, system?: string): Promise<Ba
   return backups.sort((one, next) => (one.finishedAt < next.finishedAt ? -1 : 1));
 };
 
-/** Whether replay can get from a backup to a timeline: the backup is on it, or on an ancestor before the branch. */
+/**
+ * Whether WAL replay can get from a backup to a timeline: the backup was taken on that timeline, or on an
+ * ancestor of it before the branch point.
+ */
 export const leadsTo = (backup: BaseBackup, timeline: number, history: readonly Branch[]): boolean => {
   if (backup.timeline === timeline) return true;
   const branch = history.find(({ parent }) => parent === backup.timeline);
   return branch !== undefined && parseLsn(backup.endLsn) <= branch.at;
 };
 
-/** Whether all volumes of a backup are in the store. */
+/** Whether all volumes of a backup (the chunks of its tar archive) are in the backup store. */
 export const hasAllVolumes = async (store: Store, backup: BaseBackup): Promise<boolean> => {
   const keys = new Set(await Array.fromAsync(store.list(folderOf(backup)), ({ key }) => key));
   return Array.from({ length: backup.volumes }, (_, volume) => volumeKey(backup, volume)).every((key) =>
@@ -95,7 +101,7 @@ export const hasAllVolumes = async (store: Store, backup: BaseBackup): Promise<b
   );
 };
 
-/** Removes a backup. Its description goes first, so that a partly removed backup is never listed. */
+/** Removes a backup. Its `backup.json` is deleted first, so that a partly removed backup is never listed. */
 export const removeBaseBackup = async (store: Store, backup: BaseBackup): Promise<void> => {
   await store.remove(descriptionKey(backup));
   for await (const { key } of store.list(folderOf(backup))) await store.remove(key);
@@ -117,14 +123,16 @@ type TakeBackup = {
   readonly url: string;
   readonly db: Pick<pg.Pool, 'query'>;
   readonly store: Store;
-  /** The home files of an embedded database; see `home-files.ts`. */
+  /**
+   * The keys, secrets and database password from `LASTRO_HOME`, for an embedded database; see
+   * `home-files.ts`.
+   */
   readonly homeFiles?: string | undefined;
 };
 
 /**
- * Copies a running server's files to the store, with the WAL that makes them consistent. The description is
- * written last, and marks the backup as complete.
- * @throws ExpectedError for a server with tablespaces
+ * Copies a running server's files to the backup store, with the WAL that makes them consistent. `backup.json`
+ * is written last, and marks the backup as complete. @throws ExpectedError for a server with tablespaces
  */
 export const takeBaseBackup = async (
   { url, store, db, homeFiles }: TakeBackup,

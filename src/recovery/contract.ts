@@ -6,21 +6,22 @@ export type ReconcileRequest = {
   /** The restored database. */
   readonly pool: Pool;
   /**
-   * `take over`: this database becomes the one that writes to the object store. `copy`: the original is still in use, so
-   * only this database is changed, and it goes on refusing to delete anything. `drill`: a copy whose files are also read.
+   * `take over`: the restored database becomes the one that writes to the object store. `copy`: the original
+   * database is still in use, so only the restored one is changed, and it still refuses to delete anything
+   * from the object store. `drill`: like `copy`, but the lakehouse's files are also read.
    */
   readonly mode: 'take over' | 'copy' | 'drill';
   /** Finish even if something cannot be recovered. Tables that cannot be read are dropped from the catalog. */
   readonly acceptLoss?: boolean | undefined;
   readonly by: string;
   readonly reason: string;
-  /** The lake's clock. Default: the database's. */
+  /** The clock used for lakehouse operations. Default: the database's clock. */
   readonly clock?: () => Date;
 };
 
 /** The part of a reconciliation's result that all callers use. */
 export type Reconciled = {
-  /** False while the database is still marked as older than the store. */
+  /** False while the restored database is still marked as being behind the object store. */
   readonly finished: boolean;
   readonly tables: { readonly readable: number; readonly rows: number };
   /** What could not be recovered. */
@@ -28,8 +29,8 @@ export type Reconciled = {
 };
 
 /**
- * Reconciles a restored database with the object store. It spans several capabilities, so `src/entry`
- * supplies it.
+ * Reconciles a restored database with the object store. This involves several modules, so `src/entry`
+ * supplies the implementation.
  */
 export type Reconcile = (
   request: ReconcileRequest,

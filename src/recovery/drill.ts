@@ -18,13 +18,16 @@ import { findChain, type RestoreTarget, segmentsAfter } from './restore-plan.ts'
 export type DrillDeps = {
   readonly pool: Pool;
   readonly backups: Store;
-  /** The object store, with the audit trail's seals. */
+  /** The object store, which holds the signed checkpoints (seals) of the audit trail. */
   readonly store: Store;
   readonly jwks: PublicJwks;
-  /** Where the copies are made, one at a time. They are removed afterwards. */
+  /** The folder in which the database copies are restored, one at a time. They are removed afterwards. */
   readonly folder: string;
   readonly run: Pick<LeasedRun, 'runId' | 'note'>;
-  /** Reconciles a copy without writing to the object store, and reads the lake's tables as the copy sees them. */
+  /**
+   * Reconciles a restored database copy without writing to the object store, and reads the lakehouse tables
+   * in that copy's catalog.
+   */
   readonly reconcile: (copy: Pool) => Promise<Reconciled>;
   readonly keepDays: number;
   /** The time of the second restore. Default: the start of the recovery window. */
@@ -34,10 +37,9 @@ export type DrillDeps = {
 const drillAction = 'recovery.drill';
 
 /**
- * Restores the database twice into a temporary folder, to the present and to an earlier time, and reads every table of
- * each copy and of its lake. A copy has no WAL receiver and no workers, so nothing of it reaches backups, partners or
- * clients.
- * @throws ExpectedError if anything is missing or damaged
+ * Restores the database twice into a temporary folder, to the present and to an earlier time, and reads every
+ * database and lakehouse table of each copy. A copy has no WAL receiver and no workers, so it sends nothing
+ * to backups, partners or clients. @throws ExpectedError if anything is missing or damaged
  */
 export const drill = async (deps: DrillDeps) => {
   const { pool, store, jwks, run } = deps;
@@ -49,8 +51,8 @@ export const drill = async (deps: DrillDeps) => {
   const { now = at, ...server } = rows[0] ?? {};
   const target = { ...server, store: deps.backups };
   await sleep(2);
-  // This row is acknowledged like an order, so the copy must contain it. It also provides the later commit
-  // that a point-in-time restore needs to stop.
+  // This audit row is committed as durably as an order, so the restored copy must contain it. It also
+  // provides a commit after the target time, which a point-in-time restore needs in order to stop.
   await recordAudit(pool, { at, by: 'lastro', action: drillAction, resource: run.runId });
   const present = await withCopy(deps, target, async (copy, seconds) => {
     const lostSeconds = await lostSince(copy, run.runId, at);
@@ -104,7 +106,10 @@ const withCopy = async <Result>(
 /** Margin after the start of the recovery window, since its oldest files can expire while the drill runs. */
 const windowMarginMs = 6 * 3_600_000;
 
-/** The earliest time that must be restorable, with all WAL since; undefined if that is not before `now`. */
+/**
+ * Returns the earliest time to which a restore must be possible, with all WAL since then; undefined if that
+ * time is after `now`.
+ */
 const windowStart = async (
   { pool, keepDays }: DrillDeps,
   target: RestoreTarget,
@@ -112,7 +117,8 @@ const windowStart = async (
 ): Promise<Date | undefined> => {
   const chain = await findChain(target);
   const oldest = chain.backups.find((backup) => !segmentsAfter(chain, backup).missing);
-  // Releases before the recovery window deleted the lake's files sooner.
+  // The recovery window cannot start before this installation began to keep one, since older releases deleted
+  // lakehouse files sooner.
   const { rows } = await pool.query<{ since: Date }>('SELECT created_at AS since FROM recovery_state');
   const start = Math.max(
     now.getTime() - keepDays * 86_400_000 + windowMarginMs,

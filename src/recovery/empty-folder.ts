@@ -40,7 +40,7 @@ export const fillEmptyFolder = async <Result>(
     return result;
   } catch (error) {
     await rm(staging, { recursive: true, force: true });
-    // Fails if the folder has other files, which must stay.
+    // `rmdir` fails, as intended, if the folder now contains files that this restore did not create.
     if (isNew) await rmdir(folder).catch(() => {});
     throw error;
   }

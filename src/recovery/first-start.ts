@@ -10,12 +10,13 @@ import { codeOf } from '../shared/errors.ts';
 
 const markerOf = (home: string): string => join(home, 'database-created');
 
-/** Whether the home has the files of an embedded database. */
+/** Whether `LASTRO_HOME` contains the files of an embedded database. */
 export const hasEmbeddedDatabase = (home: string): boolean => {
   try {
     return statSync(join(home, 'postgres', 'data', 'PG_VERSION'), { throwIfNoEntry: false }) !== undefined;
   } catch {
-    // A folder that this user may not enter is not a missing one. Starting it explains the problem.
+    // A folder that this user may not read does not count as missing. Starting the database will report the
+    // permission error.
     return true;
   }
 };
@@ -28,7 +29,10 @@ export const hasTables = async (db: Db): Promise<boolean> => {
   return rows[0]?.found === true;
 };
 
-/** Records in the home that it has an embedded database, so that its loss is noticed even if the stores are lost too. */
+/**
+ * Writes a marker file in `LASTRO_HOME` saying that an embedded database was created, so that the database's
+ * loss is noticed even if the object store and the backups are lost too.
+ */
 export const markDatabaseCreated = (home: string): Promise<void> =>
   writeFile(
     markerOf(home),
@@ -54,7 +58,8 @@ export const findEarlierDatabase = async (config: Config): Promise<string | unde
       for (const prefix of prefixes)
         for await (const _ of store.list(prefix)) return `${store.url} has ${what}`;
       return undefined;
-      // A process need not have access to the backups. The journal is compared again whenever the store is reachable.
+      // Errors are ignored, since not every process has access to the backups. The database is compared with
+      // the object store's journal again whenever that store is reachable.
     }).catch(() => undefined);
   };
   return (

@@ -11,10 +11,13 @@ const homeFiles = z.strictObject({
   secrets: z.record(z.string().regex(/^[\w.-]+$/), z.string()),
 });
 
-/** The record of the running process, and secrets that are still being written (see `homeSecret`). */
+/**
+ * Files left out of a backup: `up.json`, which describes the running process, and secrets that are still
+ * being written (see `homeSecret`).
+ */
 const temporary = /^up\.json|\.\d+\.[0-9a-f]{8}$/;
 
-/** The home's files as one text, for a backup. */
+/** Returns the keys, secrets and database password in `LASTRO_HOME` as one JSON text, for a backup. */
 export const readHomeFiles = async (home: string): Promise<string> => {
   const secrets: Record<string, string> = {};
   for (const entry of await readdir(home, { withFileTypes: true }))
@@ -25,8 +28,8 @@ export const readHomeFiles = async (home: string): Promise<string> => {
 };
 
 /**
- * Writes the password beside the restored data, and each secret atomically into the home. Existing secrets
- * are kept.
+ * Writes the database password beside the restored data folder, and each secret atomically into
+ * `LASTRO_HOME`. Existing secrets are kept.
  */
 export const writeHomeFiles = async (home: string, postgres: string, text: string): Promise<void> => {
   const { password, secrets } = homeFiles.parse(JSON.parse(text));

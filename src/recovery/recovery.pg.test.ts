@@ -53,14 +53,14 @@ describe('a database whose WAL is streamed', () => {
     await act('with the receiver');
     expect(await isWalCopied(db)).toBe(true);
     await first.stop();
-    // Waits for about a second, and is accepted without a second copy.
+    // This commit waits about a second for the WAL receiver, and is then accepted without a second copy.
     await act('without it');
     await untilWaitingFor('');
     expect(await isWalCopied(db, 0)).toBe(false);
     const watch = await openAlerts();
     expect(await watch.notifiedWithinAMinute()).toContain('ana [Crítico] Ordens novas não têm segunda cópia');
 
-    // Drop the slot, as a server does if its receiver is down for too long.
+    // Drop the replication slot, as a server does if its WAL receiver is down for too long.
     await db.query("SELECT pg_drop_replication_slot('lastro_wal')");
     for (const resource of ['in a segment', 'in the next one']) {
       await db.query('SELECT pg_switch_wal()');

@@ -1,4 +1,4 @@
-// The entry point of recovery.
+// The public interface of the recovery module.
 export {
   findEarlierDatabase,
   hasEmbeddedDatabase,

@@ -31,7 +31,7 @@ export type BackupChain = {
   readonly wal: StoredWal;
   readonly timeline: number;
   readonly history: readonly Branch[];
-  /** The base backups from which replay reaches the timeline, oldest first. */
+  /** The base backups from which WAL replay can reach this timeline, oldest first. */
   readonly backups: readonly BaseBackup[];
 };
 
@@ -100,7 +100,10 @@ export const requireNoGap = ({ store, segmentBytes }: WalArchive, { missing }: R
     );
 };
 
-/** If nothing of a timeline is stored yet, its last segment is its parent's, which is valid only up to the branch. */
+/**
+ * Returns the WAL position at which replay must stop, if any. If no WAL of the target timeline is stored yet,
+ * the last segment is from its parent timeline and is valid only up to the branch point.
+ */
 export const branchLimit = ({ timeline, history }: BackupChain, { segments }: Replay): bigint | undefined => {
   const last = segments.at(-1)?.timeline;
   return last === timeline ? undefined : history.find(({ parent }) => parent === last)?.at;

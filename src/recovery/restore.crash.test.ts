@@ -41,7 +41,7 @@ beforeAll(async () => {
   }
   between = (await server.db.query("SELECT clock_timestamp() + interval '1 ms' AS at, pg_sleep(0.003)"))
     .rows[0].at;
-  // A record that spans pages.
+  // Write a WAL record that spans several pages.
   await server.db.query(`SELECT pg_logical_emit_message(false, 'test', repeat('x', 50000))`);
   await server.act('third');
   await server.untilCopied();
@@ -150,12 +150,13 @@ describe('a rehearsal that shares the backup store', () => {
       .finally(() => {
         isOver = true;
       });
-    // Keep the original writing WAL.
+    // Keep the original server writing WAL.
     for (; !isOver; await sleep(100)) await server.db.query('SELECT pg_current_xact_id()');
     expect(String(await refusal)).toContain('the original is still writing timeline 1');
     expect((await listWal(archive)).histories.size).toBe(0);
 
-    // Once the original has been idle long enough, the rehearsal's timeline is accepted.
+    // Once the original server has been idle long enough, the backup store accepts the rehearsal server's
+    // timeline.
     await server.untilCopied();
     const accepted = startReceiver(store, { LASTRO_HOME: rehearsal.home });
     onTestFinished(accepted.stop);

@@ -58,8 +58,9 @@ const writeData = async (request: RestoreRequest, data: string): Promise<Restore
 };
 
 /**
- * Gives a home the database and the secrets of a backup. `startEmbeddedPostgres` then brings it up.
- * @throws ExpectedError as `restoreData`, and if the home already has a database
+ * Restores a backup's database and secrets into a `LASTRO_HOME` folder. `startEmbeddedPostgres` then starts
+ * the database.
+ * @throws ExpectedError as `restoreData` does, and if the folder already has a database
  */
 export const restoreHome = async (request: RestoreRequest, home: string): Promise<RestoredFiles> => {
   const folder = join(home, 'postgres');
@@ -70,8 +71,8 @@ export const restoreHome = async (request: RestoreRequest, home: string): Promis
   await makeHome(home);
   return makeDatabaseFolder(home, async (aside) => {
     const restored = await restoreData(request, join(aside, 'data'));
-    // Use the newest backup's home files, whatever time is restored: they have every key that signed anything
-    // in the object store.
+    // Take the keys and secrets from the newest backup, whatever time is restored: it has every key that
+    // signed anything in the object store.
     const newest = (await listBaseBackups(request.store, restored.backup.system)).at(-1);
     const files = await readHome(request.store, newest ?? restored.backup);
     if (files === undefined)
@@ -135,7 +136,7 @@ const writeRecoverySettings = async (
   const time = ['recovery_target_time', at?.toISOString().replace('Z', '+00') ?? ''];
   const position = ['recovery_target_lsn', lsn === undefined ? '' : formatLsn(lsn)];
   const settings = [
-    // All WAL is in pg_wal already, where PostgreSQL looks next.
+    // Let `restore_command` fail: PostgreSQL then looks in pg_wal, which already has all the WAL.
     ['restore_command', 'false'],
     ['recovery_target_timeline', timeline],
     // PostgreSQL reports "multiple recovery targets" if an empty target follows the one that is set.
@@ -143,9 +144,9 @@ const writeRecoverySettings = async (
     ['recovery_target_inclusive', 'on'],
     ['recovery_target_action', 'promote'],
     ['hot_standby', 'off'],
-    // An external server's WAL archive belongs to the original; a copy must never write there.
+    // An external server's WAL archive belongs to that server; its restored copy must never write there.
     ['archive_mode', 'off'],
-    // No receiver follows the copy yet, so its commits would wait for ever.
+    // No WAL receiver is connected to the restored server yet, so synchronous commits would wait for ever.
     ['synchronous_standby_names', ''],
   ];
   const lines = settings.map(([name, value]) => `${name} = '${value}'\n`);

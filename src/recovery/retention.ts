@@ -11,8 +11,9 @@ import { listWal, removeSegmentsBefore, type StoredWal } from './wal/archive.ts'
 import { parseHistory, segmentOf } from './wal/segments.ts';
 
 /**
- * The backups needed to restore any time since `since`: those after it, and the last one before it. After a restore that
- * one may be on an abandoned timeline, so the last one that leads to the newest backup's timeline is kept too.
+ * The backups needed to restore any time since `since`: all later backups, and the last earlier backup. After
+ * a restore, that earlier backup may be on an abandoned timeline, so the last earlier backup whose WAL leads
+ * to the newest backup's timeline is kept too.
  */
 const keptBackups = (backups: readonly BaseBackup[], since: Date, { histories }: StoredWal): BaseBackup[] => {
   const timeline = backups.at(-1)?.timeline ?? 1;

@@ -25,8 +25,9 @@ export type StreamWalDeps = {
 };
 
 /**
- * Stores the database's WAL until `signal` aborts, across restarts of the server and outages of the store. Takes a base
- * backup whenever the store cannot restore the present, or its newest backup is older than the recovery window.
+ * Stores the database's WAL until `signal` aborts, across restarts of the server and outages of the store.
+ * Takes a base backup whenever the stored backups cannot restore the database's current state, or the newest
+ * is older than the recovery window.
  * @throws TimelineConflictError
  */
 export const streamWal = async (deps: StreamWalDeps): Promise<void> => {
@@ -107,8 +108,8 @@ const followServer = async (
 };
 
 /**
- * Keeps the keys and secrets in the newest base backup current. They are created after the database, and rotated later,
- * and a restored database is useless without the ones that it last worked with.
+ * Keeps the keys and secrets in the newest base backup up to date. They are created after the database and
+ * rotated later, and a restored database is useless without the keys and secrets that it last used.
  */
 const keepHomeFiles = async (
   { config, store, signal, notice }: StreamWalDeps,
@@ -133,7 +134,7 @@ const keepHomeFiles = async (
   }
 };
 
-/** Whether this database has stored a base backup here before, and none is left. */
+/** Whether this database has written a base backup to this store before, but the store no longer has any. */
 const areBackupsGone = async (db: Pool, { archive: { store, system } }: WalStart): Promise<boolean> => {
   const { rowCount } = await db.query(
     `SELECT FROM runs WHERE kind = $1 AND source = $2 AND state = 'done' LIMIT 1`,

@@ -44,7 +44,7 @@ export const verifyBackups = async (
     signal?.throwIfAborted();
     if (damage !== undefined) problems.push(damage);
     const first = segmentsAfter(chain, backup).segments[0]?.number;
-    // The WAL after this backup was already read as part of an earlier backup's.
+    // Skip a damaged backup, and a backup whose WAL was already verified with an earlier backup.
     if (damage !== undefined || (first !== undefined && first <= coveredTo)) continue;
     const read = await readWalAfter(chain, backup, signal);
     segments += read.segments;

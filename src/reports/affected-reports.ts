@@ -3,9 +3,10 @@ import { erasedText } from '../platform/privacy/redact.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 
 /**
- * The ids of downloadable reports that may contain one of these orders: those over the order's area and a period that
- * includes its creation, unless they are only about another order. The rows of a file are not recorded, so a report of
- * another client in the same area is included too: a false positive is better than a missed report.
+ * The ids of downloadable reports that may contain one of these orders: those that cover the order's bank
+ * department (area) and creation time, unless they are only about another order. Which orders a file contains
+ * is not recorded, so a report of another client in the same area is included too: a false positive is better
+ * than a missed report.
  */
 export const reportsThatMayContain = async (
   db: Pool,

@@ -4,7 +4,7 @@ import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { reportFormats } from './view-schema.ts';
 
-/** The reports' part of `lastro schedules`. */
+/** Lazily loads the code with which `lastro schedules` handles report schedules. */
 export const loadReportSchedules = () => import('./commands/schedules.ts');
 
 /** Registers `lastro report` and its subcommands. */

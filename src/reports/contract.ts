@@ -11,15 +11,18 @@ type Answer = z.output<typeof reportSchema>;
 export type ReportRequest = Answer['request'];
 export type ReportFormat = ReportRequest['format'];
 export type ReportOptions = ReportRequest['options'];
-/** The filters of a report. Each kind's description lists those that it accepts and requires. */
+/**
+ * The filters of a report. The description of each report kind lists the filters that it accepts and
+ * requires.
+ */
 export type ReportParameters = ReportRequest['parameters'];
 export type ParameterName = keyof ReportParameters;
 
 /** The requester's rights. They are compiled into the query, so rows outside them never reach a file. */
 export type ReportViewer = {
-  /** Areas whose orders may be seen. */
+  /** Bank departments (areas) whose orders may be seen. */
   readonly areas: readonly string[] | 'all';
-  /** Clients whose orders may be seen: those that they requested or take part in. */
+  /** Bank customers whose orders may be seen. An order is theirs if they requested it or take part in it. */
   readonly clients: readonly string[] | 'all';
   /** True to show CPFs, e-mail addresses and phone numbers unmasked. */
   readonly unmasked: boolean;
@@ -44,8 +47,9 @@ export type ProduceDeps = {
   /** A remote engine (Trino or Athena) that reads the archive instead of this process. */
   readonly engine?: LakeEngine;
   /**
-   * Reads current orders from the operational store of the service behind the desk, if reports include them.
-   * It throws on failure, because the report would otherwise be incomplete.
+   * Reads the orders that are not yet archived from the operational store, which belongs to a service outside
+   * the desk. Set only if reports include those orders. It throws on failure, because the report would
+   * otherwise be incomplete.
    */
   readonly currentOrders?: CurrentOrdersReader['read'];
   /** DuckDB resource limits per report, as for `lastro sql`. */
@@ -77,8 +81,8 @@ export type ProduceOptions = {
   /** An existing private folder. The file gets its final name there only once it is complete. */
   readonly folder: string;
   /**
-   * Prefix in the lake's store, ending with `/`, for an engine's temporary objects. The caller cleans up
-   * after a killed process. Without it, large exports take longer on Athena.
+   * Prefix in the lake's object store, ending with `/`, for a remote query engine's temporary objects. The
+   * caller removes them if the process is killed. Without a prefix, large exports take longer on Athena.
    */
   readonly scratch?: string;
   readonly signal: AbortSignal;

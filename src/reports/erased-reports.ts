@@ -3,8 +3,9 @@ import type { Store } from '../platform/store/store.ts';
 import { ownerOfKey, reportFolder } from './report.ts';
 
 /**
- * Deletes the report files that nobody can download any more, without waiting for housekeeping: those of ended reports,
- * and those of reports that a restore undid. Returns the prefix under which a bucket may still have their versions.
+ * Deletes the report files that nobody can download any more, without waiting for housekeeping: those of
+ * expired, failed or cancelled reports, and those of reports that a database restore undid. Returns the key
+ * prefix under which a versioned bucket may still hold old versions of the files.
  */
 export const removeEndedReportFiles = async (db: Pool, store: Store, now: Date): Promise<string> => {
   const keys = await Array.fromAsync(store.list(reportFolder), ({ key }) => key);

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../platform/cli/errors.ts';
 
 /**
- * The viewer is not allowed this report. The message names the missing right and reveals nothing about the
+ * The requester may not have this report. The message names the missing right and reveals nothing about the
  * data.
  */
 export class ReportDeniedError extends ExpectedError {

@@ -112,7 +112,7 @@ describe('orphaned objects', () => {
       `${scratchPrefix(running, 2)}data/a.parquet`,
       'reports/notes.txt',
     ];
-    // The file and the engine's scratch objects of an execution that died.
+    // The report file and the query engine's temporary objects of an execution that crashed.
     const gone = [`reports/${running}/1.csv`, `${scratchPrefix(running, 1)}data/a.parquet`];
     for (const key of [...left, ...gone]) await fixture.store.put(key, 'x');
     expect(await orphans()).toBe(2);

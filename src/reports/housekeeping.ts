@@ -29,9 +29,9 @@ const batch = 500;
 const rowDays = 365;
 
 /**
- * Queues jobs for waiting reports that may have none (a process died holding one), and expires files. The row is
- * updated first, so that nobody is sent to a file that is being deleted, and then the object is removed. If the process
- * is killed in between, the object is an orphan and is removed with the other orphans.
+ * Queues jobs for waiting reports whose job may have been lost with a dead process, and expires report files.
+ * A report's row is marked expired before its file is deleted, so that nobody is sent to a file that is being
+ * deleted. If the process is killed in between, the file is removed later as an orphan.
  */
 export const maintainReports = async (deps: ReportHousekeepingDeps) => {
   const { db, jobs, clock, log } = deps;
@@ -77,7 +77,7 @@ const expireFiles = async ({ db, store }: ReportHousekeepingDeps, now: Date): Pr
   }
 };
 
-/** Returns the keys that no completed report refers to. */
+/** Returns those of the object keys that no completed report refers to. */
 const unreferenced = async (db: Pool, keys: readonly string[]): Promise<string[]> => {
   const { rows } = await db.query<{ objeto: string }>(
     `SELECT DISTINCT k AS objeto FROM unnest($1::text[]) k
@@ -104,8 +104,8 @@ const removeRows = async (db: Pool, now: Date): Promise<number> => {
 };
 
 /**
- * Replaces the CPFs with opaque ids in requests that ended longer ago than files are retained. Anyone who knows a CPF
- * can still find what was requested about that person.
+ * Replaces the CPFs with opaque ids in the requests of reports that finished more than the file retention
+ * period ago. Anyone who knows a CPF can still find what was requested about that person.
  */
 export const pseudonymizeRequests = async ({
   db,

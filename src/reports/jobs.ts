@@ -62,7 +62,7 @@ export type ReportWorkDeps = RunDeps &
   ReportHousekeepingDeps &
   SubmitDeps & {
     readonly jobs: Jobs;
-    /** Removes what killed processes staged on this machine. */
+    /** Removes the work folders that killed processes left on this machine. */
     readonly removeDeadFolders?: () => Promise<unknown>;
     /** Returns a person's opaque id. */
     readonly idOf: (document: string) => string;
@@ -79,13 +79,13 @@ export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () =>
   const stopping = new AbortController();
   const runNextReport = async (attempt: number): Promise<void> => {
     const made = await runReport(deps, { signal: stopping.signal });
-    // A dead process's job can be redelivered before its lease expires, so queue another for after the
-    // expiry.
+    // A dead process's job can be redelivered before its report's lease expires, so queue another job for
+    // after the expiry.
     if (made === null && attempt > 0 && !stopping.signal.aborted)
       await transaction(db, (tx) => enqueueReportJob(jobs, tx, { afterSeconds: leaseSeconds }));
   };
-  // One worker per slot: jobs fetched in a batch also complete together, so a small report would wait for a
-  // large one.
+  // Start one worker per concurrent report instead of fetching jobs in batches: a batch completes together,
+  // so a small report would wait for a large one.
   for (let slot = 0; slot < deps.concurrency; slot++)
     await jobs.work(reportQueue, 1, (_, { attempt }) => runNextReport(attempt));
   await jobs.work(housekeepingQueue, 1, async () => {

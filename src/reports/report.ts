@@ -124,7 +124,8 @@ const minute = new Intl.DateTimeFormat('sv-SE', {
 
 /**
  * Returns a download's file name, such as `area-orders-2026-01-31-16h05.csv`. The time (Brasília) is the end
- * of the report's coverage, which a CSV cannot record elsewhere. The name contains no report data.
+ * of the period that the report covers, which a CSV cannot record elsewhere. The name contains no report
+ * data.
  */
 export const fileName = ({
   request,

@@ -12,7 +12,10 @@ import { type SubmitDeps, submitReport } from './requests/submit.ts';
 
 const operation = operationsOf('reports');
 
-/** Schedules cannot name a person, because they are stored for months and erasure does not search them. */
+/**
+ * Schedules cannot name a person, because they are stored for months and the erasure of personal data does
+ * not search them.
+ */
 const parametersWithoutPeople = reportRequestSchema.shape.parameters
   .unwrap()
   .pick({ areaId: true, contractId: true })

@@ -1,11 +1,15 @@
 import { cnpj } from 'cpf-cnpj-validator';
 
-// CPFs and CNPJs are upper-case strings, never numbers or digits only. Since 2026 a CNPJ may have letters in
-// its first twelve positions (Receita Federal, IN RFB 2.229/2024), and a number would lose leading zeros.
+// CPFs and CNPJs are handled as upper-case strings that may contain letters, never as numbers. Since 2026 a
+// CNPJ may have letters in its first twelve positions (Receita Federal, IN RFB 2.229/2024), and a number
+// would lose leading zeros.
 const cpfShape = /^\d{11}$/;
 const cnpjShape = /^[0-9A-Z]{12}\d{2}$/;
 
-/** The next check digit: modulo 11 with weights that fall to 2 (Receita Federal, IN RFB 2.172/2024). */
+/**
+ * Computes the CPF check digit that follows `digits`: modulo 11, with weights descending to 2 (Receita
+ * Federal, IN RFB 2.172/2024).
+ */
 const checkDigit = (digits: string): number => {
   const sum = [...digits].reduce(
     (total, digit, place) => total + Number(digit) * (digits.length + 1 - place),
@@ -16,7 +20,7 @@ const checkDigit = (digits: string): number => {
 
 /**
  * Whether the text is a CPF: eleven digits without punctuation, with valid check digits, and not all the
- * same. The library's check is not used because it rejects the valid 12345678909.
+ * same. The check in `cpf-cnpj-validator` is not used because it rejects the valid 12345678909.
  */
 export const isCpf = (text: string): boolean =>
   cpfShape.test(text) &&
@@ -34,7 +38,9 @@ const cnpjDigit = (text: string): number => {
   return ((sum * 10) % 11) % 10;
 };
 
-/** The CNPJ of establishment 0001 of the same legal person. */
+/**
+ * Returns the CNPJ of the head office (establishment 0001) of the company that a branch's CNPJ belongs to.
+ */
 export const headOfficeOf = (branch: string): string => {
   const base = `${branch.slice(0, 8)}0001`;
   const first = `${base}${cnpjDigit(base)}`;

@@ -13,8 +13,8 @@ export const valueAt = (value: unknown, path: readonly PropertyKey[]): unknown =
   );
 
 /**
- * Longer names are truncated. Repeated in each of many violations, they would turn one request into a huge
- * response.
+ * Maximum length of a member name in an error's JSON pointer. A longer name, repeated in many violations,
+ * would turn one request into a huge response.
  */
 const longestName = 128;
 

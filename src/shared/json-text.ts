@@ -155,7 +155,7 @@ const readObject = (reader: Reader): Record<string, unknown> => {
 };
 
 const setMember = (record: Record<string, unknown>, key: string, value: unknown): void => {
-  // Plain assignment of this one name would set the prototype and lose the member.
+  // Plain assignment to `__proto__` would set the prototype and lose the member.
   if (key === '__proto__') {
     Object.defineProperty(record, key, { value, enumerable: true, writable: true, configurable: true });
   } else {

@@ -1,4 +1,7 @@
-/** A word of a `tsvector` may have 2 KiB; no word of a name is that long. */
+/**
+ * Maximum length of a search word. A `tsvector` limits a word to 2 KiB, and real names have no words near
+ * that long.
+ */
 const longestWord = 60;
 
 /**

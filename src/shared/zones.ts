@@ -15,7 +15,7 @@ export const offsetMs = (at: Date, zone: string): number => {
   return sign === '-' ? -ahead : ahead;
 };
 
-/** The zone's date and time as the UTC fields of a date. */
+/** Returns a Date whose UTC fields show the time zone's local date and time at this instant. */
 export const wallClock = (at: Date, zone = 'UTC'): Date =>
   zone === 'UTC' ? at : new Date(at.getTime() + offsetMs(at, zone));
 

@@ -51,7 +51,9 @@ export const memoryOrders = (
     data_criacao: { S: textOf(item.data_criacao) ?? '' },
     ordem_id: { S: textOf(item.ordem_id) ?? '' },
   });
-  /** Returns the items in the index, which omits items that lack an index key. */
+  /**
+   * Returns the DynamoDB items in the secondary index, which omits items that lack one of its key attributes.
+   */
   const indexed = (): Item[] =>
     [...items.values()].filter(({ area_id: area, data_criacao: created }) =>
       [area, created].every((key) => key !== undefined && 'S' in key),

@@ -14,7 +14,7 @@ export type PortSetup = {
   readonly set: (item: Item) => Promise<void>;
 };
 
-/** An order with every type of DynamoDB, nested. */
+/** An order with attributes of every DynamoDB type, including nested ones. */
 export const everyType = (id: string): Item =>
   order(id, {
     texto_vazio: { S: '' },

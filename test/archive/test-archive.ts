@@ -22,7 +22,7 @@ export type TestArchive = {
   readonly lake: Lake;
   readonly folder: string;
   readonly run: (changed?: Partial<ArchiveDeps>, request?: Partial<ArchiveRequest>) => Promise<Archived>;
-  /** Every row of the lake's table, read by hyparquet. */
+  /** Every row of the archived orders table, read with the hyparquet library. */
   readonly rows: () => Promise<ArchivedRow[]>;
   readonly close: () => Promise<void>;
 };

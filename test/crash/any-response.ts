@@ -8,13 +8,13 @@ import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/
 import { testDatabase } from '../services/postgres.ts';
 
 export type AnyResponses = Pick<PipelineFixture, 'rows' | 'close'> & {
-  /** Defines a pipeline on the API. With `full`, each response is a complete list. */
+  /** Defines a pipeline over the stub API. With `full`, each response is the complete list of records. */
   readonly make: (name: string, full: boolean) => Pipeline;
   /** Advances the clock by a day and runs the pipeline with this response. */
   readonly take: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
   /**
-   * Ingests a response, then checks that a valid one is still ingested a day later. Returns the first one's
-   * outcome.
+   * Ingests `answer`, then checks that a valid response is still ingested a day later. Returns the outcome
+   * for `answer`.
    */
   readonly survives: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
   /** Runs `survives` as a property test over arbitrary JSON. */
@@ -74,7 +74,9 @@ export const openAnyResponses = async (): Promise<AnyResponses> => {
   };
 };
 
-/** Generates field names, including those with a special meaning in SQL, JSON, JavaScript or silver. */
+/**
+ * Generates field names, including those with a special meaning in SQL, JSON, JavaScript or silver tables.
+ */
 const name = fc.oneof(
   fc.constantFrom(
     'id',

@@ -59,7 +59,10 @@ export const crashOrders = (seed: number): Item[] => {
   });
 };
 
-/** Limits to choose from. Small chunks and batches keep several of each in flight at once. */
+/**
+ * Archiving limits for the tests to choose from. With small chunk and batch sizes, several chunks and batches
+ * are in flight at once.
+ */
 const crashLimits = [
   defaultLimits,
   { ...defaultLimits, batchOrders: 2, chunkOrders: 4 },
@@ -84,7 +87,7 @@ type Attempt = {
 };
 
 /**
- * Runs the archive once, with random call failures and a crash at the `dieAt`-th failpoint. Returns true if
+ * Runs the archiver once, with random call failures and a crash at the `dieAt`-th failpoint. Returns true if
  * it finished.
  */
 const attempt = async (
@@ -151,7 +154,7 @@ const compactAttempt = async (
 };
 
 /**
- * Runs the archive up to six times with crashes and failing calls, then once undisturbed, checking the
+ * Runs the archiver up to six times with crashes and failing calls, then once undisturbed, checking the
  * invariants throughout.
  */
 export const crashSeed = async (seed: number): Promise<void> => {
@@ -163,7 +166,8 @@ export const crashSeed = async (seed: number): Promise<void> => {
     const next = random(seed + 7_777);
     const meddled: Meddled = { gone: new Set(), replaced: new Set(), unanswered: new Set() };
     const removed = new Map<string, string>();
-    // Called right after an order is deleted from DynamoDB: it must already have a verified receipt.
+    // Called right after an order is deleted from DynamoDB: its archive receipt (proof of archiving) must
+    // already exist, in a verified batch.
     const removing = async (item: Item): Promise<void> => {
       const hash = itemHash(item);
       const id = textOf(item.ordem_id) ?? '';
@@ -172,8 +176,8 @@ export const crashSeed = async (seed: number): Promise<void> => {
          WHERE r.ordem_id = $1 AND r.version_hash = decode($2, 'hex')`,
         [id, hash],
       );
-      // DynamoDB's conditions cannot detect a new attribute on an order without a version. The archive
-      // restores such an order.
+      // A DynamoDB conditional delete cannot detect an attribute added to an order that has no version
+      // number. The archiver puts such an order back after deleting it.
       if (rows.length === 0) {
         expect(item).not.toHaveProperty('versao');
         removed.set(hash, 'put back');
@@ -221,12 +225,13 @@ const requireInvariants = async (
   const live = new Set([...table.items.values()].map(itemHash));
   // No order version is archived twice.
   expect(new Set(archived).size).toBe(archived.length);
-  // Every removed order is in the archive, and its receipt verifies without the database.
+  // Every order deleted from DynamoDB is in the archive, and its signed archive receipt can be verified
+  // without the database.
   for (const [hash, id] of removed) {
     if (id === 'put back') {
       const isKept = live.has(hash) || archived.includes(hash) || meddled.replaced.has(hash);
-      // Only the delete's response reveals the new attribute. If that response is lost, only the previous
-      // version survives.
+      // Only the response to the DynamoDB delete reveals an attribute that another writer added. If that
+      // response is lost, only the order's previous version survives.
       expect(isKept || meddled.unanswered.has(hash)).toBe(true);
       continue;
     }
@@ -243,7 +248,8 @@ const requireInvariants = async (
     const id = textOf(item.ordem_id) ?? '';
     expect(table.items.has(id) || ids.has(id) || meddled.gone.has(id)).toBe(true);
   }
-  // No due order remains, and no batch or interval is unfinished.
+  // No order that is due for archiving remains in DynamoDB, and no archive batch or tracked time interval is
+  // unfinished.
   const due = [...table.items.values()].filter(
     (item) => textOf(item.status_ordem) === 'concluida' && (textOf(item.data_atualizacao) ?? '') < '2025',
   );
@@ -277,8 +283,8 @@ const requireTrueLookup = async ({ lake, folder }: TestArchive): Promise<void> =
 };
 
 /**
- * Archives from the DynamoDB stand-in in a process that SIGKILLs itself at the nth hit of a failpoint, then
- * runs to completion.
+ * Archives from the DynamoDB emulator in a process that SIGKILLs itself at the nth hit of a failpoint, then
+ * archives again to completion.
  */
 export const killedRun = async ({
   point,
@@ -291,7 +297,8 @@ export const killedRun = async ({
 }): Promise<{ killed: boolean }> => {
   const database = await testDatabase();
   const initial = crashOrders(seed);
-  // The index returns all of an area's orders at once, so no read-ahead would happen with it.
+  // Omit the secondary index for the `ahead-select` failpoint: it returns all of a bank department's orders
+  // at once, so the archiver would never read ahead.
   const standIn = await startOrdersTable({ index: point !== 'ahead-select' });
   await standIn.load(initial);
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
@@ -322,7 +329,10 @@ export const killedRun = async ({
   }
 };
 
-/** Checks that each order is live or archived with a valid receipt, and that none is archived twice. */
+/**
+ * Checks that each order is either in DynamoDB or archived with a valid signed receipt, and that none is
+ * archived twice.
+ */
 const requireNothingLost = async (
   archive: TestArchive,
   table: OrdersTable,

@@ -24,7 +24,8 @@ const orders = openDynamoDb({
   credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
 });
 /**
- * Limits scan pages to one order. The stand-in returns everything in one page, so no read-ahead would happen.
+ * Limits scan pages to one order. The DynamoDB emulator returns everything in one page, so the archiver would
+ * otherwise never read ahead.
  */
 const inSmallPages = (inner: OrdersTable): OrdersTable => ({
   ...inner,
@@ -50,8 +51,8 @@ await archiveOrders(
     limits: { ...defaultLimits, chunkOrders: 4, batchOrders: 2 },
     removeDelayMs: 0,
     isLogCopied: async () => true,
-    // With one segment the scan reads four orders ahead, which is needed to reach the `ahead-select`
-    // failpoint.
+    // With a single DynamoDB scan segment, the archiver reads four orders ahead, which is needed to reach the
+    // `ahead-select` failpoint.
     segments: dieAt === 'ahead-select' ? 1 : 2,
     failpoint: async (point: Failpoint) => {
       if (dieAt === 'ahead-select' && point === 'before-verify') await setTimeout(200);

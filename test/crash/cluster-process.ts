@@ -4,8 +4,8 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { changingTable } from '../services/changing-table.ts';
 import { pipelineFixture } from '../services/pipelines.ts';
 
-// Merges a pipeline's pending responses on the configured cluster, and kills itself at the commit. Arguments:
-// <pipeline> <folder>
+// Merges a pipeline's pending API responses into silver on the configured cluster, and kills its own process
+// at the silver commit. Arguments: <pipeline> <folder>
 const [name = '', folder = ''] = process.argv.slice(2);
 const config = parseConfig(process.env);
 const pool = openPool({ url: config.DATABASE_URL ?? '' });

@@ -20,7 +20,10 @@ export const failpoints: readonly Failpoint[] = [
   'before-feedback',
 ];
 
-/** Fills the inbox with seeded files: valid, invalid, overwritten, and with duplicate offsets. */
+/**
+ * Fills the consolidation's inbox with files generated from `seed`: valid, invalid, overwritten, and with
+ * duplicate Kafka offsets.
+ */
 const fillInbox = async (fixture: ConsolidateFixture, seed: number): Promise<void> => {
   const next = random(seed);
   const contents = ['{"a":1}', '{"a":1}\n{"a":2}', '{"a":', '{"a":1,"a":1}', '[1,\n2]', '', '"\\ud800"'];
@@ -66,7 +69,10 @@ const worldOf = async (fixture: ConsolidateFixture): Promise<Record<string, stri
   };
 };
 
-/** Delivers the pending feedback messages to a stub and returns their ids, in order. */
+/**
+ * Delivers the consolidation's pending Kafka feedback messages to a stub, and returns their ids in the order
+ * sent.
+ */
 const deliverAll = async (pool: Pool): Promise<string[]> => {
   const sent: KafkaMessage[] = [];
   await deliverFeedback({
@@ -90,7 +96,10 @@ export type Crashed = {
   readonly calm: World;
   /** The state after the crashes and a final complete run. */
   readonly stormy: World;
-  /** Ids of the feedback messages that were sent, and of those that the commits require. */
+  /**
+   * Ids of the Kafka feedback messages that were sent, and of those that the table commits should have
+   * produced.
+   */
   readonly feedback: { readonly sent: string[]; readonly owed: string[] };
 };
 

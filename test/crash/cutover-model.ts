@@ -20,8 +20,9 @@ import { openMemoryStore } from '../services/memory-store.ts';
 import { testDatabase } from '../services/postgres.ts';
 import { doomedAt, expireLeases, type Random, random } from './dying.ts';
 
-// Two installations work on two targets. The model knows only what a DBA sees: which hooks ran, which commands succeeded,
-// and what applications and people wrote. It never reads the migration's own state.
+// A model of migration cutovers, in which two Lastro installations work on two target databases. The model
+// knows only what a DBA sees: which hooks ran, which commands succeeded, and what applications and people
+// wrote. It never reads the migration's own state.
 
 const script = `
 CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Nome varchar(20) NOT NULL);
@@ -60,11 +61,17 @@ const openWorld = async () => {
   const targets = await Promise.all(
     ['staging', 'production'].map(async (name) => ({
       ...{ name, database: await testDatabase() },
-      /** Whether `--switch` has run with no return to the source confirmed since. */
+      /**
+       * Whether applications use this target database: the `--switch` hook has run, and no rollback to the
+       * source database has been confirmed since.
+       */
       isLive: false,
       /** The rows that applications wrote to the target after the switch. */
       written: [] as string[],
-      /** Queries for objects that the migration did not create. Each must keep returning a row. */
+      /**
+       * Queries for database objects that the migration did not create and must not drop. Each must keep
+       * returning a row.
+       */
       foreign: [] as string[],
     })),
   );
@@ -208,7 +215,7 @@ const steps: Readonly<Record<string, Step>> = {
     );
     if (done && 'removed' in done.result) world.counts.removals += Math.sign(done.result.removed.length);
     if (!done || 'removed' in done.result || chance() < 0.3) return;
-    // A script that has already run fails on its first duplicate key.
+    // If the rollback script has already run, it fails on its first duplicate key.
     await world.server
       .run(done.result.statements.join('\n'))
       .catch((error) => expect(error).toMatchObject({ code: '23505' }));
@@ -257,14 +264,14 @@ const checkRecovery = async (world: World, place: Place): Promise<void> => {
     await attempt(world, { ...place, target }, 0, giveUp);
     target.isLive = false;
   }
-  // The first attempt may only find stray rows in the target.
+  // Try twice, because the first cutover may fail on finding stray rows in the target database.
   expect((await cutover(world, place, {})) || (await cutover(world, place, {}))).toBe(true);
 };
 
 /**
- * Runs a random command sequence and checks that the switch never runs on a target that differs from the
- * source, that no row written after a cutover is lost, and that only objects created by the migration are
- * dropped. Returns how often the interesting cases occurred.
+ * Runs a random command sequence and checks that the `--switch` hook never runs while the target database
+ * differs from the source, that no row written after a cutover is lost, and that only objects created by the
+ * migration are dropped. Returns the counts of switches, later writes, rollbacks, removals and kills.
  */
 export const checkCutoverModel = async (seed: number, length: number): Promise<World['counts']> => {
   const chance = random(seed);

@@ -8,8 +8,8 @@ export const decidable = sandboxCases().flatMap(({ request, expect: ends }) =>
 );
 
 /**
- * A placeholder public URL. A callback adds follow-up jobs, so the outcome needs a multi-statement
- * transaction.
+ * A placeholder public callback URL. An order with a callback queues follow-up jobs, so storing its outcome
+ * needs a multi-statement transaction.
  */
 export const callbackUrl = 'https://example.com/hook';
 

@@ -74,7 +74,7 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
         `SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1)::int AS pid`,
       );
       process.kill(rows[0]?.pid ?? 0, 'SIGKILL');
-      // Stop the server's supervision at once, or it would be restarted.
+      // Stop the embedded server's supervisor at once, or it would restart PostgreSQL.
       await server.stop();
       await rm(home, { recursive: true, force: true });
     },

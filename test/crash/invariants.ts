@@ -32,8 +32,9 @@ export const untilFinalized = async (db: pg.Pool): Promise<void> => {
 export type Ends = { verdict: string; failureReason: string | null };
 
 /**
- * The invariants of orders after any crashes: each is decided exactly once and has one result message, parties and
- * people are written once, nobody is notified twice, and the verdict is the same as without a crash.
+ * Asserts the invariants of orders after any crashes: each is decided exactly once and has one result
+ * message, its parties and participants are stored once, nobody is notified twice, and the verdict is the
+ * same as without a crash.
  */
 export const expectFinalizedOnce = async (
   db: pg.Pool,
@@ -72,7 +73,8 @@ export const expectFinalizedOnce = async (
     );
     return due[0]?.n ?? Number.NaN;
   };
-  // Contact details can arrive after `untilFinalized` has returned, and only then is that signer's notification due.
+  // Poll, because a signer's contact details can arrive after `untilFinalized` has returned, and only then is
+  // their notification due.
   await expect
     .poll(async () => (await countDue()) - sentKeys().length, { message: 'notifications due minus sent' })
     .toBe(0);

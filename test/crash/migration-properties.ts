@@ -193,8 +193,8 @@ ${['Grupo', 'Cota', 'Aviso'].map((table) => `INSERT INTO dbo.${table} (Id, Nome)
 ALTER TABLE dbo.Cota ENABLE CHANGE_TRACKING`;
 
 /**
- * Returns a random write. Updates preserve text lengths, so the aggregates that both databases compute do not
- * reveal them.
+ * Returns a random write statement. Updates preserve text lengths, so comparing the aggregates of the source
+ * and target databases does not detect them.
  */
 const randomWrite = (chance: Random, table: string): string => {
   const id = 1 + Math.floor(chance() * 30);
@@ -215,8 +215,8 @@ const expectEqualRows = async ({ server, target }: CutoverFixture): Promise<void
 };
 
 /**
- * Checks that no random sequence of commands and writes certifies unequal rows, and that cutover succeeds
- * once writes stop.
+ * Checks that, in a random sequence of commands and writes, no command reports the source and target as equal
+ * while their rows differ, and that cutover succeeds once writes stop.
  */
 export const checkRandomSequence = (seed: number): Promise<void> => {
   const chance = random(seed);

@@ -35,7 +35,7 @@ describe('orders under crashes', () => {
       await Promise.race([worker.ended, sleep(10_000)]);
       worker.kill();
       await worker.ended;
-      // Later rounds need pending orders to reach their failpoints.
+      // Place more orders, because the next workers need pending orders to reach their failpoints.
       await placeMany(desk, 4, expected);
     }
     const survivor = await startWorkerProcess(desk);

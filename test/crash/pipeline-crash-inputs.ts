@@ -1,7 +1,10 @@
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { jsonResponse, type TestApi } from '../services/pipelines.ts';
 
-/** A pipeline with two records per page, one invalid row, and a lookback that refetches restated values. */
+/**
+ * A pipeline with two records per page, one invalid row, and a lookback that refetches earlier days whose
+ * values the API has revised.
+ */
 export const crashPipeline = definePipeline({
   name: 'crash',
   about: 'pages that a crash cuts off',
@@ -53,7 +56,10 @@ const rowsOf = (day: string, restated: boolean) =>
     return { id, data: day, valor };
   });
 
-/** The API for `crashPipeline`. From the second run day on, it restates the first row of each day. */
+/**
+ * The API for `crashPipeline`. From the second day on which the pipeline runs, it returns a revised first row
+ * for each day.
+ */
 export const crashApi =
   (clock: () => Date): TestApi =>
   ({ url }) => {

@@ -21,7 +21,7 @@ export const failpoints: readonly Failpoint[] = [
   'after-gold',
 ];
 
-/** The failpoints during the plan of a changed model, at which its scratch branches exist. */
+/** The failpoints in planning a changed silver model, at which the plan's temporary table branches exist. */
 export const planFailpoints: readonly Failpoint[] = ['after-branch', 'after-scratch', 'before-drop'];
 
 /** The state that crashes must not affect: everything except ids and fetch times. */
@@ -44,7 +44,7 @@ const worldOf = async (fixture: PipelineFixture, pool: Pool): Promise<World> => 
   };
 };
 
-/** The clock times of the two runs. The second sees restated values. */
+/** The clock times of the two pipeline runs. The second run sees values that the API has revised. */
 const days = ['2024-01-03T02:00:00Z', '2024-01-04T02:00:00Z'];
 
 const withDeps = async <T>(
@@ -108,7 +108,10 @@ export const stateAfterCrashes = (seed: number): Promise<World> =>
     return worldOf(fixture, admin);
   });
 
-/** The state after a process kills itself with SIGKILL at its nth failpoint, and then runs that finish. */
+/**
+ * Runs the pipeline in a process that SIGKILLs itself at the nth hit of a failpoint, then completes each
+ * day's run and returns the final state.
+ */
 export const stateAfterKill = (point: Failpoint, nth: number): Promise<{ world: World; killed: boolean }> =>
   withDeps(async (fixture, { url, pool }) => {
     const args = [url, fixture.folder, point, String(nth), days[0] ?? ''];
@@ -122,8 +125,8 @@ export const stateAfterKill = (point: Failpoint, nth: number): Promise<{ world: 
   });
 
 /**
- * Completes both runs, then plans a changed model in a process that kills itself. Returns the leftover
- * branches, and the state after another plan has run once they expired.
+ * Completes both days' pipeline runs, then plans a changed silver model in a process that kills itself.
+ * Returns the leftover table branches, and the state after they have expired and another plan has run.
  */
 export const killedPlan = (point: Failpoint): Promise<{ world: World; killed: boolean; left: string[] }> =>
   withDeps(async (fixture, { url, pool }) => {

@@ -81,7 +81,7 @@ const fixedExample: Op[][] = [
  * rows and history.
  */
 export const truncatesAgree = async (numRuns: number): Promise<void> => {
-  /** The log's changes by day. A window is one day, and a page has two changes. */
+  /** The change log's entries by day. The pipeline fetches one day at a time, in pages of two changes. */
   let log: Op[][] = [];
   const database = await testDatabase();
   const fixture = await pipelineFixture(database.pool, {

@@ -95,10 +95,11 @@ describe('report crashes', () => {
           const left = await runUntil(fixture.deps, point);
           if (left) stuck.push(left);
           await fixture.claimsRunOut();
-          // The orphan sweep may run at any time, even between a zombie's upload and its commit.
+          // The orphan sweep may run at any time, even between the upload and the commit of a stale (zombie)
+          // process.
           if (sweeps) await removeOrphans({ ...fixture.deps, limits: reportLimits });
           await expectIntact(fixture);
-          // Resume some zombies, whose reports another process may have taken over.
+          // Resume some stalled (zombie) processes, whose reports another process may have taken over.
           for (const zombie of stuck.filter((_, index) => zombies.includes(index) && index < turn)) {
             zombie.resume();
             await zombie.ended;
@@ -118,7 +119,7 @@ describe('report crashes', () => {
           while (await runReport(fixture.deps, { signal }));
         };
         await Promise.all(twins ? [finish(), finish(), finish()] : [finish()]);
-        // Resume the remaining zombies after all reports have finished.
+        // Resume the remaining stalled (zombie) processes after all reports have finished.
         for (const zombie of stuck) {
           zombie.resume();
           await zombie.ended;

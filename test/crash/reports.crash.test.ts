@@ -155,7 +155,8 @@ describe('reports with workers killed twice at each failpoint', () => {
       await removeDeadWorkFolders(home);
       return readdir(join(home, 'tmp'));
     };
-    // A scheduled run that a killed worker started is a process of its own, and keeps its folder until it ends.
+    // Poll, because a scheduled task that a killed worker started runs in its own process, which keeps its
+    // work folder until it ends.
     await expect
       .poll(workFolders, { timeout: 90_000, interval: 500 })
       .toEqual([expect.stringContaining(`process-${process.pid}-`)]);

@@ -51,8 +51,8 @@ const alerts = (): string[] =>
   });
 
 /**
- * Places one order a second, alternating between an area with stored mandates, whose signers get e-mail, and
- * one that needs the partners.
+ * Places one order a second, alternating between two bank departments: one whose mandates are stored in
+ * Lastro and whose signers get e-mail, and one whose orders need calls to the partner services.
  */
 const placeOrders = async (signal: AbortSignal): Promise<void> => {
   for (let count = 0; !signal.aborted; count++) {
@@ -112,7 +112,8 @@ beforeAll(async () => {
   };
   opened.defer(async () => void (await Promise.all([stop('api'), stop('worker')])));
   await Promise.all([start('worker', 2), start('api', 1)]);
-  // Each due pipeline would run in a process of its own, with its own connections.
+  // Unschedule the pipelines: each due pipeline would run in a process of its own, with its own database
+  // connections.
   await database.pool.query(`DELETE FROM pgboss.schedule WHERE name = 'pipelines_due'`);
   const ending = new AbortController();
   const placing = placeOrders(ending.signal);

@@ -13,7 +13,10 @@ const days = 5;
 type Change = { readonly id: number; readonly v: number; readonly day: number; readonly status: string };
 
 const scenario = fc.record({
-  /** The changes of each day. Without `newest`, only the last change of a key in a day is published. */
+  /**
+   * The changes of each day. If the pipeline has no version column (`newest`), only a key's last change of
+   * the day is published.
+   */
   feed: fc.array(
     fc.array(
       fc.record({ id: fc.integer({ min: 1, max: 3 }), status: fc.constantFrom('open', 'paid', 'deleted') }),
@@ -24,7 +27,10 @@ const scenario = fc.record({
     { minLength: days, maxLength: days },
   ),
   hasNewest: fc.boolean(),
-  /** With `newest`: a change may be published some days after it happened, behind newer ones. */
+  /**
+   * Publication delays in days. If the pipeline has a version column (`newest`), a change may be published
+   * late, after newer changes.
+   */
   delays: fc.array(fc.constantFrom(0, 0, 0, 1, 2), { minLength: 7, maxLength: 7 }),
   style: fc.constantFrom('page', 'total', 'offset', 'cursor', 'lastId'),
   size: fc.integer({ min: 1, max: 5 }),
@@ -33,7 +39,7 @@ const scenario = fc.record({
   lookback: fc.integer({ min: 0, max: 2 }),
   span: fc.integer({ min: 1, max: 3 }),
   /**
-   * The order in which days are loaded, so some are skipped and some repeated. All days still due are loaded
+   * The days to load, in random order, so some are skipped and some repeated. All days still due are loaded
    * afterwards.
    */
   loads: fc.array(
@@ -63,7 +69,7 @@ const changesOf = ({ feed, hasNewest, delays }: Scenario): Change[] =>
       day: Math.min(days - 1, change.day + (hasNewest ? (delays[v % 7] ?? 0) : 0)),
     }));
 
-/** The rows and the history that these changes make, in the source's order. */
+/** Returns the expected rows and history after applying these changes in the order in which they happened. */
 const truthOf = (changes: readonly Change[], shown: (change: Change) => string) => {
   const rows = new Map<number, string>();
   const history: string[] = [];
@@ -131,7 +137,8 @@ const pipelineFor = (drawn: Scenario) => {
       pagination,
       retry: { tries: 1 },
     },
-    // Without `newest`, only a request of one day shows the order of a key's changes.
+    // Without a version column (`newest`), request one day at a time: only the day tells which of a key's
+    // changes is later.
     windows: [
       { every: 'day', from: '2024-01-01', lookback, catchUpSpan: span, requestSpan: hasNewest ? span : 1 },
     ],

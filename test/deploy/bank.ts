@@ -9,8 +9,8 @@ import { makeCertificates } from '../services/certificates.ts';
 import { startExamplePartner } from '../services/example-partner.ts';
 
 /**
- * The source of a pipeline that reads from the bank's server, so a run succeeds only if its process trusts
- * the bank's certificate authority.
+ * Source code of a pipeline that reads from the test bank's HTTPS server. A run succeeds only if its process
+ * trusts the bank's certificate authority.
  */
 const pipeline = (url: string): string => `import { definePipeline } from 'lastro';
 export default definePipeline({
@@ -39,7 +39,10 @@ const identity = `issuers:
       credit-system: { scopes: [admin], areas: [CRD01] }
 `;
 
-/** The stored mandate requires one director, whereas the partner's rule requires two. */
+/**
+ * The stored mandate requires one director to sign, whereas the example partner's rule for the same company
+ * requires two.
+ */
 const mandates = `areas:
   - { id: CRD01, name: Crédito }
 companies:

@@ -73,7 +73,8 @@ const lastro = (name: string, service: Service, args: string[]): Launch => {
     LASTRO_WORKER_PORT: String(ports.worker),
     ...translated({ ...image.env, ...service.environment }, local),
   };
-  // In its own container, a worker finds nothing on the API's port.
+  // In Docker the worker has its own container, where nothing listens on the API's port. Locally the API
+  // does, so point the worker's health check at the worker's port.
   const check = image.healthCheck.map((word) =>
     local(name === 'worker' ? word.replace('8080', '8082') : word),
   );
@@ -187,7 +188,7 @@ const compose = async ([verb = '', ...args]: string[]): Promise<void> => {
 
 const [command, ...args] = process.argv.slice(2);
 if (command === 'compose') await compose(args);
-// The test has replayed the Dockerfile already.
+// The test has already built the image by replaying the Dockerfile, so `docker build` only records the tag.
 else if (command === 'build' && args[0] === '--tag') writeFileSync(join(state, 'tag'), args[1] ?? '');
 else if (command === 'run' && args[0] === '--rm')
   runOnce(lastro('', { image: args[1] ?? '' }, args.slice(2)));

@@ -78,7 +78,10 @@ const request = async (path: string, body?: object): Promise<Record<string, unkn
 
 const orders: string[] = [];
 
-/** Places an order, and checks it and every earlier one, the pipeline's table and the alert route. */
+/**
+ * Places an order, then checks that it and all earlier orders have a quorum, that the pipeline's table can be
+ * queried, and that alerts are delivered.
+ */
 const expectWorkingDesk = async (): Promise<void> => {
   orders.push(String((await request('/v1/orders', exampleOrder))['orderKey']));
   for (const key of orders)

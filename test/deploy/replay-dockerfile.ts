@@ -5,7 +5,10 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** The result of a replay: the final stage's files, and how a container starts. */
+/**
+ * The result of running the Dockerfile without Docker: the files of its final build stage, and the settings
+ * that start a container.
+ */
 export type Image = {
   readonly root: string;
   env: Record<string, string>;
@@ -36,7 +39,10 @@ const copyContext = async (checkout: string, context: string): Promise<void> => 
   }
 };
 
-/** This Node and the machine's npm stand in for the base image. Nothing of the checkout's packages is on the path. */
+/**
+ * The current Node binary and the machine's npm replace the base image. PATH excludes the checkout's
+ * `node_modules`.
+ */
 const buildEnv = (base: string): NodeJS.ProcessEnv => ({
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_(ENV|COMP))/.test(name)),
@@ -85,7 +91,7 @@ export const replayDockerfile = async (checkout: string, folder: string): Promis
     else if (instruction === 'HEALTHCHECK') image.healthCheck = list();
     else if (!/^(ARG|VOLUME|EXPOSE|ADD .*https:)/.test(line)) throw new Error(`cannot replay: ${line}`);
   }
-  // The final stage must work without the others.
+  // Delete the earlier build stages, because the final image must work without their files.
   for (const name of stages) await rm(join(folder, name), { recursive: true });
   return image;
 };

@@ -101,7 +101,10 @@ const as = (role: Role) => ({
   forcePathStyle: true,
 });
 
-/** Runs a command as the module's task for commands does. */
+/**
+ * Runs a `lastro` command with the role and settings that the Terraform module gives to one-off command
+ * tasks.
+ */
 const lastro = async (...args: string[]) => {
   const program = join(import.meta.dirname, '../../src/entry/lastro.ts');
   const { stdout } = await promisify(execFile)(process.execPath, [program, ...args, '--json'], {
@@ -226,7 +229,7 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
         new SQSClient(as('worker')).send(new SendMessageCommand({ QueueUrl: otherQueue, MessageBody: '{}' })),
     ])
       await expect(attempt()).rejects.toMatchObject({ $metadata: { httpStatusCode: 403 } });
-    // This also shows that the previous test can find a denial in the log.
+    // Finding these denials also proves that the previous test would have detected one in moto's log.
     await waitLong(async () => expect(denials()).toHaveLength(4));
   });
 });

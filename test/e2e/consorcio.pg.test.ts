@@ -27,7 +27,7 @@ afterAll(async () => {
   await Promise.all([rows.drop(), target.drop(), rm(home, { recursive: true })]);
 });
 
-/** Copies the example's plan and substitutes this test's database name. */
+/** Copies the example's migration plan and substitutes this test's database name. */
 const copyPlan = async (): Promise<string> => {
   const plan = join(home, 'plan');
   await cp(new URL('../../examples/consorcio/plan', import.meta.url), plan, { recursive: true });

@@ -82,7 +82,7 @@ afterAll(async () => {
 const generators: Record<string, () => Promise<[string, string]>> = {
   'openapi-python-client': async () => {
     const programs = await pythonPrograms('openapi-python-client', '0.29.1');
-    // The default hooks only format the code.
+    // Disable the generator's post-generation hooks, which only format the code.
     await writeFile(join(folder, 'config.json'), '{ "post_hooks": [] }');
     const args = 'generate --path openapi.json --meta none --config config.json'.split(' ');
     const { stdout, stderr } = await run(join(programs, 'openapi-python-client'), args, { cwd: folder });

@@ -1,2 +1,2 @@
-// Runs the same tests, plus an extra start for each other way of shutting down.
+// Runs the tests of up.pg.test.ts in the crash suite, which adds a test of shutdown by SIGTERM.
 import './up.pg.test.ts';

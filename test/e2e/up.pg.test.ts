@@ -15,7 +15,8 @@ import { parseConfig } from '../../src/platform/config.ts';
 import { runCommand } from '../services/command-line.ts';
 import { type LastroProcess, npmStart, processesNaming } from '../services/lastro-process.ts';
 
-// Starting the whole product takes seconds, so these tests use as few starts as possible, all on one home.
+// Starting the whole product takes seconds, so these tests start it as few times as possible, always with the
+// same `LASTRO_HOME`.
 vi.setConfig({ testTimeout: 600_000 });
 
 // Long enough for a killed worker's jobs to be taken over (20 s), even on a busy machine.
@@ -79,7 +80,7 @@ const callsTo = async ({ api, issuer }: Addresses) => {
   };
 };
 
-/** Keys of all placed orders. However a run ended, the next run must decide them. */
+/** Keys of all placed orders. However Lastro was stopped, it must decide them after its next start. */
 const placed: string[] = [];
 
 const begin = async () => {
@@ -95,7 +96,10 @@ const begin = async () => {
   return { ...process, addresses, decided: calls.decided, place };
 };
 
-/** Settings that prevent the sandbox from starting, for starts that fail before they need it. */
+/**
+ * External issuer and partner URLs, which keep the sandbox from starting. For tests in which `up` fails
+ * before it needs the sandbox.
+ */
 const realSystems = { OIDC_ISSUER: 'http://127.0.0.1:1', PARTNERS_URL: 'http://127.0.0.1:1' };
 
 /** Runs `up` in this process and expects it to fail with `words` before it serves anything. */
@@ -136,15 +140,16 @@ describe('npm start', () => {
     const second = await begin();
     expect(second.stderr()).toContain('PostgreSQL joined');
 
-    // The database stays up while any user remains: the run after a command exits, or a command after the run
-    // exits.
+    // The embedded database stays up while any process uses it: `npm start` after a command exits, or a
+    // command after `npm start` exits.
     const config = parseConfig({ LASTRO_HOME: home });
     const visit = await openCommandPostgres(config, process.stderr);
     await visit.close();
     expect((await fetch(`${second.addresses.api}/readyz`)).status).toBe(200);
     const stay = await openCommandPostgres(config, process.stderr);
     await second.place(20);
-    // npm forwards the SIGINT that the terminal also sends to the group, so the two must count as one.
+    // The terminal sends SIGINT to the whole process group and npm forwards it again, so Lastro must treat
+    // the two signals as one.
     expect(await second.kill('SIGINT', 'group')).toBe(0);
     expect(second.stderr()).toContain('lastro: stopped');
     const inHand = await stay.pool.query("SELECT name FROM pgboss.job WHERE state = 'active'");

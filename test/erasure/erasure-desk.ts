@@ -21,7 +21,10 @@ type Answer = Leftovers & {
   exitCode: number;
 };
 
-/** Returns the places that an erasure reports as remaining or expiring. */
+/**
+ * Returns the storage locations in which, according to an erasure's report, personal data remains or has yet
+ * to expire.
+ */
 export const listed = ({ remaining, expiring }: Leftovers): string[] =>
   [...new Set([...remaining, ...expiring].map(({ place }) => place))].sort();
 
@@ -71,7 +74,8 @@ const policies = {
 /** Opens a desk with the commands that erase a person's data, report it and search for it. */
 export const openErasureDesk = async (settings: Record<string, string> = {}) => {
   const desk = await openMandatesDesk(settings);
-  // These jobs copy personal data, so where it is found would depend on when they last ran.
+  // Unschedule the jobs that copy personal data. Otherwise, the locations that hold it would depend on when
+  // the jobs last ran.
   for (const queue of ['lake-export', 'mandate-work-list']) await desk.parts.jobs.unschedule(queue, '');
   const dynamo = await startOrdersTable();
   const file = async (name: string, content: string | Buffer): Promise<string> => {

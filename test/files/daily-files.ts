@@ -80,8 +80,8 @@ const fileOf = async (one: Day, firstId: number): Promise<string | Buffer> => {
  */
 export const checkDailyFiles = async (t: Loading, numRuns: number, seed: number) => {
   const counts = { tables: 0, files: 0, questions: 0 };
-  // Files with the same separator and opposite date orders cannot be told apart, so the stored recipe would
-  // decide. Such feeds are excluded.
+  // The loader cannot tell day-first from month-first files with the same separator, and would reuse the
+  // options saved from an earlier load. Feeds that mix the two are excluded.
   const feeds = fc.array(day, { minLength: 2, maxLength: 4 }).filter((days) => {
     const orders = days.flatMap(({ saved }) => (saved.separator === ',' ? [saved.order] : []));
     return !(orders.includes('dmy') && orders.includes('mdy'));

@@ -47,6 +47,6 @@ export const startLoading = async (env: NodeJS.ProcessEnv = {}) => {
 
 export type Loading = Awaited<ReturnType<typeof startLoading>>;
 
-/** A summary's columns as `name type`. */
+/** Returns the columns of a load summary, each as `name type`. */
 export const typesOf = ({ columns }: LoadSummary): string[] =>
   columns.map(({ name, type }) => `${name} ${type}`);

@@ -83,14 +83,14 @@ const avroSchema = {
 
 const avroFile = (): Buffer => {
   const file = writeAvro(avroSchema, [{ id: 1n, list: [1, 2], map: { a: Buffer.from('b') } }], {});
-  // The sync marker is random, and a run must depend on its seed alone.
+  // Replace Avro's random sync marker with a constant, so that the mutated inputs depend only on the seed.
   return Buffer.from(
     file.toString('hex').replaceAll(file.subarray(-16).toString('hex'), 'ab'.repeat(16)),
     'hex',
   );
 };
 
-/** The same file with its one block uncompressed, so that mutations reach the records. */
+/** The sample Avro file with its single block uncompressed, so that mutations reach the records. */
 const plainAvroFile = (): Buffer => {
   const sync = Buffer.alloc(16, 0xab);
   const file = avroFile();

@@ -8,10 +8,13 @@ import { startIssuer } from '../services/issuer.ts';
 import { openMandatesDesk } from '../services/mandates.ts';
 import { testAuthority } from '../services/signing-authority.ts';
 
-/** A JSON response, whose fields the steps read freely. */
+/** A JSON response, untyped so that tests can read any field. */
 export type Reply = ApiResponse<ReturnType<typeof JSON.parse>>;
 
-/** The ways in which one person can appear: the claims that differ from those of their usual token. */
+/**
+ * Token variants that all identify the same person, each given as the claims that differ from that person's
+ * usual token.
+ */
 export const guises = (name: string): Record<string, JWTPayload> => ({
   'with the same claims': {},
   'at another client': { azp: 'back-office' },
@@ -19,7 +22,10 @@ export const guises = (name: string): Record<string, JWTPayload> => ({
   'with another id for the same e-mail address': { sub: `pairwise-${name}`, email: `${name}@BANK.example` },
 });
 
-/** One desk with an issuer of its own. Everybody is an administrator of all areas, unless their claims say otherwise. */
+/**
+ * Opens an order desk with its own token issuer. Every token has admin rights in all bank departments
+ * (areas), unless a test overrides its claims.
+ */
 export const openBank = async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-four-eyes-'));
   const [issuer, authority] = [await startIssuer(), testAuthority()];
@@ -65,7 +71,7 @@ export const openBank = async () => {
     call,
     get: (path: string, as: string) => succeed('GET', path, as),
     post: (path: string, as: string, body?: object) => succeed('POST', path, as, body),
-    /** A number that no other step has used. */
+    /** Returns a new serial number, for names that must be unique across tests. */
     next: (): number => ++serial,
     close: async (): Promise<void> => {
       await Promise.all([desk.close(), issuer.close()]);
@@ -76,17 +82,20 @@ export const openBank = async () => {
 
 export type Bank = Awaited<ReturnType<typeof openBank>>;
 
-/** What the author has asked for, and a second person has yet to approve. */
+/** A change that one person (the author) has requested and a second person has yet to approve. */
 export type Request = {
   /** What the API showed the approver. */
   readonly shown: unknown;
   /** Everything that the approval changes, as a subset of `shown`. */
   readonly changes: object;
-  /** Approves what was shown. */
+  /** Approves the request as it was shown to the approver. */
   readonly approve: (as: string) => Promise<Reply>;
-  /** Observes the result as a user would. If the result serves a caller, `as` is that caller. */
+  /**
+   * Checks, as a user would, whether the change is in effect. If that depends on the caller, `as` is the
+   * caller's token.
+   */
   readonly isInEffect: (as?: string) => Promise<boolean>;
-  /** Changes the content after it was shown. */
+  /** Alters the request's content after the approver has seen it. */
   readonly alter: () => Promise<unknown>;
   /** Whether the altered content is in effect. Default: `isInEffect`. */
   readonly isAlteredInEffect?: () => Promise<boolean>;
@@ -94,14 +103,20 @@ export type Request = {
   readonly beneficiary?: string;
 };
 
-/** A row of the table. */
+/** An action that needs a second person's approval: one case of the table-driven four-eyes test. */
 export type Step = {
   readonly name: string;
-  /** The operation of the OpenAPI description that approves. */
+  /** The id of the OpenAPI operation that gives the approval. */
   readonly operationId: string;
-  /** The approval is the request itself, made by another person. The author may therefore repeat it. */
+  /**
+   * True if a second person approves by sending the same request as the author. The author may then resend it
+   * without an error.
+   */
   readonly isRepeated?: boolean;
-  /** How the manual keeps a person from gaining: they may not approve, or the result does not serve them. */
+  /**
+   * How the documentation prevents approving for one's own benefit: a beneficiary's approval is `refused`, or
+   * the approver is `excluded` from its effect.
+   */
   readonly gain?: 'refused' | 'excluded';
   readonly request: (bank: Bank) => Promise<Request>;
 };

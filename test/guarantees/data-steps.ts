@@ -11,7 +11,7 @@ import type { Bank, Step } from './bank.ts';
 
 const cpf = cpfNumber(7);
 
-/** Loads a table with a personal column, and has the author ask to see it. */
+/** Loads a table with a masked CPF column, and requests unmasked access to it as the author. */
 const requestAccess = async ({ desk, author, next, post }: Bank) => {
   const [table, file] = [`clientes.t${next()}`, join(desk.home, 'clientes.csv')];
   await writeFile(file, `cpf,saldo\n${cpf},1\n`);
@@ -25,7 +25,10 @@ const requestAccess = async ({ desk, author, next, post }: Bank) => {
   return { id, wanted, isUnmasked };
 };
 
-/** A model that needs two people. Version 1 is the champion, and version 2 has the same cut-off of 560 points. */
+/**
+ * Creates a credit model whose promotion needs two people. Version 1 is the champion, and version 2 has the
+ * same cut-off of 560 points.
+ */
 const newModel = async (bank: Bank) => {
   const model = `giro${bank.next()}`;
   const path = `/v1/models/${model}`;
@@ -35,7 +38,7 @@ const newModel = async (bank: Bank) => {
     for (const name of ['caio', 'duda'])
       expect((await send(action, await bank.person(name), body)).status).toBe(200);
   };
-  // Both are stored before the first promotion, so they have not been compared.
+  // Store both model versions before the first promotion, so that no comparison between them exists.
   for (const people of [1_000, 2_000]) {
     const calibration = { ...smallArtefact.calibration, people };
     await givenVersion(bank.desk.db, { model, calibration }, [], { promote: 'two_people' });
@@ -47,7 +50,7 @@ const newModel = async (bank: Bank) => {
     send,
     byTwo,
     view,
-    /** Has the author request a change, which the approver then repeats. */
+    /** Requests a model change as the author. The approver confirms it by sending the same request. */
     request: async (action: string, body: object) => {
       await send(action, bank.author, body);
       return { shown: (await view()).pending, approve: (as: string) => send(action, as, body) };
@@ -55,7 +58,7 @@ const newModel = async (bank: Bank) => {
   };
 };
 
-/** Stores the comparison of the two versions, in which the second one's AUC differs by `difference`. */
+/** Stores a comparison of model versions 1 and 2, in which version 2's AUC differs by `difference`. */
 const compare = ({ desk }: Bank, model: string, difference: number) =>
   storePairing(desk.db, model, [1, 2], {
     ranking: { auc: [0.7, 0.7 + difference], difference, error: 0.01 },

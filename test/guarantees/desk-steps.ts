@@ -155,7 +155,9 @@ const mandateSteps: Step[] = [
 const until = dayInBrazil(new Date(Date.now() + 30 * 86_400_000));
 const grounds = { reason: 'Lida a ata do conselho.', evidence: 'Ata 12' };
 
-/** The author's order, which waits for a reviewer to say whether the board has approved. */
+/**
+ * Places an order as the author. It waits for a reviewer to confirm that the company's board has approved.
+ */
 const waitingOrder = async (bank: Bank, more: object = {}) => {
   const text = 'aprovação do conselho';
   const fields = { rules: [{ ...alone, needs: ['ata'] }], facts: { ata: text } };
@@ -171,7 +173,8 @@ const waitingOrder = async (bank: Bank, more: object = {}) => {
     changes: [{ kind: 'fact', text }],
     approve: async (as: string) => {
       const reply = await bank.call('POST', path, as, { ...grounds, settlements, digest, ...more });
-      // An accepted review ends in a decision, or in other questions.
+      // After an accepted review, the order is either decided or has new review questions. Both change the
+      // digest.
       const isAnswered = async () => (await bank.get(path, as)).digest !== digest || undefined;
       if (reply.status === 202) await eventually('the order to be decided again', isAnswered);
       return reply;
@@ -181,13 +184,16 @@ const waitingOrder = async (bank: Bank, more: object = {}) => {
 };
 
 type Doubt = {
-  /** The fields of a company that raise the doubt, in these words. */
+  /** Returns the company fields that send an order to review, with `text` as their wording. */
   readonly fields: (text: string) => object;
   readonly answer: (question: { rule?: string; person?: { id: string } }) => object;
   readonly shown: object;
 };
 
-/** The author has reviewed an order of R$ 1,000, and wants the answer kept for orders up to R$ 9,000. */
+/**
+ * A four-eyes case in which the author reviews an order of R$ 1,000 and asks to reuse the answer for later
+ * orders of up to R$ 9,000.
+ */
 const ceilingStep = (name: string, { fields, answer, shown }: Doubt): Step => ({
   name,
   operationId: 'approveReviewCeiling',
@@ -231,7 +237,8 @@ const orderSteps: Step[] = [
       return {
         ...order,
         isInEffect: async () => (await settled(bank, order.orderKey)).verdict === 'quorum',
-        // A change reaches open orders through a job. If the review comes first, the order is put on hold.
+        // A background job applies a mandate change to open orders. If the review is processed before that
+        // job, the job puts the order on hold.
         isAlteredInEffect: async () => {
           const asksAgain = async () => JSON.stringify(await bank.get(`${path}/review`, bank.approver));
           await expect.poll(asksAgain).toContain('aprovação da assembleia');

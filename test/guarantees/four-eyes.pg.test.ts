@@ -3,7 +3,7 @@ import { type Bank, guises, openBank, type Request } from './bank.ts';
 import { dataSteps } from './data-steps.ts';
 import { deskSteps } from './desk-steps.ts';
 
-/** Every step that needs a second person. Each gets the same checks. */
+/** Every action that needs a second person's approval. Each gets the same checks. */
 const steps = [...deskSteps, ...dataSteps];
 
 let bank: Bank;
@@ -14,7 +14,7 @@ afterAll(() => bank?.close());
 
 const secondPersonRequired = { status: 403, body: { type: '/problems/second-person-required' } };
 
-// The tests of a step share one request, and run in order.
+// The tests of each action share one approval request, and run in order.
 describe.each(steps.map((step) => [step.name, step] as const))('%s', (_name, step) => {
   let request: Request;
   beforeAll(async () => {
@@ -86,7 +86,7 @@ it('has a row for every operation that the OpenAPI description shows to be an ap
       return method !== 'get' && wording.test(text) ? [operationId] : [];
     }),
   );
-  // This is the first person's part of a step.
+  // This operation matches the search, but it is the author's proposal, not an approval.
   const others = ['proposeMandateChange'];
   expect(new Set(approvals)).toEqual(new Set([...steps.map(({ operationId }) => operationId), ...others]));
 });

@@ -5,8 +5,9 @@ import { runCommand } from '../services/command-line.ts';
 import { testDatabase } from '../services/postgres.ts';
 
 /**
- * A local database that is prepared like a deployment's: the description's bootstrap statements, then its upgrade
- * command. `url` connects as the processes' role, with a password in place of an IAM token.
+ * Creates a local database as a deployment does: it runs the deployment description's bootstrap SQL, then its
+ * schema upgrade command. `url` connects with the database role of the API and workers, using a password
+ * instead of an IAM token.
  */
 export const deployedDatabase = async (): Promise<AsyncDisposable & { url: string }> => {
   const database = await testDatabase();

@@ -77,7 +77,7 @@ it.each([
 ] as const)('the %s metric reaches CloudWatch with its dimensions', (key, idleValue) => {
   const { name, dimensions } = deployment.metrics[key];
   const sample = samples.find((line) => line.startsWith(`${name}{service="${dimensions.service}"} `));
-  // A job may have become due a moment ago.
+  // The value may exceed the idle value, because a job may have become due a moment ago.
   expect(Number(sample?.split(' ')[1])).toBeGreaterThanOrEqual(idleValue);
   const { processors, exporters } = parse(collectorConfig());
   const included = processors['filter/cloudwatch'].metrics.include.metric_names;

@@ -13,7 +13,10 @@ const networkConfiguration = { awsvpcConfiguration: { subnets: ['subnet-1'], sec
 type Request = { nextToken?: string };
 type Result = { code: unknown; stdout: string; stderr: string; started: unknown };
 
-/** Runs the script with the real AWS CLI against a stand-in whose task stops with `container` and logs `pages`. */
+/**
+ * Runs `lastro-task` with the real AWS CLI against a fake AWS endpoint. The ECS task stops with the container
+ * state `container`, and `pages` are its log pages.
+ */
 const runTask = async (args: string[], container: object, pages: string[][] = []): Promise<Result> => {
   let started: unknown;
   const operations: Record<string, (request: Request) => object> = {

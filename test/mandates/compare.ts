@@ -1,4 +1,7 @@
-/** Plays stories on a real desk, and compares every order with the model after each step. */
+/**
+ * Runs generated scenarios (stories) on a real order desk, and compares the orders with the reference model
+ * after each step.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openChangingDesk } from '../services/changing-desk.ts';
 import { eventually, isDecided, isWaiting } from '../services/desk.ts';
@@ -25,7 +28,9 @@ export const openModelDesk = async () => {
   };
   let running: Promise<void> = Promise.resolve();
   let queued: Promise<void> | undefined;
-  /** Waits for the desk to become idle. Calls made during a running wait share the next one. */
+  /**
+   * Waits for the desk to become idle. Calls made while a wait is in progress share a single follow-up wait.
+   */
   const settle = (): Promise<void> => {
     queued ??= running.then(() => {
       queued = undefined;
@@ -54,7 +59,8 @@ const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unk
     .filter(({ counts }) => counts)
     .map(({ document }) => names.letterOf(document));
   claims.push(['counted without power', [], order.powerless.filter((who) => counted.includes(who))]);
-  // A signature by an uncertain signer puts an order on hold even if it has a quorum.
+  // A signature from a person whose power to sign is uncertain puts the order on hold, even if the order has
+  // a quorum.
   if (verdictOf(order) !== 'quorum' || order.powerless.length === 0)
     claims.push(['signable', verdictOf(order) === 'quorum', view.presentation.signable]);
   for (const [n, { verdict, combinations, usable, empowered }] of order.parties.entries()) {
@@ -77,7 +83,7 @@ const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unk
   return claims;
 };
 
-/** A step that the desk did not accept. */
+/** Thrown when the real order desk rejects a step of the scenario. */
 export class Refused extends Error {}
 
 const playerOf = (desk: ModelDesk, names: Names) => {
@@ -131,7 +137,8 @@ const playOn = async (desk: ModelDesk, names: Names, story: Story): Promise<Diff
     await take(step, bank);
     const concerned = step.do === 'place' ? step.id : step.do === 'change' ? undefined : step.order;
     for (const order of bank.orders) {
-      // Ended orders, and those that the step did not concern, are read again after the last step.
+      // Read only the orders that this step can affect. All orders, including ended ones, are read after the
+      // last step.
       const isEnded = order.state === 'failed' || order.state === 'withdrawn';
       const isRead =
         order.id === concerned || (step.do === 'change' && !isEnded) || step === story.steps.at(-1);
@@ -144,8 +151,8 @@ const playOn = async (desk: ModelDesk, names: Names, story: Story): Promise<Diff
 };
 
 /**
- * Plays a story with fresh people and companies, and returns the first difference between the model and the
- * desk.
+ * Runs a scenario with new people and companies, and returns the first difference between the reference model
+ * and the real desk.
  */
 export const play = async (desk: ModelDesk, story: Story): Promise<Difference | undefined> => {
   const names = desk.freshNames();

@@ -1,4 +1,4 @@
-/** Finds out which features have an effect in a story. */
+/** Finds which mandate features affect the outcome of a generated scenario (story). */
 import { worldAt } from './model-history.ts';
 import { afterStep, type Bank, type Order, openBank, verdictOf, worldOf } from './model-orders.ts';
 import { mandatesAt } from './model-terms.ts';
@@ -66,13 +66,18 @@ const without = (bank: Bank, [sections, fields]: [Section[], string[]]): Bank =>
   return { ...bank, versions, note: () => {} };
 };
 
-/** Whether a signer lost a grant between the signature and its report. */
+/**
+ * Whether a signer's grant was revoked after they signed but before the signature was reported to the desk.
+ */
 const isRevokedSince = (bank: Bank, { id, after, who }: Step & { do: 'sign' }): boolean =>
   Object.values(mandatesAt(worldOf(bank), after)).some(({ people }) =>
     people.some((one) => one.isInOffice && who.includes(one.who) && one.revokedAt <= instantOf(id)),
   );
 
-/** Whether the holder of a quota signed earlier on the day on which one passes to another person. */
+/**
+ * Whether a holder of company capital (quotas) signed earlier on a day on which quotas are transferred to
+ * another person.
+ */
 const isSignedBeforeTransfer = ({ versions, orders }: Bank): boolean =>
   orders
     .flatMap(({ signatures }) => signatures)
@@ -91,7 +96,10 @@ const isSignedBeforeTransfer = ({ versions, orders }: Bank): boolean =>
 
 const revocationOf = (change: Change): unknown => ('set' in change ? change.set['revokedAt'] : undefined);
 
-/** Returns the effects of instruments and revocations in a step, found by repeating the step without them. */
+/**
+ * Returns how legal instruments (such as powers of attorney) and revocations affected a scenario step, by
+ * repeating the step without them.
+ */
 const instrumentEventsOf = (before: Bank, after: Bank, step: Step): string[] => {
   const differsWithout = (fields: [Section[], string[]]): boolean => {
     const other = without(before, fields);

@@ -1,4 +1,7 @@
-/** A seeded source of random choices, and the themes, people and powers that generated stories use. */
+/**
+ * A seeded source of random choices, and the themes, people and signing powers that generated scenarios
+ * (stories) use.
+ */
 import { hash } from 'node:crypto';
 
 export const diceOf = (seed: number) => {
@@ -17,7 +20,10 @@ export const diceOf = (seed: number) => {
 
 type Writable<T> = { -readonly [K in keyof T]: Writable<T[K]> };
 
-/** A story has a theme, whose features are frequent in it. With all features frequent, no order would have a quorum. */
+/**
+ * Each scenario has a theme, which makes some mandate features frequent in it. If all features were frequent,
+ * no order would have a quorum.
+ */
 export const themes = [
   'templates',
   'guarantors',

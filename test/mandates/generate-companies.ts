@@ -14,7 +14,10 @@ import {
   type World,
 } from './story.ts';
 
-/** The person whom a company's rules may name in `mandatory`. They have no other entry. */
+/**
+ * For each company, the person whom its rules may list as a `mandatory` signer. That person has no other
+ * entry in the company's record.
+ */
 const chairs: Record<string, string> = { P: 'K', Q: 'L', R: 'M', S: 'N' };
 
 const amountOf = ({ pick }: Dice): number => pick(100, 100, 200, 300);
@@ -246,8 +249,8 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
     ruleOf(dice, roster, true),
     ...[0.9, 0.45].filter(dice.odds).map(() => ruleOf(dice, roster)),
   ];
-  // Sometimes the represented company names the holding's signers. The holding's own prohibitions still
-  // apply.
+  // Sometimes a company's own rules say who signs for its holding company. The holding company's prohibitions
+  // still apply.
   for (const holding of holdings)
     if (dice.often('holdings', 0.4))
       rules.push({ key: dice.key(), power: '*', for: holding, signers: [{ roles: { procurador: 1 } }] });
@@ -271,7 +274,10 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
   return isSound(record) ? record : companyOf(dice, company, holdings);
 };
 
-/** P and Q place orders. R is a holding of either, and S a holding of R. T has no record. */
+/**
+ * Generates a scenario's companies. P and Q are parties to orders. R is a holding company of P or Q, S is a
+ * holding company of R, and T has no stored record.
+ */
 export const worldFor = (dice: Dice): World => {
   const hasHolding = dice.often('holdings', 1) || dice.often('limits', 0.5) || dice.often('templates', 0.2);
   const holdings = hasHolding ? [dice.pick('R', 'R', 'R', 'R', 'R', 'R2', 'T')] : [];

@@ -1,4 +1,7 @@
-/** Seeded random instruments and revocations, in a company's first record and as changes. */
+/**
+ * Generates seeded random legal instruments (such as powers of attorney) and revocations, both for a
+ * company's initial record and as later changes.
+ */
 import { type Dice, people } from './dice.ts';
 import type { Version } from './model-history.ts';
 import { plain } from './model-rules.ts';
@@ -28,8 +31,8 @@ const instrumentOf = ({ key, odds, pick, maybe }: Dice, parent?: Instrument): In
 });
 
 /**
- * Generates the grant that replaces a revoked one from that day, for the same person or another. Some are
- * revoked at the same instant.
+ * Generates a grant that replaces a revoked grant from the day of revocation, for the same person or another.
+ * Some replacements are themselves revoked at the same instant.
  */
 const successorOf = (dice: Dice, grant: Grant, revokedAt: number): Grant => {
   const { who, role, weight, delegatedBy } = grant;
@@ -45,7 +48,7 @@ const successorOf = (dice: Dice, grant: Grant, revokedAt: number): Grant => {
   };
 };
 
-/** Puts most entries of a record into instruments, and revokes and replaces some grants. */
+/** Attaches most entries of a company's record to legal instruments, and revokes and replaces some grants. */
 export const withInstruments = (dice: Dice, record: Company): Company => {
   const { odds, pick, maybe } = dice;
   const [articles, power] = [instrumentOf(dice), instrumentOf(dice)];
@@ -80,7 +83,10 @@ export const wasListed = (versions: Version[], company: string, { who, role }: G
 
 type Target = { company: string; record: Company; grant: Grant; step: number; versions: Version[] };
 
-/** Revokes a grant with a weight at a step, and gives its quota to somebody who has never held that role. */
+/**
+ * Returns a change that revokes a weighted grant at a scenario step, and transfers its share of the capital
+ * to a person who has never held that role.
+ */
 export const transferOf = (dice: Dice, { company, grant, step, versions }: Target): Change => {
   const base = { do: 'change', company, section: 'people' } as const;
   const revokedAt = instantOf(step);

@@ -132,7 +132,10 @@ const undo = (bank: Bank, { and, ...last }: Change): Change => {
   };
 };
 
-/** A signature by the people who could sign until the last step, made before or after that step. */
+/**
+ * Generates a signing step by people who have just lost their power to sign the order. The signature is dated
+ * before or after that loss.
+ */
 const formerSignersOf = (dice: Dice, order: Order, id: number): Step | undefined => {
   const lost = order.asked.filter((who) => !order.parties.some(({ empowered }) => empowered.includes(who)));
   if (lost.length === 0) return undefined;

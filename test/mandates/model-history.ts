@@ -8,7 +8,10 @@ export type Version = { at: number; world: World };
 
 type Form = Entry & Partial<Grant>;
 
-/** Whether the nth version gave an entry a first day: its own, or that of an instrument that came with it. */
+/**
+ * Whether the nth version of a company's record gave an entry a start date: either the entry's own `from`, or
+ * that of a legal instrument added together with the entry.
+ */
 const isBackdated = (history: Company[], forms: (Form | undefined)[], n: number): boolean => {
   const [form, record, before] = [forms[n], history[n], history[n - 1]];
   if (!form || !record || !before) return false;
@@ -25,7 +28,10 @@ const hasFirstDay = (record: Company | undefined, form: Form | undefined): boole
   !!form &&
   [form, ...instrumentsFrom(record, form.instrument)].some(({ from }) => from !== undefined);
 
-/** An entry in the first of these versions, as the later ones correct it. */
+/**
+ * Returns an entry as it was in the first of the given record versions, with the date corrections made in
+ * later versions.
+ */
 const corrected = (history: Company[], forms: (Form | undefined)[]): object[] => {
   const [first, last] = [forms[0], forms.findLast(Boolean)];
   const backdated = forms.findLast((_, n) => isBackdated(history, forms, n));
@@ -44,8 +50,8 @@ const correctedInstrument = (forms: (Instrument | undefined)[]): object[] => {
 };
 
 /**
- * A representative who was moved to another instrument, or got a delegator, also takes the revocation that they
- * inherit in the last version that has them.
+ * If a later record version moved a representative to another legal instrument or gave them a delegator,
+ * applies the revocation that they inherit in the last version that lists them.
  */
 const withInheritedRevocation = (history: Company[], forms: (Form | undefined)[], entry: Form): Form => {
   const record = history[forms.findLastIndex(Boolean)];
@@ -57,7 +63,10 @@ const withInheritedRevocation = (history: Company[], forms: (Form | undefined)[]
   return { ...entry, revokedAt: Math.min(entry.revokedAt ?? Infinity, last.revokedAt) };
 };
 
-/** A representative who was removed stays within the term that the instruments gave them at the time. */
+/**
+ * Limits a removed representative's dates to the term of their legal instruments in the last record version
+ * that listed them.
+ */
 const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: Form): object => {
   const record = history[forms.findLastIndex(Boolean)];
   if (forms.at(-1) || !record) return entry;
@@ -73,7 +82,10 @@ const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: F
   };
 };
 
-/** The version that was stored at a step, with the dates and the dated entries of later versions. */
+/**
+ * Returns the company records in force at a scenario step, corrected with the dates and backdated entries of
+ * later versions.
+ */
 export const worldAt = (versions: Version[], at: number): World => {
   const later = versions.slice(versions.findLastIndex((version) => version.at <= at));
   const world = structuredClone(later[0]?.world ?? {});

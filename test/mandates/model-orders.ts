@@ -28,7 +28,7 @@ import {
 
 type Signature = { who: string; at: number };
 
-/** A charge, with the company's record at the decision that made it. */
+/** A charge against a signing limit, with the company's record as it was when the order was decided. */
 type Use = Charge & { act: Act; record: Company | undefined };
 type Certainty = 'certain' | 'possible';
 
@@ -98,12 +98,16 @@ const outcome = (parties: Decision[]): string =>
 
 const hasOwnLimit = ({ limits }: Grant): boolean => limits?.some(({ per }) => per !== 'act') ?? false;
 
-/** "Limits per period": whether an order uses the `porMes` of the rule with that key. */
+/**
+ * Whether an order counts against the monthly limit (`porMes`) of the rule with this key. See "Limits per
+ * period" in the manual.
+ */
 const usesTemplate = ({ record, under, who }: Use, key: number, grant: Grant, kind: Certainty): boolean => {
   const ruleOf = (wanted: number | undefined) => record?.rules.find((rule) => rule.key === wanted);
   if (under === key || !ruleOf(key)) return true;
   const limited = record?.people.filter((one) => one.who === who && hasOwnLimit(one)) ?? [];
-  // The manual does not say when the attorney must have their own limit, or whether two such rules share their use.
+  // The manual does not say at which moment the attorney must have a personal limit, or whether two rules
+  // with `porMes` share one usage total.
   return kind === 'certain'
     ? hasOwnLimit(grant) && limited.some((one) => one.key === grant.key)
     : hasOwnLimit(grant) || limited.length > 0 || ruleOf(under)?.template === attorneyTemplate;
@@ -113,7 +117,8 @@ const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: Mandate
   const [least = [], most = []] = (['certain', 'possible'] as const).map((kind) => {
     const used = (company: string, grant: Grant, limit: Limit): number =>
       bank.orders.reduce((sum, { id, state, charges }) => {
-        // The manual does not say whether an order that is decided again counts later orders that are still open.
+        // The manual does not say whether, when an order is decided again, later orders that are still open
+        // count against its limits.
         if (kind === 'certain' && id > order.id && state !== 'signed') return sum;
         const charge = charges[kind].find(
           (one) =>
@@ -149,7 +154,10 @@ const hasPeriodLimits = (world: World, party: string): boolean =>
       people.some(hasOwnLimit) || rules.some(({ template }) => template === attorneyTemplate),
   );
 
-/** "When a signature counts": whether every party is complete at `now`. */
+/**
+ * Whether every party to the order has all the signatures it needs at `now`. See "When a signature counts" in
+ * the manual.
+ */
 const isComplete = (bank: Bank, order: Order, now: number): boolean => {
   const signatures = order.signatures.map(({ who, at }) => ({ who, at: Math.max(at, order.decidedAt) }));
   const moments = new Map(
@@ -193,7 +201,10 @@ const isComplete = (bank: Bank, order: Order, now: number): boolean => {
   });
 };
 
-/** Signers of an order who had no power for any party, whenever they signed. */
+/**
+ * Returns an order's signers who had no power to sign for any of its parties at the time of any of their
+ * signatures.
+ */
 const powerlessIn = (bank: Bank, order: Order): string[] => {
   const withPower = order.signatures.filter(({ who, at }) =>
     decide(bank, order, knownAt(bank, Math.max(at, order.decidedAt))).some(({ empowered }) =>
@@ -280,7 +291,10 @@ const afterChange = (before: Bank, step: Step & { do: 'change' }): Bank => {
   return { ...bank, orders };
 };
 
-/** The bank after one more step. Throws `Unspecified` if the manual allows several results. */
+/**
+ * Returns the reference model's state after one more scenario step. Throws `Unspecified` if the manual allows
+ * several results.
+ */
 export const afterStep = (bank: Bank, step: Step): Bank => {
   if (step.do === 'change') return afterChange(bank, step);
   const charges = { certain: [], possible: [] };

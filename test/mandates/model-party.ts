@@ -37,7 +37,7 @@ export type Question = {
   party: string;
   act: Act;
   used: (company: string, grant: Grant, limit: Limit) => number;
-  /** Records that a feature had an effect. */
+  /** Records, for coverage statistics, that a mandate feature affected the decision. */
   note: (feature: string) => void;
 };
 
@@ -48,11 +48,13 @@ export type Decision = {
   empowered: string[];
   /** People with a usable grant in any record that the party depends on. */
   usable: string[];
-  /** Grants that fill a seat in a combination. */
+  /** The limit charges of the grants that are used in any valid signer combination. */
   charges: Charge[];
 };
 
-/** A record being read, and the companies that it represents in this decision. */
+/**
+ * The company record being evaluated, and the chain of companies that this company signs for in the decision.
+ */
 type Scope = Question & { company: string; record: Mandate; path: string[]; isHopeful: boolean };
 type Way = { seats: string[]; present: string[]; apart: string[][]; charges: Charge[] };
 
@@ -126,7 +128,10 @@ const names = (rule: Rule, { role }: Grant, act: Act): boolean =>
     Object.keys(one.roles).some((named) => countedRoles(named, one).includes(plain(role))),
   );
 
-/** The rule whose limits bind a delegator's sub-delegations. */
+/**
+ * Returns the attorney rule whose amount limits also apply to the people to whom the holder of `source`
+ * delegates.
+ */
 const limitingRule = ({ record, act }: Scope, source: Grant): Rule | undefined =>
   record.rules.find(
     (rule) => rule.template === attorneyTemplate && applies(rule, act) && names(rule, source, act),
@@ -193,7 +198,7 @@ const read = (scope: Scope, stated: Rule[]) => {
 
 type Reading = ReturnType<typeof read>;
 
-/** Evaluates how a holding signs for the company in `scope`. */
+/** Evaluates who can sign for a holding company that represents the company in `scope`. */
 const readHolding = (scope: Scope, holding: string): Reading => {
   const stated = rulesOf(scope.record).filter((rule) => rule.for === holding);
   const here = read(scope, stated);

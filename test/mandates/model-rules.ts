@@ -11,7 +11,7 @@ export type Act = {
   requestedBy: string | undefined;
 };
 
-/** One way to sign under a rule, with all the facts that it needs. */
+/** One alternative set of signers under a rule, with all the facts that must be approved for it. */
 export type Option = Alternative & { rule: Rule; needs: string[] };
 
 export const covers = ({ from = -Infinity, until = Infinity }: { from?: number; until?: number }, day = 0) =>
@@ -61,8 +61,8 @@ const officers = { ...directors, presidente: 'presidente' };
 type Given = { isAbove: boolean; isExcepted: boolean; quantos: number };
 
 /**
- * For each template: the role that stories pass for each of its parameters, and a function that returns its
- * signers.
+ * For each rule template: the role that scenarios pass for each template parameter, and a function that
+ * returns the required signers.
  */
 export const templates: Record<string, [Record<string, string>, (given: Given) => Alternative[]]> = {
   'titular-assina': [{ titular: 'presidente' }, () => [of({ presidente: 1 })]],
@@ -115,7 +115,10 @@ export const optionsOf = (rule: Rule, act: Act): Option[] => {
   return alternatives.map((one) => ({ ...one, rule, needs: [...(rule.needs ?? []), ...(one.needs ?? [])] }));
 };
 
-/** The rules of a record, with those that a template states for its holdings. */
+/**
+ * Returns a company's rules, plus the rules that the template `socia-pessoa-juridica` implies for its holding
+ * companies.
+ */
 export const rulesOf = ({ rules, people }: Company): Rule[] => [
   ...rules,
   ...(rules.some(({ template }) => template === 'socia-pessoa-juridica') ? people : [])
@@ -145,7 +148,7 @@ const families = [
   ['socio', 'socia'],
 ];
 
-/** The roles that one requirement of an alternative counts. */
+/** Returns the roles whose holders count towards one requirement of a signing alternative. */
 export const countedRoles = (role: string, { roles }: Alternative): string[] => {
   const asked = roles[role];
   if (typeof (typeof asked === 'object' ? asked.weight : asked) === 'number') return role.split('+');
@@ -189,8 +192,8 @@ const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
   !first || seats.some((seat, n) => implies(seat, first) && canPair(rest, seats.toSpliced(n, 1)));
 
 /**
- * Returns the facts required for the whole act, because another rule would otherwise admit the same signers
- * without them (restriction 2 in docs/desk/decision-rules.md).
+ * Returns the facts that all signers of the act need, because otherwise a second rule would let the same
+ * people sign without those facts (restriction 2 in docs/desk/decision-rules.md).
  */
 export const bindingFacts = (options: Option[], roster: Roster): string[] =>
   options.flatMap((option) =>

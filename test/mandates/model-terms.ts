@@ -9,13 +9,13 @@ import { type Company, type Entry, type Grant, type Instrument, instantOf, type 
 export type Term = Grant &
   Dates & { source: Term | undefined; begins: number; ends: number; isInOffice: boolean };
 
-/** A record at the instant `now`. */
+/** A company's record as evaluated at the instant `now`. */
 export type Mandate = Omit<Company, 'people'> & { people: Term[]; now: number };
 export type Mandates = Record<string, Mandate>;
 
 type Dates = { from: number; until: number; revokedAt: number };
 
-/** An instrument and those that it is delegated from. */
+/** Returns a legal instrument and the chain of instruments from which it is delegated. */
 export const instrumentsFrom = (record: Company, key: number | undefined): Instrument[] => {
   const found = record.instruments.find((one) => one.key === key);
   return found ? [found, ...instrumentsFrom(record, found.delegatedFrom)] : [];
@@ -87,7 +87,10 @@ export const termsOf = (record: Company, now: number): Term[] => {
   return record.people.map((grant) => timed(linked(grant)));
 };
 
-/** The records at a step. A revoked rule or approval counts as one that ended yesterday. */
+/**
+ * Returns the companies' records as evaluated at a scenario step. A revoked rule or approval is treated as
+ * having ended yesterday.
+ */
 export const mandatesAt = (world: World, step: number): Mandates => {
   const now = instantOf(step);
   const mandateOf = (record: Company): Mandate => {

@@ -1,4 +1,7 @@
-/** Runs many stories at once, and reduces one that fails to a small reproduction. */
+/**
+ * Runs many generated scenarios (stories) concurrently, and shrinks a failing scenario to a small
+ * reproduction.
+ */
 import { inspect } from 'node:util';
 import { type Difference, type ModelDesk, play, Refused } from './compare.ts';
 import { storyOf } from './generate.ts';
@@ -77,6 +80,6 @@ export const disagreements = async (desk: ModelDesk, seeds: number[], reduced = 
 /** The seeds in LASTRO_MODEL_SEEDS, separated by commas. They replace those of the tests. */
 export const chosenSeeds = process.env['LASTRO_MODEL_SEEDS']?.split(',').map(Number);
 
-/** `count` seeds from `first`, unless others were chosen. */
+/** Returns `count` consecutive seeds starting at `first`, unless LASTRO_MODEL_SEEDS overrides them. */
 export const seedsFrom = (first: number, count: number): number[] =>
   chosenSeeds ?? Array.from({ length: count }, (_, n) => first + n);

@@ -13,7 +13,7 @@ export const namesOf = (play: number) => {
     letters.set(document, who);
     return document;
   };
-  /** When each step began. */
+  /** The start time of each scenario step, by step id. */
   const starts = new Map<number, string>();
   return {
     day: today(),

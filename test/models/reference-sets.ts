@@ -13,9 +13,12 @@ export type ReferenceSet = {
   readonly isBad: string;
   readonly leftOut: readonly string[];
   readonly categories: readonly string[];
-  /** Mean hold-out AUC over the splits of optbinning 1.0.0 with its defaults and scikit-learn 1.9.1. */
+  /**
+   * The baseline: mean hold-out AUC, over all train/test splits, of optbinning 1.0.0 (default settings) with
+   * scikit-learn 1.9.1.
+   */
   readonly optbinning: number;
-  /** Hold-out AUC of algorithm 1, by split. */
+  /** Hold-out AUC of version 1 of Lastro's training algorithm, for each train/test split. */
   readonly aucs: readonly number[];
 };
 
@@ -62,8 +65,8 @@ export const referenceSets: readonly ReferenceSet[] = [
 export const holdOutSql = (split: number): string => `md5_number_lower(linha || '/' || ${split}) % 100 < 30`;
 
 /**
- * Reads a set into the table `todos`, and trains and tests a scorecard on each split. The session must have one thread,
- * so that rows are numbered by their lines.
+ * Reads a reference data set into the table `todos`, and trains and tests a scorecard on each train/test
+ * split. The DuckDB session must have one thread, so that row numbers follow the file's line order.
  */
 export const scoreSplits = async (
   { connection }: DuckSession,

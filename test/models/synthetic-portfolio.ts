@@ -49,8 +49,8 @@ export const syntheticPortfolio = () => {
 };
 
 /**
- * Returns a model definition over the synthetic portfolio in `credito.carteira`. Each variable is a kind or
- * an object of fields.
+ * Returns a model definition over the synthetic portfolio in `credito.carteira`. Each variable is given as
+ * its `kind` alone, or as an object of declaration fields.
  */
 export const portfolioModel = (
   name,

@@ -18,7 +18,8 @@ export const userEnv = {
       ([name]) => !/^(npm_|NODE$|NODE_(ENV|COMPILE_CACHE)$|LASTRO_|VITEST)/.test(name),
     ),
   ),
-  // Every test has a new home, and would otherwise compile the program again.
+  // Share one compile cache. Each test has a new `LASTRO_HOME`, and would otherwise compile the program
+  // again.
   NODE_COMPILE_CACHE: join(scratch, 'compile-cache'),
   PATH: process.env.PATH.split(delimiter)
     .filter((folder) => !folder.includes('node_modules'))
@@ -79,7 +80,7 @@ export const installed = (source = 'tarball') => {
  */
 export const launcher = (folder) => join(folder, 'node_modules/.bin/lastro');
 
-/** Starts a service and waits for its line of JSON. */
+/** Starts a service and waits for the JSON line that it prints when it is ready. */
 export const start = async (cwd, [program, ...args], env = {}) => {
   const child = spawn(program, args.includes('up') ? [...args, '--json'] : args, {
     cwd,

@@ -62,7 +62,8 @@ describe("the command on the machine's Node", () => {
     up.child.kill('SIGKILL');
     await up.closed;
     await expect(fetch(`${up.api}/livez`)).rejects.toThrow();
-    // The next start adopts the database server, and a clean stop ends it.
+    // The next `lastro up` reuses the database server that was left running, and stops it on a clean
+    // shutdown.
     const again = await start(folder, [launcher(folder), 'up'], { ...ports, LASTRO_HOME: home });
     expect(await again.stop()).toBe(0);
     await expect.poll(() => processesNaming(home), { timeout: 30_000 }).toEqual([]);

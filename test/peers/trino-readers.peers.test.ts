@@ -49,7 +49,7 @@ const unrecognised = [
 ];
 const values = [...Object.keys(masked), ...unrecognised];
 
-/** The areas of each of Trino's users. */
+/** The bank departments (areas) whose data each Trino user may read. */
 const users = { ana: ['A1'], bia: ['A0', 'A2'], eva: [], rui: ['*'] };
 
 const opened = new AsyncDisposableStack();

@@ -98,10 +98,16 @@ export const decideByBruteForce2 = (input: QuorumInput): QuorumOutput => {
   };
 };
 
-/** A case at an instant. `done` holds the repairs that count as applied, as JSON. */
+/**
+ * A quorum case evaluated at one instant. `done` holds the repairs (fixes that could give a quorum) that are
+ * assumed applied, as JSON.
+ */
 type World = { input: QuorumInput; at: number; done: ReadonlySet<string> };
 
-/** Memoises a function per world, since the same results are needed repeatedly while subsets are tried. */
+/**
+ * Memoises a function for each `World` object, since the search over signer subsets needs the same results
+ * repeatedly.
+ */
 const memoise = <T>(work: (world: World, key: readonly string[]) => T) => {
   const known = new WeakMap<World, Map<string, T>>();
   return (world: World, ...key: string[]): T => {
@@ -161,7 +167,7 @@ const effect = ({ input, at }: World, one: Reservation): PersonStatus => {
   }
 };
 
-/** Returns the reservations that still restrict a person, each with its index. */
+/** Returns the restrictions (`reservations`) that still apply to a person, each with its index. */
 const heldBy = (
   world: World,
   reservations: readonly Reservation[] | undefined,
@@ -227,7 +233,10 @@ const membershipsOf = (world: World): NonNullable<QuorumOutput['memberships']> =
 const isCompany = ({ input }: World, id: string): boolean =>
   input.people.some((one) => one.id === id && one.company === true);
 
-/** Returns a person's status from their own reservations and operator record, ignoring a company's rules. */
+/**
+ * Returns a person's eligibility from their own restrictions (`reservations`) and channel operator record.
+ * For a company, its signing rules are ignored.
+ */
 const personal = memoise((world, [id = '']): { status: PersonStatus; reasons: PersonReason[] } => {
   const person = world.input.people.find((one) => one.id === id);
   const held = heldBy(world, person?.reservations, (reservation) => ({
@@ -327,8 +336,8 @@ const weightOf = ({ input, at }: World, group: string, person: string): number =
 type Place = { members: { id: string; weight: number }[]; need: number };
 
 /**
- * Returns an alternative's requirements under a reading, with only usable members, or undefined if a needed
- * fact does not hold.
+ * Returns an alternative's requirements, keeping only the members who are usable, or undefined if a needed
+ * fact does not hold. `reading` says whether uncertain people and unknown facts are accepted.
  */
 const placesOf = (world: World, alternative: Alternative, reading: Reading): Place[] | undefined => {
   const { needs = [], mandatory = [], requires = [], mandatoryCounts } = alternative;
@@ -415,8 +424,8 @@ const coalitionsOf = (world: World, party: string | undefined, reading = STRICT)
 };
 
 /**
- * Applies the contract's verdict steps 1 to 5 for a company, or 3 to 5 for the party, whose prohibitions and
- * sources are checked by the caller.
+ * Applies the quorum contract's verdict steps: 1 to 5 for a company that acts as a signer, or 3 to 5 for the
+ * case's own party, whose prohibitions and data sources the caller checks.
  */
 const judge = (world: World, party: string | undefined): { verdict: Verdict; reasons: VerdictReason[] } => {
   const rules = rulesOf(world, party);
@@ -494,7 +503,10 @@ const withoutPairs = (world: World): World => ({
 /** Maximum number of possible repairs for which every subset is tried. */
 const MAX_REPAIRS = 6;
 
-/** Returns the nearest repair sets, or undefined if there are too many repairs to try. */
+/**
+ * Returns the decision's `nearest` field (the smallest sets of fixes that would give a quorum), or undefined
+ * if there are too many fixes to try.
+ */
 const nearestOf = (
   world: World,
   memberships: NonNullable<QuorumOutput['memberships']>,

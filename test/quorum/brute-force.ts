@@ -41,7 +41,7 @@ export const decideByBruteForce = (input: QuorumInput): QuorumOutput => {
   const satisfies = (set: string[]): boolean =>
     candidates.some(({ alternative, needs }) => isSatisfied(input, alternative, needs, set));
   const memo = new Map<string, boolean>();
-  /** Whether some satisfying set is inside the set. */
+  /** Whether these people, or any subset of them, satisfy a signing alternative. */
   const suffices = (set: string[]): boolean => {
     const key = [...set].sort().join('\n');
     const known = memo.get(key);

@@ -23,7 +23,7 @@ export const group = (id: string, ...people: string[]): Group => ({
 export const requires = (mins: Record<string, Requirement['min']>): Requirement[] =>
   Object.entries(mins).map(([name, min]) => ({ group: name, min }));
 
-/** A permitting rule for the power of `newCase`. */
+/** Builds a rule that permits `sign`, the power that `newCase` asks for. */
 export const rule = (id: string, alternatives: Alternative[], more: Partial<Rule> = {}): Rule => ({
   id,
   version: 1,

@@ -15,9 +15,9 @@ import { randomCase } from './random-case.ts';
 export type Tally = Record<string, number>;
 
 /**
- * Decides the random case of each seed with both engines and by brute force, and throws if any field differs.
- * The class engine also runs with a small step budget, and every field that it does not mark as inexact must
- * be correct.
+ * Decides each seed's random case with the bitmask engine, the class-based engine and brute force, and throws
+ * if any field differs. The class-based engine also runs with a small step budget, and every field that it
+ * does not mark as inexact must be correct.
  */
 export const compareSeeds = (from: number, to: number): Tally => {
   const tally: Tally = {};

@@ -13,7 +13,7 @@ import type { Random } from './random.ts';
 const POWERS = ['sign', 'sign', 'sign', 'sign', 'sign', 'sign', 'pay'];
 const CHANNELS = ['bankline', 'app'];
 const PRODUCTS = ['credit', 'fx'];
-// Few instants, so that equal ones, and ones equal to the instant of the decision, come up often.
+// The list is short, so that generated timestamps often equal each other or the time of the decision.
 const INSTANTS = [
   '2025-01-01T00:00:00-03:00',
   '2026-03-01T00:00:00Z',

@@ -2,13 +2,13 @@
 export type Random = {
   /** A whole number from 0 to `below` − 1. */
   below: (below: number) => number;
-  /** True with the given chance. */
+  /** Returns true with the given probability. */
   chance: (chance: number) => boolean;
-  /** One of the items. */
+  /** Returns a random item. */
   pick: <T>(items: readonly T[]) => T;
-  /** Some of the items, each with the given chance, in their order. */
+  /** Returns a random subset in the original order, keeping each item with the given probability. */
   some: <T>(items: readonly T[], chance: number) => T[];
-  /** The items in another order. */
+  /** Returns the items in random order. */
   shuffle: <T>(items: readonly T[]) => T[];
 };
 

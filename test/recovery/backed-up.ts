@@ -28,7 +28,7 @@ export type Server = {
   readonly stop: () => Promise<void>;
 };
 
-/** Starts the database of a home, as a command does. */
+/** Starts the embedded PostgreSQL in a `LASTRO_HOME` folder, as a `lastro` command does. */
 export const startServer = async (home: string): Promise<Server> => {
   const server = await startEmbeddedPostgres({ home });
   const db = openPool({ url: server.url });

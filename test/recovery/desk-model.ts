@@ -5,7 +5,10 @@ import type { Draw } from './model.ts';
 import { applyMandates, areaClient, companies, mandatesOf, yearlyLimitCents } from './stored-desk.ts';
 import type { World } from './world.ts';
 
-/** A model of the bank's actions, independent of what the database retains after a restore. */
+/**
+ * The expected state of the order desk after the bank's actions, kept independently of what the database
+ * retains after a restore.
+ */
 export type DeskModel = {
   suspended: boolean;
   readonly open: string[];

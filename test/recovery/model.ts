@@ -30,7 +30,7 @@ export type Model = {
   readonly people: string[];
   readonly erased: string[];
   readonly holds: Set<string>;
-  /** Ids of the withdrawals in force. */
+  /** Ids of the access withdrawals (`lastro access withdraw`) that are in force. */
   readonly withdrawals: Set<string>;
   /** When each step ran, by the database's clock, and on which simulated day. */
   readonly history: { readonly from: Date; readonly to: Date; readonly day: number }[];
@@ -102,7 +102,8 @@ const erase: Step = async (world, model, draw) => {
   const { site } = world;
   const cpf = pick(model.people, draw);
   await cancelOpenOrders(world, cpf);
-  // Erasure is refused while a killed run has left an unverified batch.
+  // Run the archive first, because erasure is refused while a killed archive run has left an unverified
+  // batch.
   await site.lastro('archive', 'run');
   const { exitCode, stdout, error } = await site.attempt(
     'erase',
@@ -227,7 +228,8 @@ export const checkAfterRetention = async (world: World, model: Model): Promise<v
   const archived = await site.withLake(archivedRows);
   expect(archived.map((row) => row.ordem_id).sort()).toEqual([...model.orders.keys()].sort());
   const copies = await objectsNaming(site, model.erased);
-  // Only the bucket's lifecycle rule removes the noncurrent versions of other tables.
+  // On S3, check only current object versions: outside the order archive, old versions are removed only by
+  // the bucket's lifecycle rule.
   const current = new Set(await storedKeys(site));
   expect(copies.filter((key) => !site.s3 || current.has(key.replace(/^\w+\/desk\//, '')))).toEqual([]);
 };
@@ -252,7 +254,10 @@ const checkInvariants = async (world: World, model: Model): Promise<void> => {
   expect(copies.filter((key) => !key.includes('warehouse/gold/'))).toEqual([]);
 };
 
-/** Every order is in DynamoDB or, once and with a valid receipt, in the lake; erased people are in neither. */
+/**
+ * Checks that every order is in DynamoDB, or is in the lake exactly once with a valid signed archive receipt,
+ * and that erased people are in neither.
+ */
 const checkArchive = (site: Installation, model: Model): Promise<void> =>
   withArchive(site.context(), async ({ lake, table, pool, keys }) => {
     const rows = await archivedRows(lake);

@@ -12,7 +12,7 @@ export const passTimeOn =
       if (regions.filter(acceptsOrders).length > 1) throw new Error('two regions accept orders');
     });
 
-/** A writer in `primary` and its replica in `standby`. */
+/** Simulates two regions: `primary` with the writable database, and `standby` with its read replica. */
 export const withReplica = (clock: VirtualClock, seed: number) => {
   const { addRegion, objects } = simulateRegions(clock, seed);
   const row = { renewedAt: 0 };
@@ -69,15 +69,15 @@ export const checkFailoverAndFailback = async (
 };
 
 /**
- * Checks, with an embedded database, that one process renews the lease and no other exits, although the
- * renewer is killed six times.
+ * Checks, with an embedded database, that exactly one process at a time renews the region lease. The renewing
+ * process is killed six times, and no other process may exit.
  */
 export const checkRenewerReplacement = async ({ processes, minutes }: Size): Promise<void> => {
   const clock = openVirtualClock();
   const { addRegion, objects } = simulateRegions(clock, 7);
   const [one, next] = [addRegion('one'), addRegion('next')];
   const pass = (ms: number): Promise<void> => passTimeOn(clock)(ms, one, next);
-  // Started without delay, so that a process's number is its index.
+  // Start the processes without a random delay, so that each process's number equals its index in `kills`.
   const kills = one.start(processes, 0);
   await pass(minute);
   next.start(2);

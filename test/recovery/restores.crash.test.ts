@@ -32,7 +32,9 @@ const runSequence = async (kind: 'directory' | 's3', seed: number): Promise<void
       const from = await world.now();
       await steps[name]?.[1](world, model, draw).catch(failedAt(sequence, at));
       const to = await world.now();
-      // There is no database during a restore, and a maintenance step's days pass before it runs.
+      // Record the times that a later restore may target. A restore step offers only its end, since there is
+      // no database while it runs. A maintenance step advances the simulated day before it runs, so record
+      // the new day.
       model.history.push({ from: name === 'restore' ? to : from, to, day: model.day });
     }
     await checkAfterRetention(world, model);

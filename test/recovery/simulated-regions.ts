@@ -9,8 +9,8 @@ export const ttlMs = 30_000;
 const restartMs = 60_000;
 
 /**
- * The active-region claim in one database. A replica shares this object with its writer; a diverged copy has
- * its own.
+ * The database row that records which region is active. A replica shares this object with its primary
+ * database; a diverged copy has its own.
  */
 export type ClaimRow = { region?: string; renewedAt: number };
 
@@ -25,13 +25,14 @@ export type SimulatedRegion = {
   working: number;
   readonly exits: string[];
   readonly log: string[];
-  /** The process of each successful write to the lease store. */
+  /** For each successful write to the lease store, the number of the process that made it. */
   readonly writers: number[];
   /** Starts processes at random times within `withinMs`. Returns a function for each that kills it. */
   readonly start: (count: number, withinMs?: number) => (() => void)[];
 };
 
-// Capturing a stack for each of the simulation's many thousand misses would take most of its time.
+// Create these errors once. The simulation throws them many thousands of times, and capturing a stack each
+// time would dominate its run time.
 const notFound = new ObjectNotFoundError('record', 's3://lease');
 const exists = new ObjectExistsError('record', 's3://lease');
 

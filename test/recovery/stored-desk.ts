@@ -15,7 +15,10 @@ export type Company = (typeof companies)[keyof typeof companies];
 
 export const yearlyLimitCents = 100_000;
 
-/** The area JUR01 and its companies. `suspended` applies to Aurora's director. */
+/**
+ * Returns a mandates file with the bank department (area) JUR01 and the test companies. `suspended` suspends
+ * the director of the company Aurora.
+ */
 export const mandatesOf = ({ suspended = false, notify = false } = {}) => {
   const company = ({ cnpj, cpf }: Company, terms: object = {}) => ({
     cnpj,
@@ -59,7 +62,7 @@ export type AreaClient = {
   readonly withdraw: (orderKey: string) => Promise<ApiResponse<OrderView>>;
 };
 
-/** Returns an API client that acts as the system of the area JUR01. */
+/** Returns an API client that authenticates as the application of the bank department (area) JUR01. */
 export const areaClient = async (desk: Desk): Promise<AreaClient> => {
   const scope = 'orders:read orders:write';
   const { token: as } = await mintToken({

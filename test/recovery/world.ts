@@ -12,8 +12,8 @@ import { type Receiver, type Server, startReceiver, startServer } from './backed
 import { type Installation, openInstallation } from './installation.ts';
 
 /**
- * A pipeline with one row per day, so that its table must have exactly the days that the ledger marks as
- * done.
+ * A pipeline that writes one row per day, so its table must contain exactly the days that the database
+ * records as completed.
  */
 const pipeline = `
 export default ({ definePipeline }) =>
@@ -45,7 +45,7 @@ export type World = {
   readonly close: () => Promise<void>;
 };
 
-/** @param decides whether a worker runs, and decides orders from stored mandates */
+/** @param decides If true, a worker runs and decides orders from the stored mandates. */
 export const openWorld = async (kind: 'directory' | 's3', { decides = false } = {}): Promise<World> => {
   const site = await openInstallation(kind);
   const { env } = site;

@@ -31,8 +31,8 @@ export type AlertWatch = {
 };
 
 /**
- * Evaluates the shipped alert rules against real metrics. Only the time between rounds is simulated, and is
- * reported to `pass`.
+ * Evaluates the shipped alert rules against real metrics. Only the time between evaluations is simulated;
+ * `pass` is called with each simulated interval.
  */
 export const openAlertWatch = async ({
   db,
@@ -65,7 +65,8 @@ export const openAlertWatch = async ({
   return {
     notifiedWithinAMinute: async (laterMs = 0) => {
       notifications = [];
-      // Run only every second round of the minute, because each round collects all metrics.
+      // Run only every second evaluation in the simulated minute, because each evaluation collects all
+      // metrics.
       for (const ms of [laterMs + 2 * evaluationIntervalMs, 2 * evaluationIntervalMs]) {
         now += ms;
         pass(ms);

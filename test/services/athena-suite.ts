@@ -38,7 +38,10 @@ const helpersOf = (context: () => Context) => {
   return {
     cluster,
     withDeps,
-    /** Creates a table of the columns `id` and `valor`, with two files that each hold the relation's rows. */
+    /**
+     * Creates a table with the columns `id` and `valor`, and two data files that each hold the rows of the
+     * SQL expression `relation`.
+     */
     fill: (name: string, type: TableDefinition['columns'][number]['type'], relation: string) =>
       withDeps(async (deps) => {
         await createTable(deps.lake, name, {
@@ -122,7 +125,8 @@ const limitTests = (context: () => Context): void => {
 
   it('a compaction is not committed if Athena truncated a timestamp', async () => {
     await fill('compacted.cut', 'timestamp', micros);
-    // The cluster is labelled as Trino to skip the type check, so only the checksum protects the table.
+    // Label the Athena engine as Trino to bypass the check for unsupported column types, so that only the
+    // checksum protects the table.
     const compacting = withDeps((deps) =>
       compactTable(
         { ...deps, lake: { ...deps.lake, cluster: { ...cluster(), name: 'trino' } } },

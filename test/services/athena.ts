@@ -15,7 +15,7 @@ export type AthenaResult = {
   statementType?: 'DML' | 'DDL' | 'UTILITY';
   /** The location of an UNLOAD's manifest. */
   manifest?: string;
-  /** The number of rows that a write changed. Its result has no header row. */
+  /** The number of rows that a write statement changed. Such a statement's result has no header row. */
   updateCount?: number;
   /** The query reports RUNNING until this resolves to its result. */
   later?: Promise<AthenaResult>;
@@ -45,7 +45,10 @@ const maxQueryBytes = 262_144;
 
 const invalid = (message: string) => ({ status: 400, body: { __type: 'InvalidRequestException', message } });
 
-/** Speaks Athena's JSON protocol (`X-Amz-Target: AmazonAthena.…`) to the real SDK. It executes nothing. */
+/**
+ * Starts a fake Athena that serves the JSON protocol (`X-Amz-Target: AmazonAthena.…`) to the real SDK. It
+ * executes no SQL.
+ */
 export const startAthenaStandIn = async (
   answer: (sql: string, start: AthenaStart) => AthenaResult | Promise<AthenaResult>,
 ): Promise<AthenaStandIn> => {

@@ -27,7 +27,7 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
   const desk = await openMandatesDesk(env);
   const decisions = openDecisions();
   const { orders, keys, log } = desk.parts;
-  // A check that fails is logged and retried. Here it must fail the test.
+  // The product logs and retries a failed recheck of an order. In tests, the logged error is thrown instead.
   const error = ({ err }: { err: unknown }): never => {
     throw err;
   };

@@ -78,7 +78,10 @@ export const changingTable = (
       expect(run.windows.map(({ error }) => error)).toEqual([undefined]);
       return run;
     },
-    /** Compares silver and its history with a model of them in JavaScript. */
+    /**
+     * Compares the silver table and its history table with the expected rows, which are computed in
+     * JavaScript.
+     */
     expectRight: async (): Promise<void> => {
       expect(await lines(`silver.${name}`, 'id, dia, estado')).toEqual(
         [...current].map(([id, rest]) => `${id} ${rest}`).sort(),
@@ -89,8 +92,8 @@ export const changingTable = (
 };
 
 /**
- * Generates seeded changes around the first `keys` keys: updates, repeats, moves to another month, deletes
- * and inserts.
+ * Generates seeded change records, mostly for the first `keys` keys: updates, repeats, moves to another
+ * month, deletes and inserts.
  */
 export const randomChanges = (seed: number, keys: number, count: number): ChangeRecord[] => {
   let state = seed * 7919 + 1;

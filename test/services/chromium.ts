@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 
 /**
- * Candidate Chromium paths: `CHROMIUM`, then the Debian and macOS locations. The headless shell is a third
- * cheaper per page.
+ * Candidate Chromium paths: `CHROMIUM`, then the Debian and macOS locations. The headless shell is preferred
+ * because each page costs a third less to run in it.
  */
 const candidatePaths = [
   process.env.CHROMIUM,

@@ -1,4 +1,7 @@
-/** A small source for cutover tests, and access to the targets that it is copied to. */
+/**
+ * A small SQL Server source database for cutover tests, and helpers for the PostgreSQL databases that it is
+ * copied to.
+ */
 import { onTestFinished } from 'vitest';
 import { type TestDatabase, testDatabase } from './postgres.ts';
 

@@ -5,12 +5,15 @@ import { type StandInFixture, withMigration } from './sqlserver.ts';
 
 type Hook = 'freeze' | 'thaw' | 'switch';
 
-/** A stand-in that can act at a chosen moment of a cutover. */
+/** A migration fixture whose fake SQL Server can run a test's action at a chosen moment of a cutover. */
 export type CutoverFixture = StandInFixture & {
   readonly cutover: (...options: string[]) => Promise<Certificate>;
   /** The hooks that the last cutover ran. */
   readonly hooks: () => Promise<string[]>;
-  /** Runs `action` once, before the `nth` matching query after this hook (undefined: before any hook) is answered. */
+  /**
+   * Runs `action` once, just before the source database answers the `nth` query that matches `query` after
+   * `hook` has run. If `hook` is undefined, queries before the first hook are counted.
+   */
   readonly when: (
     hook: Hook | undefined,
     query: RegExp,
@@ -22,7 +25,10 @@ export type CutoverFixture = StandInFixture & {
   readonly frozenRows: () => number;
 };
 
-/** Runs `work` on a source that has been migrated and validated, unless `isMoved` is false. */
+/**
+ * Runs `work` with a cutover fixture. The source database is migrated and validated first, unless `isMoved`
+ * is false.
+ */
 export const withCutover = (
   script: string,
   work: (fixture: CutoverFixture) => Promise<void>,
@@ -79,7 +85,10 @@ export const withCutover = (
   return withMigration(script, run, { recorded, scanned });
 };
 
-/** How many rows the source touches during the freeze, if 30 rows of a table with a GUID key changed just before it. */
+/**
+ * Returns how many rows the source database scans during the cutover's write freeze, when 30 rows of a table
+ * with a GUID key changed just before the freeze.
+ */
 export const measureFreeze = async (rows: number): Promise<number> => {
   const guid = (seed: string): string => `CAST(md5(CAST(${seed} AS varchar(9))) AS uniqueidentifier)`;
   const script = `

@@ -212,7 +212,9 @@ export const demo = (key: string): DemoCompany => {
   return found;
 };
 
-/** An order of the area CRD01 for one of the sandbox's named companies. */
+/**
+ * Returns an order request from the bank department (area) CRD01 for one of the sandbox's named companies.
+ */
 export const orderOf = (key: string, change: object = {}) => ({
   areaId: 'CRD01',
   platform: 'bankline',

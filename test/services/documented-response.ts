@@ -6,7 +6,7 @@ type Operation = { responses: Record<string, { content?: Record<string, { schema
 type OpenApi = { paths: Record<string, Record<string, Operation>>; components: object };
 
 const openDocument = () => {
-  // `npm run check` keeps this file equal to what the API serves.
+  // `npm run check` verifies that this OpenAPI file equals the document that the API serves.
   const file = new URL('../../surface/current/openapi.json', import.meta.url);
   const { paths, components } = closedDocument<OpenApi>(JSON.parse(readFileSync(file, 'utf8')));
   const routes = Object.entries(paths)
@@ -24,8 +24,8 @@ const openDocument = () => {
 let document: ReturnType<typeof openDocument> | undefined;
 
 /**
- * Checks a successful JSON response against the OpenAPI document. The server does not, so a handler can return a field
- * that typed clients do not know.
+ * Checks a successful JSON response against the OpenAPI document. The server does not validate its responses,
+ * so a handler could return a field that typed clients do not know.
  * @throws Error with the violations
  */
 export const assertDocumented = (method: string, url: string, status: number, body: unknown): void => {

@@ -3,7 +3,10 @@ import { openFileCache } from '../../src/lake/file-cache.ts';
 import { openConfiguredLake } from '../../src/lake/open-lake.ts';
 import type { Desk } from './desk.ts';
 
-/** Exports the desk's orders to the lake and its figures now. A worker would do so only from the next full minute. */
+/**
+ * Exports the desk's orders and related data to the lake immediately. A worker would not do so before the
+ * next full minute.
+ */
 export const exportNow = async ({ home, parts: { config, db } }: Desk): Promise<void> => {
   const { lake, close } = await openConfiguredLake({ config, pool: db });
   const files = await openFileCache({ store: lake.store, folder: `${home}/files`, maxBytes: 1e9 });

@@ -1,7 +1,7 @@
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 
-// Keeps the embedded PostgreSQL of the home in the first argument running until SIGTERM. Prints one JSON line
-// when it is ready, or prints the error and exits with 1.
+// Runs the embedded PostgreSQL until SIGTERM, in the `LASTRO_HOME` folder given as the first argument. Prints
+// one JSON line when it is ready, or prints the error and exits with 1.
 const home = process.argv[2] ?? '';
 try {
   const server = await startEmbeddedPostgres({ home, durable: false });

@@ -17,8 +17,8 @@ import { transactionsOver } from './visibility.ts';
 
 /**
  * Tests a multi-process installation: APIs and workers share a database, an object store and secrets, but
- * each has its own home. The first API runs in this process. Half of the orders need a review, submitted
- * through another API. Everything that one process signed must verify in every other.
+ * each has its own `LASTRO_HOME`. The first API runs in this process. Half of the orders need a review, which
+ * is submitted through another API. Everything that one process signed must verify in every other process.
  */
 export const workOnHomes = async ({
   apis: apiCount,

@@ -3,7 +3,10 @@ import { seaweedKeys, startSeaweed } from './seaweed.ts';
 import { startTrinoServer, type TrinoServer } from './trino-server.ts';
 
 export type LakeCluster = Pick<TrinoServer, 'killWorker' | 'ask' | 'stop'> & {
-  /** Settings that make Lastro store its lake on this S3 server and transform with this engine. */
+  /**
+   * Environment variables that make Lastro store its lake on the cluster's S3 server and run transformations
+   * on the cluster's query engine.
+   */
   readonly env: Record<string, string>;
 };
 

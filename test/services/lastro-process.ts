@@ -9,9 +9,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export type LastroProcess = {
   /** npm's own process id, which is also its group's. */
   readonly pid: number;
-  /** The addresses that it printed, or undefined if it exited before it was ready. */
+  /** The addresses that Lastro printed, or undefined if it exited before it was ready. */
   readonly addresses: Addresses | undefined;
-  /** What it wrote to standard error so far. */
+  /** Returns the process's standard error output so far. */
   readonly stderr: () => string;
   /** Resolves to the exit code, or null if a signal ended the process. */
   readonly ended: Promise<number | null>;
@@ -21,8 +21,8 @@ export type LastroProcess = {
 };
 
 /**
- * Runs `npm start` on a home, with free ports, in a process group of its own as a terminal would, and waits
- * until it is ready or ends. `wrap` puts a command before it.
+ * Runs `npm start` with the given `LASTRO_HOME` and free ports, in its own process group as a terminal would,
+ * and waits until it is ready or exits. `wrap` is a command to prefix it with.
  */
 export const npmStart = async (
   home: string,

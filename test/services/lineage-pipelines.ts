@@ -1,6 +1,9 @@
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 
-/** A pipeline with a slice, silver SQL and two chained gold tables. */
+/**
+ * A pipeline with a source parameter (`slices`), SQL for its silver table, and two gold tables, the second
+ * built from the first.
+ */
 export const series = definePipeline({
   name: 'series',
   about: 'a series of a test',
@@ -35,7 +38,7 @@ export const series = definePipeline({
   ],
 });
 
-/** A second pipeline, whose gold table also reads one of `series`. */
+/** A second pipeline, whose gold table also reads a gold table of the pipeline `series`. */
 export const other = definePipeline({
   ...series,
   name: 'outra',

@@ -2,7 +2,8 @@ import { dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { headOfficeOf, isCnpj } from '../../src/shared/cpf-cnpj.ts';
 import { cnpjNumber, cpfNumber } from './document-numbers.ts';
 
-// People are named by one letter. An expectation is the combinations ("AB AC"), "review", or the failure reason.
+// Test people are named by one letter. A case's expected result is its signer combinations ("AB AC"),
+// "review", or the failure reason.
 
 export const cpf = (letter: string): string => cpfNumber(letter.charCodeAt(0));
 export const day = (offset: number): string => dayInBrazil(new Date(Date.now() + offset * 86_400_000));

@@ -11,7 +11,7 @@ export type MandatesDesk = Desk & {
   /** Runs `lastro mandates …`. */
   readonly mandates: (args: string[], stdin?: string) => Promise<CommandRun>;
   readonly apply: (file: object | string, ...flags: string[]) => Promise<CommandRun>;
-  /** A token of the stored area JUR01. */
+  /** Returns an access token for the bank department (area) JUR01. */
   readonly own: (scope?: string) => Promise<string>;
   /** Posts a file as the whole body. */
   readonly upload: <Body>(
@@ -19,11 +19,17 @@ export type MandatesDesk = Desk & {
     as: string,
     content: Buffer | string,
   ) => Promise<{ status: number; body: Body }>;
-  /** Places an order of JUR01 for a company, and waits until it is decided or needs a review. */
+  /**
+   * Places an order for a company as the bank department JUR01, and waits until it is decided or needs a
+   * review.
+   */
   readonly orderFor: (cnpj: string, change?: object) => Promise<OrderView>;
 };
 
-/** A desk with the area JUR01. Unless `env` says otherwise, it has no partner system. */
+/**
+ * Opens an order desk with one stored bank department (area), JUR01. Unless `env` says otherwise, it has no
+ * partner system.
+ */
 export const openMandatesDesk = async (
   env: Record<string, string | undefined> = {},
 ): Promise<MandatesDesk> => {

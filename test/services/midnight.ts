@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const dayMs = 86_400_000;
 /** Midnight in UTC and in São Paulo, as times of the UTC day. */
 const midnights = [0, 3 * 3_600_000];
-/** Longer than a file of tests usually takes. */
+/** The safety margin before midnight, which is longer than a test file usually takes. */
 const marginMs = 90_000;
 
 /** Waits for the next day if it is about to begin, so that "today" stays the same during the tests that follow. */

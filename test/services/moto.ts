@@ -12,15 +12,15 @@ export type Moto = AsyncDisposable & {
   readonly endpoint: string;
   /** The lines of its access log so far. */
   readonly requests: readonly string[];
-  /** Call it before `enforceIam`: it stands in for ECS, which hands a task its role. */
+  /** Returns temporary credentials for a role, as ECS gives them to a task. Call it before `enforceIam`. */
   readonly assumeRole: (arn: string) => Promise<RoleCredentials>;
   /** From now on, moto checks the signature and the IAM policies of every request. */
   readonly enforceIam: () => Promise<void>;
 };
 
 /**
- * Starts moto, an AWS emulator that can enforce IAM. It listens on 127.0.0.2, because the archive replaces its
- * credentials with dummy ones for an endpoint on 127.0.0.1. Needs Python 3 with venv, or the path of an installed
+ * Starts moto, an AWS emulator that can enforce IAM. It listens on 127.0.0.2, because Lastro's order archiver
+ * uses dummy credentials for any endpoint on 127.0.0.1. Needs Python 3 with venv, or the path of an installed
  * `moto_server` in LASTRO_MOTO_SERVER.
  */
 export const startMoto = async (): Promise<Moto> => {

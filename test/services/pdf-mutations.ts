@@ -10,7 +10,8 @@ type Mutation = { kind: (typeof kinds)[number]; place: number; size: number };
 
 const mutate = (pdf: Buffer, { kind, place, size }: Mutation): Buffer => {
   const text = pdf.toString('latin1');
-  // Most of a signed file is padding, which would attract most mutations.
+  // Choose the position within a match of `pattern`. Most of a signed PDF is padding, where uniformly random
+  // mutations would mostly land.
   const among = (pattern: RegExp): number => {
     const runs = [...text.matchAll(pattern)];
     const run = runs[place % runs.length];
@@ -31,8 +32,9 @@ const mutate = (pdf: Buffer, { kind, place, size }: Mutation): Buffer => {
 };
 
 /**
- * Checks seeded mutations of signed files, and counts the results by code. A `valid` file must have the bytes that each
- * reported person signed and the contract's own text; files that were not valid must never become so.
+ * Verifies seeded mutations of signed PDFs, and counts the results by result code. A PDF reported as `valid`
+ * must still contain the contract's text and the bytes that each reported signer signed. Mutating an invalid
+ * PDF must never make it valid.
  */
 export const runMutations = async (
   check: (pdf: Buffer, options: CheckOptions) => Promise<PdfCheck>,

@@ -91,8 +91,9 @@ export const testDatabase = async (options: { max?: number } = {}): Promise<Test
 };
 
 /**
- * Deletes runs, leases, the ledger, the audit trail, and all lake tables with their consolidation and archive state.
- * For files whose tests share a database, since creating one takes longer than most tests.
+ * Deletes job runs, leases, the record of completed intervals, the audit trail, and all lake tables with
+ * their consolidation and archive state. For test files whose tests share a database, since creating a
+ * database takes longer than most tests.
  */
 export const resetWork = async (pool: pg.Pool): Promise<void> => {
   const { rows } = await pool.query<{ name: string }>(

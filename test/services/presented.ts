@@ -26,7 +26,7 @@ export const pdfOf = async (desk: Desk, orderKey: string): Promise<Buffer> => {
 
 const names = ['Alice Prates', 'Beto Quadros', 'Cora Rezende', 'Dino Sabino', 'Eva Toledo', 'Fred Uchoa'];
 
-/** A random case of contract version 2, declared in an order. */
+/** Returns an order that declares its own signers and rules, built from a random version 2 quorum case. */
 export const randomOrder = (random: Random) => {
   const input = randomCase2(random);
   const power = 'sign_receipt_term';

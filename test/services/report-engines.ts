@@ -34,7 +34,8 @@ export type ReportEngineFixture = {
   readonly trino: TrinoStandIn;
   readonly athena: AthenaStandIn;
   /**
-   * Open engines for the two stand-ins. Athena uses UNLOAD for results with more than `maxPagedRows` rows.
+   * Open query engines connected to the Trino and Athena stand-ins. Athena uses UNLOAD for results with more
+   * than `maxPagedRows` rows.
    */
   readonly openTrino: () => LakeEngine;
   readonly openAthena: (maxPagedRows?: number) => LakeEngine;

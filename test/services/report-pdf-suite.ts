@@ -87,7 +87,7 @@ export const reportPdfSuite = (
         const { deps, rows, folder } = open();
         const { parameters, ...choice } =
           reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
-        // A PDF's status column replaces these two columns.
+        // PDF reports show one status column instead of these two columns.
         const columns = columnsOf(kind).filter(
           ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
         );

@@ -24,7 +24,8 @@ export type ReportChoice = {
 };
 
 /**
- * Two kinds that together have every column type, enough to reveal how a format or protocol changes values.
+ * Two report kinds that together have every column type, enough to reveal how a file format or protocol
+ * changes values.
  */
 export const everyType = { kinds: ['area-orders', 'participant-events'], unmasked: [true] } as const;
 

@@ -49,7 +49,7 @@ export const textOf = ({ request, viewer }: Pick<ProduceInput, 'request' | 'view
 export const pause = (ms: number, { signal }: ProduceOptions): Promise<void> =>
   sleep(ms, undefined, { signal });
 
-/** A request for the events of an order, which an area may ask for. */
+/** Returns a request for the `order-events` report, which a bank department (area) is allowed to request. */
 export const eventsOf = (orderId: string, change: object = {}) => ({
   kind: 'order-events',
   parameters: { orderId },

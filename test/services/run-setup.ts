@@ -8,9 +8,12 @@ import { readMigrations } from '../../src/platform/postgres/migrations.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Home of the run's PostgreSQL, which the first test that needs it starts. */
+    /**
+     * The folder of the test run's shared PostgreSQL server, which is started by the first test that needs
+     * it.
+     */
     postgresHome: string;
-    /** The migrations as they were at the run's start, as JSON. */
+    /** The schema migrations as they were when the test run started, as JSON. */
     postgresMigrations: string;
   }
 }
@@ -19,9 +22,9 @@ const prefix = 'lastro-test-';
 const homeIn = (folder: string): string => join(folder, 'postgres-home');
 
 /**
- * Global setup: creates the run's temporary folder, with a home for one PostgreSQL without fsync. The first
- * call to `testDatabase` starts the server, so runs without a database pay nothing. The teardown stops it and
- * removes the folder.
+ * Global setup: creates the test run's temporary folder, with a subfolder for one PostgreSQL server without
+ * fsync. The first call to `testDatabase` starts the server, so test runs that need no database never start
+ * it. The teardown stops the server and removes the folder.
  */
 export default async (project: TestProject): Promise<() => Promise<void>> => {
   const parent = await parentFolder();
@@ -29,7 +32,7 @@ export default async (project: TestProject): Promise<() => Promise<void>> => {
   const folder = await mkdtemp(join(parent, `${prefix}${process.pid}-`));
   const home = homeIn(folder);
   await mkdir(home);
-  // Under root, PostgreSQL runs as another user, who must be able to reach its home.
+  // When tests run as root, PostgreSQL runs as another user, who must be able to reach the server's folder.
   if (process.getuid?.() === 0) for (const path of [folder, home]) await chmod(path, 0o711);
   process.env['TMPDIR'] = folder;
   project.provide('postgresHome', home);
@@ -50,8 +53,8 @@ const parentFolder = async (): Promise<string> => {
 };
 
 /**
- * Stops the server and removes the folder. It retries because the server stays up while a just-exited worker
- * still counts as a user.
+ * Stops PostgreSQL and removes the folder. Retries, because the server stays up while a test worker that just
+ * exited is still registered as using it.
  */
 const stopAndRemove = async (folder: string): Promise<void> => {
   const home = homeIn(folder);

@@ -7,7 +7,7 @@ import { openHttp, principalOf } from '../../src/platform/http/server.ts';
 import { openLog } from '../../src/platform/log.ts';
 import { openMetrics } from '../../src/platform/metrics.ts';
 
-/** A token is the client's name, followed by its scopes. */
+/** Fake authentication: a bearer token is the client's name followed by its scopes, separated by spaces. */
 const authenticate: Authenticate = async (authorization) => {
   const [clientId, ...scopes] = authorization?.replace(/^Bearer /, '').split(' ') ?? [];
   if (!clientId) throw new Problem('unauthenticated', 'no token');

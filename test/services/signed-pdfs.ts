@@ -65,7 +65,7 @@ export const contractPdf = (
     ...objects,
   });
 
-/** The catalog and the first page, changed to hold one more field. */
+/** Returns the PDF's catalog and first page objects, changed to reference one more form field. */
 export const withField = (pdf: Buffer, field: number): Record<number, string> => {
   const root = lastNumber(pdf, /\/Root (\d+)/g) ?? 1;
   const catalog = objectOf(pdf, root);
@@ -94,7 +94,7 @@ export type SignOptions = CmsOptions & {
   /** The DocMDP level. */
   certify?: number;
   fieldEntries?: string;
-  /** Other changes in the same revision. */
+  /** Other changes to write in the same PDF revision as the signature. */
   objects?: Record<number, string>;
 };
 

@@ -46,7 +46,10 @@ export const skipPause = async ({ db }: Desk, orderKey: string): Promise<void> =
 export const declaredPeople = { ana: cpfOf(990_000_021), bia: cpfOf(990_000_022), caio: cpfOf(990_000_023) };
 export type DeclaredPerson = keyof typeof declaredPeople;
 
-/** An order that declares one group, of which `min` people sign. `members` gives each person's term and reservations. */
+/**
+ * Returns an order that declares one group of signers, of whom `min` must sign. `members` gives each person's
+ * term of office and restrictions (`reservations`).
+ */
 export const declaredOrder = (
   members: Partial<Record<DeclaredPerson, object>>,
   min: number,

@@ -25,7 +25,7 @@ export type MigrationFixture = {
   readonly env: Readonly<Partial<Record<keyof Config, string>>>;
   /** Runs `lastro migrate … --json` and returns the parsed output. */
   readonly migrate: <Answer>(...args: string[]) => Promise<Answer>;
-  /** What `assess` finds, even if the command would exit with 1. */
+  /** Returns the findings of `lastro migrate assess`, even if the command would exit with 1. */
   readonly assess: (options?: Partial<DesignOptions>) => Promise<Assessment>;
   /** Changes plan.json, as a reviewer does. */
   readonly review: (change: (plan: Plan) => void) => Promise<void>;
@@ -102,7 +102,7 @@ export const openMigrationFixture = async (
 
 export type StandInFixture = Awaited<ReturnType<typeof openMigrationFixture>>;
 
-/** Runs `work` with a fixture of its own. */
+/** Runs `work` with a new migration fixture, and closes the fixture afterwards. */
 export const withMigration = async (
   script: string,
   work: (fixture: StandInFixture) => Promise<void>,

@@ -51,7 +51,10 @@ export const openTimestampServer = async (by: Identity) => {
   });
 };
 
-/** An RSA identity as the value of DOCUMENT_CERTIFICATE, with an empty password. */
+/**
+ * Encodes an RSA key and certificate as base64 PKCS #12 with an empty password, for use as
+ * DOCUMENT_CERTIFICATE.
+ */
 export const pkcs12Of = ({ key, certificate }: Identity): string => {
   const { asn1, pki } = forge;
   const privateKey = pki.privateKeyFromPem(String(key.export({ type: 'pkcs8', format: 'pem' })));

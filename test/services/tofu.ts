@@ -56,7 +56,10 @@ export const openTofu = async (env: Record<string, string> = {}): Promise<TofuWo
   };
 };
 
-/** conda-forge files the provider under Terraform's registry, but OpenTofu looks for `hashicorp/aws` under its own. */
+/**
+ * Links the AWS provider into OpenTofu's registry path. conda-forge installs it under Terraform's registry
+ * path, where OpenTofu does not look for `hashicorp/aws`.
+ */
 const linkProvider = async (plugins: string): Promise<string> => {
   for (const version of await readdir(provider)) {
     const target = join(plugins, 'registry.opentofu.org', 'hashicorp', 'aws', version);

@@ -11,8 +11,8 @@ import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
-// The newest Trino whose parts are on Maven Central (about 600 MB, downloaded once). It needs Java 24. Its
-// HDFS part, which opens `file:` locations, is available only for an earlier release.
+// The newest Trino whose artifacts are on Maven Central (about 600 MB, downloaded once). It needs Java 24.
+// Its HDFS artifact, which opens `file:` locations, is available only for an earlier release.
 const version = '476';
 const parts = [
   { artifact: `trino-server-core:${version}:tar.gz`, into: '' },

@@ -6,7 +6,7 @@ import { withProgram } from './program.ts';
 import { type Schema, schemaBreaks } from './schema-breaks.ts';
 import { typeConverter } from './type-schema.ts';
 
-/** Files that definition files imported by path, before the package had entry points. */
+/** Source files that users' definition files imported by path, before the package had entry points. */
 const definitionImports = [
   'src/pipelines/define.ts',
   'src/pipelines/declaration.ts',
@@ -62,8 +62,8 @@ export const exportedTypes: SurfacePart<ExportedTypes> = {
   breaks: (released, current) =>
     compareEntries(released.modules, current.modules, (oldExports, newExports) =>
       compareEntries(oldExports, newExports, (before, after) => {
-        // A type alone has no direction (input or output). That is checked in the functions that take or
-        // return it.
+        // An exported type is neither input nor output by itself. The input and output rules are applied in
+        // the functions that take or return it.
         if ('type' in before && 'type' in after)
           return schemaBreaks(before.type, after.type, 'either', { released, current });
         if ('value' in before && 'value' in after)

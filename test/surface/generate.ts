@@ -12,7 +12,7 @@ const folder = join(surfaceFolder, values.release ?? 'current');
 
 for (const part of parts) {
   const file = join(folder, part.file);
-  // A release's baseline is frozen: only parts that it does not have yet are written.
+  // A release's baseline is frozen: existing files are never overwritten, and only missing files are written.
   if (values.release && existsSync(file)) continue;
   const text = await generate(part, resolve(values.from ?? checkout));
   if (existsSync(file) && (await readFile(file, 'utf8')) === text) continue;

@@ -22,7 +22,9 @@ import { typeConverter, unionOf } from './type-schema.ts';
 
 type JsonOutput = { commands: Record<string, Schema>; $defs: Record<string, Schema> };
 
-/** Where `.action(…)` was called, and the line that called the function around it. */
+/**
+ * The source position of an `.action(…)` call. `callerLine` is the line that called the enclosing function.
+ */
 type ActionSite = { path: string; line: number; callerLine?: number };
 
 /** Files in which commands print. Calls into other files are not followed. */
@@ -74,7 +76,10 @@ const handlerAt = (program: Program, path: string, line: number, callee = /./): 
 
 const ancestorsOf = (node: Node): Node[] => (node.parent ? [node.parent, ...ancestorsOf(node.parent)] : []);
 
-/** The value that a call prints as JSON: through a writer, or serialized in a print call or in `json ? … : …`. */
+/**
+ * Returns the expression that a call prints as JSON: the data passed to an output helper, or a value that is
+ * serialised inside a print call or a `json ? … : …` branch.
+ */
 const printedBy = (call: CallExpression): Node | undefined => {
   const name = calleeName(call);
   if (name === 'writeOutput') return call.arguments[2];
@@ -118,7 +123,8 @@ const printedValues = (program: Program, start: Node, seen = new Set<Node>()): N
 const printedByAction = (program: Program, { path, line, callerLine }: ActionSite): Node[] => {
   const action = handlerAt(program, path, line, /^action$/);
   const values = action ? printedValues(program, action) : [];
-  // A function that declares several commands is given each one's handler by its caller.
+  // If a helper function declares several commands, each command's handler is an argument at the helper's
+  // call site.
   const given = values.length === 0 && callerLine && handlerAt(program, path, callerLine);
   return given ? printedValues(program, given) : values;
 };

@@ -18,7 +18,10 @@ type Columns = Record<string, string>;
 
 const declaresTables = /\bTableDefinition\b|\b(createTable|ensureTable)\(/;
 
-/** A cluster's work tables last for one run, and nobody else reads them. */
+/**
+ * Matches files that declare a query cluster's temporary work tables. These are not public: they last for one
+ * run, and nothing else reads them.
+ */
 const declaresWorkTables = /\bopenWork\(/;
 
 const columnOf = (node: Node): [string, string][] => {
@@ -46,7 +49,10 @@ const columnsOf = (program: Program, list: Node | undefined): [string, string][]
       })
     : [];
 
-/** The table's name if the definition is keyed by it, else the file and the constant that holds the list. */
+/**
+ * Returns a label for a column list: the table's name if that is the definition's key, otherwise the file and
+ * the constant that holds the list.
+ */
 const labelOf = (node: Node, path: string): string => {
   if (isPropertyAssignment(node) && isStringLiteral(node.name)) return node.name.text;
   if (isVariableDeclaration(node)) return `${path} ${node.name.getText()}`;
@@ -77,7 +83,8 @@ export const lakeTables: SurfacePart<Record<string, Columns>> = {
     }),
   breaks: (released, current) =>
     Object.entries(released).flatMap(([label, columns]) => {
-      // Files and constants are internal: a list that moved is recognised by its columns.
+      // File and constant names are internal, so a column list that was moved or renamed is matched by its
+      // columns.
       const isTableName = !label.includes('/');
       const same = current[label];
       const candidates = same ? [same] : isTableName ? [] : Object.values(current);

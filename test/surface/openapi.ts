@@ -30,7 +30,8 @@ const routeGroups = async (root: string): Promise<Routes[]> => {
     const text = await readFile(join(root, 'src/entry', file), 'utf8');
     for (const [, names = '', path = ''] of text.matchAll(/^import \{([^}]*)\} from '(\.\.\/[^']*)'/gm))
       for (const name of names.match(/\b[a-z]\w*Routes\b/g) ?? []) {
-        // The portal serves static files. Other names, such as those of alert routing, are never applied to the app.
+        // Skip the portal, which serves only static files, and `…Routes` imports that are never registered on
+        // the HTTP app, such as those for alert routing.
         const isRegistered = new RegExp(`\\b${name}\\([^;]*\\)\\(app\\)`).test(text);
         if (name === 'portalRoutes' || !isRegistered) continue;
         const module = await importFrom<Record<string, Routes>>(root, join('src/entry', path));
@@ -80,7 +81,7 @@ const readDocument = async (root: string): Promise<OpenApi> => {
       access.set(`${each} ${url.replaceAll(/:(\w+)/g, '{$1}')}`, config?.access);
   });
   try {
-    // Routes only pass their dependencies on to request handlers, and no request is made.
+    // Stub dependencies are enough: only request handlers use them, and none of those handlers runs here.
     for (const routes of await routeGroups(root)) await routes({ config: {}, topics: {} })(app);
     const document: OpenApi = (await app.inject('/openapi.json')).json();
     for (const [name, operation] of Object.entries(operationsOf(document.paths)))

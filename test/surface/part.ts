@@ -1,10 +1,13 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** One generated file of the public surface. */
+/** One generated file that describes part of Lastro's public interface. */
 export type SurfacePart<Content> = {
   readonly file: string;
-  /** Reads this part from the code of a checkout: this one or a release's. */
+  /**
+   * Extracts the file's content from the source code at `root`, which is the current checkout or a past
+   * release.
+   */
   read(root: string): Promise<Content>;
   /** Lists what `released` offered and `current` removed or narrowed. */
   breaks(released: Content, current: Content): string[];

@@ -21,7 +21,7 @@ const settingOf = (schema: z.ZodType): Setting => {
 
 const settingBreaks = (released: Setting, current: Setting): string[] => {
   const [before, after] = [JSON.stringify(released.default), JSON.stringify(current.default)];
-  // The parsed value is internal, except for the range of a number.
+  // A setting's parsed value is internal, so it is compared only for numbers, whose allowed range is public.
   const isNumber = /^(integer|number)$/.test(String(released.value.type));
   return [
     ...schemaBreaks(released.text, current.text, 'input'),

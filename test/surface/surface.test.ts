@@ -3,7 +3,7 @@ import { isCrashSuite } from '../services/times.ts';
 import { jsonOutput } from './json-output.ts';
 import { checkout, generate, parts, readSurfaceFile, releases } from './surface.ts';
 
-/** Deliberate differences, each with its reason. */
+/** Accepted breaking changes from earlier releases, each with its reason. */
 const exceptions = readSurfaceFile('exceptions.json') as { reason: string; breaks: string[] }[];
 const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
 
@@ -11,7 +11,7 @@ const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
 const liveOf = async (part) =>
   isCrashSuite ? JSON.parse(await generate(part, checkout)) : readSurfaceFile('current', part.file);
 
-/** Commands whose JSON has no static type, and what guards it instead. */
+/** Commands whose JSON output has no static type, each with a note on what defines that output instead. */
 const untypedJson = {
   'lastro archive show': 'the DynamoDB item as it was archived',
   'lastro mandates export': 'a mandates file; its tests import what it exports',

@@ -17,7 +17,10 @@ const primitives: [TypeFlags, string][] = [
   [TypeFlags.Null, 'null'],
 ];
 
-/** Types of the standard library whose first type argument is what they deliver. */
+/**
+ * Standard library containers, such as `Promise` and `Set`, whose first type argument is the type of their
+ * values.
+ */
 const containers = /^(Promise|(Async)?(Iterable|Generator)|(Readonly)?Set)$/;
 
 const isAbsent = (type: Type): boolean => (type.flags & (TypeFlags.VoidLike | TypeFlags.Never)) !== 0;
@@ -80,7 +83,7 @@ export const typeConverter = (checker: Checker, { json }: { json: boolean }) => 
   const structureOf = (type: Type): Schema => {
     if (type.isUnionType())
       return unionOf(type.getTypes().flatMap((each) => (isAbsent(each) ? [] : convert(each))));
-    // A branded primitive is its primitive.
+    // Convert a branded type as its underlying primitive type.
     const branded =
       type.isIntersectionType() && type.getTypes().find(({ flags }) => flags & TypeFlags.Primitive);
     if (branded) return convert(branded);

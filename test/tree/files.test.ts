@@ -129,7 +129,8 @@ describe('repository files', () => {
   });
 
   it('lists every optional dependency in the lock file, including those of other platforms', () => {
-    // `npm ci` rejects a lock file that lacks one, and npm omits those that its registry does not have.
+    // `npm ci` rejects a lock file that lacks an optional dependency, yet npm omits any that its registry
+    // does not have.
     const lock = JSON.parse(files.find(({ path }) => path === 'package-lock.json')?.text ?? '{}') as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
     };

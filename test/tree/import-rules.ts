@@ -16,9 +16,10 @@ const placeOf = (path: string): Place | undefined => {
 const isFrontDoor = ({ folder, file }: Place): boolean => file === `${folder}.ts`;
 
 /**
- * The rule that an import of product code violates, or undefined. Layers import downwards only. The lake or another
- * capability is imported through the file with its name, through its `contract.ts` for types only, and from `entry`
- * also through `http.ts`, `cli.ts` and `jobs.ts`. Nothing in `src/` imports the sandbox, tests or benchmarks.
+ * Returns the rule that an import in product code violates, or undefined. A layer may not import a higher
+ * layer. The lake and other feature modules (capabilities) are imported only through the file named after
+ * their folder, or through their `contract.ts` for types. `entry` may also import their `http.ts`, `cli.ts`
+ * and `jobs.ts`. Nothing in `src/` imports the sandbox, tests or benchmarks.
  */
 export const importViolation = ({ from, to, relative, typeOnly }: Import): string | undefined => {
   if (!relative || isTest(from)) return undefined;

@@ -9,7 +9,10 @@ import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../services/free-port.ts';
 
-/** A folder with a home and its inputs, and the ports that every release uses for it. */
+/**
+ * A test installation: a folder with a `LASTRO_HOME` and input files, and the ports that every release uses
+ * when it runs there.
+ */
 export type Site = {
   folder: string;
   ports: Record<'api' | 'sandbox' | 'worker' | 'dynamo' | 'sources' | 'sqlserver' | 'partners', number>;
@@ -41,7 +44,7 @@ export const newSite = async (folder: string): Promise<Site> => {
   return { folder, ports: { api, sandbox, worker, dynamo, sources, sqlserver, partners }, env };
 };
 
-/** Writes a file in the site's folder. Content other than a string is written as JSON. */
+/** Writes a file in the test installation's folder. Content other than a string is written as JSON. */
 export const put = ({ folder }: Site, path: string, content: unknown): void => {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileSync(join(folder, path), typeof content === 'string' ? content : JSON.stringify(content, null, 1));
@@ -62,8 +65,8 @@ type Request = { scope?: string; area?: string; body?: object; headers?: Record<
 export type Lastro = ReturnType<typeof openLastro>;
 
 /**
- * Opens a driver for the release in `root` on a site. If given, `issuer` mints the tokens. Disposing it stops
- * the processes that it started.
+ * Opens a driver that runs the release in `root` on a test installation. If given, `issuer` mints the access
+ * tokens. Disposing the driver stops the processes that it started.
  */
 export const openLastro = (
   root: string,
@@ -120,7 +123,10 @@ export const openLastro = (
       createInterface(child.stdout).once('line', () => resolve(stop));
     });
 
-  /** Calls the API as a client of an area. A body that is not JSON is returned as text. */
+  /**
+   * Calls the API as a client of a bank department (area). A response body that is not JSON is returned as
+   * text.
+   */
   const http = async (method: string, path: string, request: Request = {}) => {
     const { scope = 'orders:read orders:write', area = 'CRD01', body, headers } = request;
     const args = ['token', '--area', area, '--scope', scope];

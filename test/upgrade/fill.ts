@@ -19,7 +19,10 @@ const runPipelines = async (lastro: Lastro): Promise<void> => {
   await lastro.text('pipeline', 'backfill', 'bcb_sgs', '--from', '2024-01-01', '--to', '2024-02-01');
 };
 
-/** Places every third case of the sandbox. */
+/**
+ * Places an order for every third example in `lastro sandbox cases`, except examples that expect an HTTP
+ * error.
+ */
 const placeOrders = async (lastro: Lastro) => {
   const orders = [];
   for (const [index, { name, request, expect }] of (await lastro.json('sandbox', 'cases')).entries()) {
@@ -39,7 +42,7 @@ const consolidate = async (lastro: Lastro): Promise<void> => {
   await lastro.text('consolidate', 'schedule', 'add', ...source, '--cron', '0 4 1 1 *');
 };
 
-/** Archives six orders, and returns the ids of two whose receipts are saved as files. */
+/** Archives six orders, and returns the ids of the two whose signed archive receipts are saved as files. */
 export const archiveOrders = async (lastro: Lastro): Promise<string[]> => {
   const { site } = lastro;
   const stop = await lastro.serve([
@@ -114,7 +117,10 @@ export const makeReport = async (lastro: Lastro, body: object = reportRequest) =
 export const waitForSeal = (lastro: Lastro) =>
   until('a seal of the audit trail', async () => (await lastro.json('audit', 'verify')).batches > 0);
 
-/** Since 0.2.0, workers export the desk's tables to the lake, and then declare views, which have no row count. */
+/**
+ * Waits for the export of the desk's tables to the lake (releases from 0.2.0). It ends by declaring views,
+ * which are listed without a row count.
+ */
 const waitForExport = (lastro: Lastro) =>
   until('the export to the lake', async () => {
     const tables = await lastro.json('tables');
@@ -126,7 +132,9 @@ const waitForExport = (lastro: Lastro) =>
 
 export type Filled = Awaited<ReturnType<typeof fillHome>>;
 
-/** Fills a home through commands and routes, with everything that the release can store. */
+/**
+ * Fills a `LASTRO_HOME`, through commands and API calls, with every kind of data that the release can store.
+ */
 export const fillHome = async (lastro: Lastro) => {
   writeInputs(lastro.site);
   // Pipelines run before `up`, whose worker would start them too and hold their leases.

@@ -15,15 +15,16 @@ const steps = [
   'committing',
 ];
 
-/** Crashes the embedded server of the home: SIGQUIT ends it without a checkpoint. */
+/** Crashes the embedded PostgreSQL of a `LASTRO_HOME`: SIGQUIT ends it without a checkpoint. */
 const crashPostgres = (home: string): void => {
   const [pid] = readFileSync(join(home, 'postgres/data/postmaster.pid'), 'utf8').split('\n');
   process.kill(Number(pid), 'SIGQUIT');
 };
 
 /**
- * Starts the upgrade of one home again and again, and kills it at each step in turn; at every second step the server
- * crashes too. Returns how often it was killed. The next command has to finish the upgrade.
+ * Starts the upgrade of one installation repeatedly, and kills it at each upgrade step in turn; at every
+ * second step PostgreSQL is crashed too. Returns the number of kills. The next `lastro` command has to finish
+ * the upgrade.
  */
 export const interruptUpgrade = async (lastro: Lastro): Promise<number> => {
   let kills = 0;
@@ -32,13 +33,15 @@ export const interruptUpgrade = async (lastro: Lastro): Promise<number> => {
     const exited = once(child, 'exit');
     for await (const line of createInterface(child.stderr)) {
       if (!line.includes(step)) continue;
-      // Delay the first kill into its step, and the last one into the migrations that follow the commit.
+      // Delay the first kill so that it lands during the database copy, and the last kill so that it lands in
+      // the migrations that follow the commit.
       await sleep(index === 0 || index === steps.length - 1 ? 30 : 0);
       child.kill('SIGKILL');
       if (index % 2 === 1) crashPostgres(lastro.site.env.LASTRO_HOME);
     }
     const [, signal] = await exited;
-    // On a busy machine a kill may arrive after the commit, and the later steps do not come again.
+    // On a busy machine a kill may arrive after the upgrade has committed. The next start then has no upgrade
+    // steps left to interrupt.
     if (signal !== 'SIGKILL') break;
     kills++;
   }

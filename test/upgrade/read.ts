@@ -124,7 +124,10 @@ const readApi = async (lastro: Lastro, read: Read, { orders, cursor, reportId }:
   });
 };
 
-/** Reads everything back from a filled home, and continues to work with it. `expected` limits it to its tables. */
+/**
+ * Reads all data back from a populated `LASTRO_HOME`, and checks that new work succeeds on it. If `expected`
+ * is given, only the tables listed in it are read.
+ */
 export const readHome = async (lastro: Lastro, filled: Filled, expected?: Reads): Promise<Reads> => {
   const found: Reads = {};
   const read: Read = async (name, look) => {

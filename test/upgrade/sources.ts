@@ -8,7 +8,10 @@ const branches = [
   { codigo: '0003', nome: 'Ilhéus', saldo: '0.00' },
 ];
 
-/** Series 433 has a value on the first of each month; any other has one on each weekday. */
+/**
+ * Fake data for the central bank's SGS API. Series 433 has a value on the first of each month; other series
+ * have a value on each weekday.
+ */
 const series = (url: string) => {
   const [from, last] = [...decodeURIComponent(url).matchAll(/(\d\d)\/(\d\d)\/(\d{4})/g)].map(
     ([, day, month, year]) => new Date(`${year}-${month}-${day}`),

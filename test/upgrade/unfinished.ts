@@ -1,5 +1,5 @@
-// An installation on its own PostgreSQL, S3 and partners is upgraded in the middle of its work. The partners stay
-// those of the old release's sandbox.
+// Upgrades an installation that has unfinished work and uses an external PostgreSQL, S3 and partner services.
+// The old release's sandbox provides the partner services before and after the upgrade.
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
@@ -28,7 +28,10 @@ const waitingFor = (lastro: Lastro, key: string, reason: string) =>
     return body.waiting?.reason === reason && body;
   });
 
-/** The last runs of the pipeline. 0.1.0 listed those of its gold tables too. */
+/**
+ * Returns the latest runs of the pipeline `bcb_sgs`, without the gold table runs that release 0.1.0 also
+ * lists.
+ */
 const silverRuns = async (lastro: Lastro) => {
   const [{ lastRuns }] = JSON.parse((await lastro.run('pipeline', 'status', 'bcb_sgs', '--json')).stdout);
   return lastRuns.filter(({ kind }) => kind !== 'gold');
@@ -109,7 +112,8 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
     await check(`the ${name} order is decided`, async () =>
       assert.equal((await lastro.decided(work[name])).status, 'completed'),
     );
-  // An unknown spouse needs a `relative` settlement since 0.3.0; see docs/operations/upgrading.md.
+  // Skip reviews about an unknown spouse, which need an answer of the kind `relative` since 0.3.0; see
+  // docs/operations/upgrading.md.
   const reviews = work.reviews.filter(
     ({ doubts }) => doubts.length > 0 && !doubts.some(({ text }) => /cônjuge/i.test(text ?? '')),
   );
@@ -133,7 +137,8 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
     const keys = [];
     for (const { request } of cases) keys.push(await place(lastro, request));
     for (const [index, { name, expect, request }] of cases.entries()) {
-      // Since 0.4.0 a guarantor company needs `sign_guarantee`, which earlier partners give to nobody; see docs/operations/upgrading.md.
+      // Since 0.4.0 a guarantor company needs the power `sign_guarantee`, which the sandbox partners of
+      // earlier releases grant to nobody; see docs/operations/upgrading.md.
       const lacksPower =
         ['0.1.0', '0.2.0', '0.3.0'].includes(version) &&
         request.guarantors?.some(({ type }) => type === 'company');
@@ -255,7 +260,7 @@ export const upgradeUnfinishedWork = async (version: Version, folder: string): P
     await check('a start asks for the upgrade', async () =>
       assert.match((await current.run('tables')).stderr, /lastro schema upgrade/),
     );
-    // An idle API may hold no connection.
+    // Make a request so that the old API holds a database connection; when idle, it may hold none.
     await old.http('GET', '/v1/orders');
     await check('the upgrade waits for old processes', async () =>
       assert.match((await current.run('schema', 'upgrade')).stderr, /still connected/),

@@ -1,4 +1,5 @@
-// `npm run test:upgrade`: fills a home with each release, opens it with this checkout, and compares.
+// `npm run test:upgrade`: populates a `LASTRO_HOME` with each past release, opens it with this checkout, and
+// compares what the two versions read.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
@@ -18,7 +19,10 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-/** Restores the filled home. `cp -a` preserves the owners and modes that PostgreSQL requires. */
+/**
+ * Restores the populated `LASTRO_HOME` from its copy. `cp -a` preserves the owners and modes that PostgreSQL
+ * requires.
+ */
 const resetHome = ({ env: { LASTRO_HOME: home } }: Site): void => {
   rmSync(home, { recursive: true });
   execFileSync('cp', ['-a', `${home}.filled`, home]);
@@ -70,7 +74,8 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   const copy = [version, `schema-${migrationCount(old)}`]
     .map((name) => join(home, `before-upgrade/postgres-${name}`))
     .find(existsSync);
-  // Without a copy, all new migrations are compatible and the old release opens the upgraded database.
+  // If the upgrade made no backup copy, all its migrations were backward compatible, and the old release
+  // opens the upgraded database.
   if (copy) {
     renameSync(join(home, 'postgres'), join(home, 'postgres.upgraded'));
     renameSync(copy, join(home, 'postgres'));

@@ -5,7 +5,7 @@ type ProblemFields = {
   status: number;
   title: string;
   detail?: string;
-  /** Which kind of conflict or unavailability it is. */
+  /** A code for the specific cause of a conflict or an unavailability error. */
   reason?: string;
   violations?: Violation[];
   requestId?: string;

@@ -3,9 +3,9 @@ import { useEffect } from 'react';
 const reachable = 'a, button, input, select, textarea, summary, [tabindex]';
 
 /**
- * Keeps the focus from falling back to the document. A busy button loses it and gets it back. If the focused element
- * disappears (the button of an order that can no longer be cancelled, or of a closed dialog), the page's heading takes
- * it.
+ * Keeps keyboard focus from falling back to the document body. A button that loses focus while it is busy
+ * regains it afterwards. If the focused element disappears, such as a button in a dialog that closed, focus
+ * moves to the page's heading.
  */
 export const useFocusRecovery = (): void => {
   useEffect(() => {

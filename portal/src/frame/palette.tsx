@@ -182,7 +182,10 @@ const Entry = ({ name, about, children }: { name: string; about?: string; childr
   </>
 );
 
-/** An order in the palette. When it is listed under its company, its contract is the label. */
+/**
+ * An order in the command palette. If it is listed under its company, it is labelled with its contract id
+ * instead of the company's name.
+ */
 const OrderEntry = ({ order, isOfCompany }: { order: OrderSummary; isOfCompany: boolean }) => {
   const nameOf = useNames();
   const { tone, word } = orderState(order);

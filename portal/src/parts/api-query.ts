@@ -15,7 +15,7 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
   again?: (answer: ResponseOf<O> | undefined, problem: ApiProblem | null) => number | false;
 };
 
-/** The response to an API request. Identical requests on a page are sent once. */
+/** Fetches the response to an API request. Identical requests on a page are sent once. */
 export const useApiQuery = <O extends keyof Api>(
   operation: O,
   { path, query, body, when = true, keep = false, again }: ApiQueryOptions<O> = {},

@@ -3,8 +3,8 @@ import { useApiQuery } from './api-query.ts';
 import type { Option } from './field.tsx';
 
 /**
- * Returns the areas that the user may use. If `all` is true, any area is allowed, and `choices` lists those
- * seen so far.
+ * Returns the bank departments (areas) that the user may use. If `all` is true, any area is allowed, and
+ * `choices` lists those that the server knows so far.
  */
 export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoading: boolean } => {
   const { may } = useDesk();
@@ -13,7 +13,10 @@ export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoadin
   return { choices, all: data?.all ?? false, isLoading };
 };
 
-/** Returns the area for new orders and its parameters: the chosen area, or the user's only one. */
+/**
+ * Returns the bank department (area) for new orders, with its parameters. It is the chosen area, or the
+ * user's only area.
+ */
 export const useArea = (chosen: string | undefined) => {
   const areas = useAreas();
   const only = areas.choices.length === 1 ? areas.choices[0]?.value : undefined;

@@ -91,8 +91,9 @@ export const TextField = ({ type, ...field }: Text) =>
   );
 
 /**
- * A date typed day first. A native date input would follow the browser's language instead. Text that is not a
- * date is passed on as typed, so that a mistyped end date never reads as "no end", and `Form` does not send it.
+ * A date field in day/month/year order. A native date input would follow the browser's language instead.
+ * Invalid text is passed to `onChange` as typed, so that a mistyped end date is never taken for "no end
+ * date". `Form` does not submit while the text is invalid.
  */
 const DayFirstField = ({ value, onChange, hasTime, className, ...field }: Text & { hasTime: boolean }) => {
   const [parse, write] = hasTime ? [instantOf, instantText] : [dayOf, dayText];

@@ -1,8 +1,9 @@
 import type { ComponentProps } from 'react';
 
 /**
- * A form submitted by script. The API validates the fields, so browser validation is off. Only a field that
- * cannot read its own text, such as an impossible date, stops the form and takes the focus.
+ * A form submitted by script. The API validates the fields, so browser validation is off. Submission is
+ * blocked only by a field whose text cannot be parsed, such as an impossible date, and that field gets the
+ * focus.
  */
 export const Form = ({
   send,

@@ -9,7 +9,10 @@ const labelOf = ({ signing }: Order): string => {
   return signing.outdated ? 'Decidir de novo e avisar' : 'Lembrar quem assina';
 };
 
-/** Reminds the signers, or notifies the people who can fix an impediment. The server decides whether there are any. */
+/**
+ * A button that reminds the signers, or notifies the people who can fix an impediment to signing. The server
+ * decides whether there is anyone to notify.
+ */
 export const NotifyCompany = ({ order, ...button }: { order: Order } & ButtonProps) => {
   const { call, may } = useDesk();
   const remind = useChange(async () => {

@@ -17,7 +17,8 @@ export const StandingGlyph = ({ person, signable }: { person: PresentedPerson; s
 );
 
 /**
- * Lists a party's people with their signing status and notes. If given, `told` supplies the notes instead.
+ * Lists the people of an order's party with their signing status and remarks. If given, `told` supplies the
+ * remarks instead.
  */
 export const People = ({
   party,

@@ -14,7 +14,7 @@ export const ProblemNotice = ({
   retry?: (() => unknown) | undefined;
   children?: ReactNode;
 }) => {
-  // The frame already shows a dialog for an expired session.
+  // The page layout (`Frame`) already shows a dialog for an expired session.
   if (problem.type === 'unauthenticated') return null;
   const { title, advice } = problemWords(problem);
   return (

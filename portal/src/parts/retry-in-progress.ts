@@ -5,7 +5,10 @@ const pauseMs = 1_000;
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, pauseMs));
 
-/** Retries while the same request is still being processed. The response is then that of the first attempt. */
+/**
+ * Retries while the API responds that the same request is still being processed. Once it has finished, the
+ * API returns the first attempt's response.
+ */
 export const retryWhileInProgress = async <T>(send: () => Promise<T>): Promise<T> => {
   for (let left = tries; ; left--) {
     try {

@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
 import type { State, Tone } from '../words/order-state.ts';
 import { unbroken } from './unbroken.tsx';
 
-/** A status label with a coloured dot. `tinted` colours the text too, as at the top of a verdict. */
+/** A status label with a coloured dot. If `tinted` is true, the text is coloured too. */
 export const StateWord = ({
   tone,
   tinted = false,

@@ -56,7 +56,10 @@ export const useDraft = <State>(name: string, initial: () => State) => {
     },
     [save],
   );
-  /** Changes the latest state, for a caller that has waited, such as an upload. */
+  /**
+   * Applies a change to the latest state. For asynchronous callers, such as an upload, whose copy of the
+   * state may be stale.
+   */
   const update = (change: (state: State) => State): void => setState(change(latest.current));
   const keyOf = (content: unknown): string => {
     const text = JSON.stringify(content);

@@ -5,8 +5,8 @@ import { useDesk } from './session.tsx';
 
 type Live = {
   /**
-   * Number of orders created since `seen` was called. Lists offer to show them instead of shifting under the
-   * pointer.
+   * Number of orders created since `seen` was called. Order lists show a button to load them, so that rows do
+   * not move under the pointer.
    */
   readonly created: number;
   readonly seen: () => void;
@@ -32,11 +32,11 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
   const isVisible = useVisible();
   // biome-ignore lint/correctness/useExhaustiveDependencies: each retry must open a new connection
   useEffect(() => {
-    // Browsers allow six connections per host, so a hidden tab does not hold one.
+    // Do not connect while the tab is hidden, because browsers allow only six connections per host.
     if (expired || !isVisible) return;
     const source = new EventSource('/v1/events?topics=orders,reports');
-    // Cancel before invalidating: a first request still in flight may predate the event, and its stale result
-    // would be kept.
+    // Cancel before invalidating: a query's initial request may have started before the event, and its stale
+    // result would be kept.
     const refetch = (...queryKey: unknown[]): void =>
       void queries.cancelQueries({ queryKey }).then(() => queries.invalidateQueries({ queryKey }));
     let retry: ReturnType<typeof setTimeout>;
@@ -62,8 +62,8 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
         (page) =>
           page && { ...page, items: page.items.map((one) => (one.orderKey === orderKey ? order : one)) },
       );
-      // Mark the lists as stale without refetching: a visible list stays still, and reloads on the next
-      // visit.
+      // Mark the order lists as stale without refetching, so that a list on screen does not change. It
+      // reloads on the next visit.
       void queries.invalidateQueries({ queryKey: ['GET /v1/orders'], refetchType: 'none' });
       refetch('GET /v1/orders/{orderKey}', { orderKey });
       refetch('GET /v1/orders/counts');

@@ -22,13 +22,18 @@ export const shortNames = (people: readonly Pick<OrderPerson, 'id' | 'name'>[]):
   };
 };
 
-/** All steps of one remedy: `Renovar o mandato de Ana; Dar a Rui acesso à conta`. */
+/**
+ * Joins the steps of one remedy for a missing quorum: `Renovar o mandato de Ana; Dar a Rui acesso à conta`.
+ */
 export const remedyText = ({ steps }: { steps: readonly { text: string }[] }): string =>
   steps.map(({ text }) => text).join('; ');
 
 /** Returns a group's display name. A name shorter than three characters gets a prefix: "grupo A". */
 export const groupName = (group: string): string => (group.length < 3 ? `grupo ${group}` : group);
 
-/** The people whom a party's presentation lists, in its order. */
+/**
+ * Returns the people that the server lists in `presentation.people` for an order's party, in the same
+ * sequence.
+ */
 export const shownPeople = ({ people, presentation }: OrderParty): readonly OrderPerson[] =>
   presentation.people.flatMap(({ id }) => people.find((person) => person.id === id) ?? []);

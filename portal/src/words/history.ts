@@ -86,8 +86,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
 };
 
 /**
- * Returns history lines for partner responses, one per minute. Responses fetched by the simulation are dated
- * at the order's creation.
+ * Returns history lines for partner responses, grouped by minute. Responses fetched by a simulation before
+ * the order existed are dated at the order's creation.
  */
 const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
   const first = timeline[0]?.at ?? createdAt;

@@ -43,7 +43,7 @@ const holdWords: Record<NonNullable<OrderSummary['hold']>, State> = {
   source_unavailable: { tone: 'warn', word: 'Suspensa', detail: 'aguarda parceiro' },
 };
 
-/** An order's state in a list: a colour, its word, and a short detail. */
+/** Returns an order's state for display in a list: a colour, a label and a short detail. */
 export const orderState = ({
   status,
   failureReason,
@@ -89,7 +89,7 @@ export const headlineWords = ({ presentation }: Presented): { title: string; det
   detail: presentation.details.join(' '),
 });
 
-/** Everything that `Verdict` shows of an order or a simulation. */
+/** Returns the props of the `Verdict` component for an order or a simulation. */
 export const verdictOf = (answer: Presented) => ({
   tone: answer.presentation.tone,
   word: answer.presentation.label,

@@ -1,4 +1,4 @@
-/** The names of alert severities, the worst first. Every page uses these, as notifications do. */
+/** The labels of alert severities, most severe first. All pages and notifications use the same labels. */
 export const severities = {
   critical: { tone: 'bad', word: 'Crítico' },
   warning: { tone: 'warn', word: 'Aviso' },

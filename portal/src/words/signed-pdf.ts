@@ -93,7 +93,10 @@ const knownCaveats = Object.entries({
   'A document timestamp was ignored': 'um carimbo do tempo do documento não pôde ser aceito.',
 });
 
-/** Translates the check's caveats by their opening words. An unknown one is shown in English. */
+/**
+ * Translates the caveats of a PDF signature check, matching each by its opening words. An unknown caveat is
+ * shown in English.
+ */
 export const caveatWords = ({ caveats }: Pick<SignatureCheck, 'caveats'>): string[] => [
   ...new Set(
     caveats.map(

@@ -23,7 +23,9 @@ export const personStatus: Record<OrderPerson['status'], string> = {
   blocked: 'Não pode assinar',
 };
 
-/** Labels of the engine's reasons against a person or their group membership. */
+/**
+ * Labels of the quorum engine's reasons why a person may not sign, or does not count as a member of a group.
+ */
 export const personReason: Record<string, string> = {
   value_limit: 'Valor acima da alçada',
   period_limit: 'Alçada do período esgotada',

@@ -66,7 +66,7 @@ const enterCompany = async (): Promise<void> => {
   await approve(await propose('Contrato social e procuração.'));
 };
 
-/** Returns the path of the order. */
+/** Places and reviews an order, and returns the URL path of its page. */
 const placeAndReviewOrder = async (): Promise<string> => {
   await as('Renata Prado');
   await link('Criar a primeira ordem').click();
@@ -120,7 +120,7 @@ const downloadStatement = async (): Promise<void> => {
   }).promise;
   const { items } = await (await file.getPage(1)).getTextContent();
   const text = items.map((item) => ('str' in item ? item.str : '')).join(' ');
-  // The power of attorney had not yet been revoked last month.
+  // The statement of powers for last month must list the attorney, whose power of attorney was revoked later.
   for (const part of [date(lastMonth), 'Paulo Bittencourt']) expect(text).toContain(part);
 };
 

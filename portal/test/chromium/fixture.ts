@@ -15,7 +15,7 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
 import { isCrashSuite } from '../../../test/services/times.ts';
 
-/** The trust store, which is read at the first check of a PDF. */
+/** The file of trusted certificates, which the server reads when it first checks a PDF's signatures. */
 export const trustFile = join(tmpdir(), `lastro-portal-trust-${process.pid}.pem`);
 
 /** The server shared by all portal tests, and the current test's page. */
@@ -59,7 +59,7 @@ export const openFixture = async (): Promise<void> => {
       AWS_ENDPOINT_URL_DYNAMODB: table.url,
       PORTAL_SCOPE,
       WEBHOOK_ALLOW_PRIVATE: 'true',
-      // Disable automatic redrives, so that dead jobs stay until a user resends them.
+      // Disable automatic redrives, so that dead-lettered jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
       ALERT_RULES: fileURLToPath(new URL('../../../monitoring/rules.yml', import.meta.url)),
       // Stored mandates take precedence over the sandbox's partners, as under `lastro up`.
@@ -109,7 +109,7 @@ export const openPage = async (): Promise<void> => {
   page = usual;
 };
 
-/** Opens a page in a browser whose language writes the month first. */
+/** Opens a page in the en-US locale, which writes the month first in dates. */
 export const openEnglishPage = async (): Promise<void> => {
   complaints = [];
   usual ??= await newPage('en-US');
@@ -203,8 +203,8 @@ type Look = { readonly width: number; readonly colorScheme: 'light' | 'dark' };
 const wide = 1_280;
 const narrow = 360;
 /**
- * The width and colour scheme combinations to check. The first is the one that developers are least likely to
- * look at.
+ * The combinations of window width and colour scheme to check. The first, narrow and dark, is the one that
+ * developers are least likely to look at.
  */
 const looks: readonly Look[] = [
   { width: narrow, colorScheme: 'dark' },
@@ -273,7 +273,10 @@ const violations = async (): Promise<string[]> => {
   });
 };
 
-/** Returns any horizontal overflow and divided words, and optionally what axe finds. */
+/**
+ * Returns the page's problems at one width and colour scheme: horizontal overflow, words split across lines
+ * and, optionally, axe's accessibility violations.
+ */
 const wrong = async ({ width, colorScheme }: Look, withAxe: boolean): Promise<string[]> => {
   await page.setViewportSize({ width, height: 800 });
   await page.emulateMedia({ colorScheme });
@@ -286,9 +289,9 @@ const wrong = async ({ width, colorScheme }: Look, withAxe: boolean): Promise<st
 };
 
 /**
- * Returns the page's accessibility violations. Calls alternate between a narrow dark window and a wide light
- * one, and run axe, which is slow, on two calls in four. The `crash` suite runs it on every call, in all four
- * combinations.
+ * Returns the page's accessibility violations. Successive calls alternate between a narrow dark window and a
+ * wide light one. axe is slow, so it runs on only two calls in four. In the `crash` suite, every call runs
+ * axe in all four combinations of width and colour scheme.
  */
 export const inaccessible = async (): Promise<string[]> => {
   const withAxe = isCrashSuite || calls % 4 < 2;

@@ -38,7 +38,8 @@ export const formatTests = (): void => {
     const { orderKey, decidedAt } = await desk.decide(
       orderOf('joint', { contractId, amountCents: 123_456_789 }),
     );
-    // A message appears only after older transactions end, even those in other databases on the server.
+    // The API lists an order's result message only after older transactions end, even those in other
+    // databases on the PostgreSQL server.
     const sent = await eventually('the message of the order', async () => {
       const { body } = await desk.call<{ messages: { orderKey: string; decidedAt: string }[] }>(
         'GET',

@@ -41,7 +41,7 @@ const firstPixel = () =>
       ...(canvas.getContext('2d')?.getImageData(9, 9, 1, 1).data ?? []),
     ]);
 
-/** These tests run in order, and each builds on the company that the previous one left. */
+/** These tests run in order, and each continues with the company record as the previous test left it. */
 export const instrumentTests = (): void => {
   it('enters instruments beside their document, with a preview of who could sign', async () => {
     await as('Ana Moreira', '/empresas/nova');

@@ -17,10 +17,13 @@ import {
 
 type Figures = Record<'total' | 'previous', { quorumShare: number | null }>;
 
-/** Creates orders so that the quorum share is 100% in the previous period and lower in the current one. */
+/**
+ * Creates orders so that the percentage that reach a quorum is 100% in the previous period and lower in the
+ * current period.
+ */
 const quorumFalls = async (): Promise<void> => {
   const before = await Promise.all([1, 2].map(() => desk.decide(orderOf('joint'))));
-  // Change the participant count too, because that triggers the order's export to the lake.
+  // Besides the date, change the participant count, because that triggers the order's export to the lake.
   await desk.db.query(
     `UPDATE envelopes SET data_criacao = data_criacao - interval '40 days', numero_participantes = numero_participantes + 1
      WHERE envelope_id = ANY ($1)`,
@@ -57,7 +60,8 @@ export const journeyTests = (): void => {
 
 export const outageTests = (): void => {
   it('names every queue, and fits its counts and button on a phone and on a wide screen', async () => {
-    // Which queues have work depends on the time of day, so the response shows work in all of them.
+    // Which queues have jobs depends on the time of day, so rewrite the API response to show jobs in all of
+    // them.
     await page.route('**/v1/operations', async (route) => {
       const response = await route.fetch();
       const operations: Operations = await response.json();
@@ -66,7 +70,7 @@ export const outageTests = (): void => {
     });
     await as('Renata Prado', '/operacao');
     await page.getByRole('row', { name: /^Manutenção do lake 12\.345/ }).waitFor();
-    // A queue without a name is shown by its key, which begins with a small letter.
+    // A queue without a display name is shown by its internal name, which begins with a lower-case letter.
     expect(await page.locator('.queues tbody th', { hasText: /^[a-z]/ }).allTextContents()).toEqual([]);
     expect([...(await inaccessible()), ...(await inaccessible())]).toEqual([]);
   });
@@ -90,8 +94,9 @@ export const outageTests = (): void => {
       const { partners } = (await desk.call<Operations>('GET', '/v1/operations', { as: duty })).body;
       return partners.find(({ partner }) => partner === 'powers')?.state === 'away' ? true : undefined;
     });
-    // Nothing so far depends on time: circuit breakers open on failures and report it at once. The remaining
-    // delay is measured on the page's fake clock, so machine load does not affect it.
+    // The server detects the outage without a timer: circuit breakers open on failures and report it at once.
+    // The delay until the page shows it is measured on the page's fake clock, so machine load does not affect
+    // it.
     const pageTime = () => page.evaluate(() => Date.now());
     const since = await pageTime();
     const answered = page.waitForResponse('**/v1/operations');

@@ -76,7 +76,8 @@ export const orderByKeyboardTests = (): void => {
     await page.keyboard.type('TECLADO-1');
     await page.getByRole('dialog').getByText('TECLADO-1').waitFor();
     await page.keyboard.press('Enter');
-    // Enter waits for the search results, and any other key would cancel it.
+    // After Enter, the search dialog waits for its results before it navigates, and another key press would
+    // cancel that.
     await page.waitForURL(`**/${orderKey}`);
     const dialog = page.getByRole('dialog', { name: /^Cancelar a ordem de / });
     const ask = async (): Promise<void> => {

@@ -17,7 +17,7 @@ export const laboratoryTests = (): void => {
     await button('Ligar Ana Beatriz Moraes').click();
     await verdict(/^Ana Beatriz Moraes assina com/).waitFor();
     expect(await inaccessible()).toEqual([]);
-    // Another act of the same company.
+    // Selecting another legal act keeps the same company loaded.
     await page.getByLabel('Ato', { exact: true }).selectOption({ index: 1 });
     await page.getByText(/^Aurora Alimentos S.A., com os poderes de hoje/).waitFor();
   });

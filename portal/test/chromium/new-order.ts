@@ -79,8 +79,8 @@ export const newOrderTests = (): void => {
 
   it('previews the signers of a declared clause and submits it if the area does not look up powers', async () => {
     await as('Ana Moreira', '/ordens/nova');
-    // Use a platform that does not require account access, because these people are not operators of any
-    // account.
+    // Use a signing platform that does not require account access, because these signers are not authorised
+    // users of any bank account.
     await fillOrder('12ABC34501DE35', { power: 'sign_receipt_term', platform: 'Portal de Assinaturas' });
     await button('Criar ordem Ctrl ↵').click();
     await page.getByText('Escolha a cláusula e preencha o que ela pede.').first().waitFor();

@@ -8,8 +8,8 @@ export const path = (): string => new URL(page.url()).pathname.replace('/portal'
 const field = (label: string) => page.getByLabel(new RegExp(`^${label}( \\(opcional\\))?$`));
 
 /**
- * Submits the open form for approval, checks that its author cannot approve it, and returns the path of the
- * change.
+ * Submits the open form for approval, checks that its author cannot approve it, and returns the URL path of
+ * the change request.
  */
 export const propose = async (reason: string): Promise<string> => {
   await page.getByLabel('Motivo').fill(reason);

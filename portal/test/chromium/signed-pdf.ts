@@ -23,7 +23,10 @@ const company = {
 };
 const contract = contractPdf();
 
-/** Stores the company and its trust store, and returns a function that signs as its first `count` directors. */
+/**
+ * Stores the test company and the trusted CA certificate, and returns a function that signs a PDF as the
+ * company's first `count` directors.
+ */
 const prepare = async () => {
   const authority = testAuthority();
   await writeFile(trustFile, authority.trustPem);

@@ -10,7 +10,10 @@ import type { Services } from './ecs.ts';
 type Action = {
   /** Returns the action's target from an alert's labels, or undefined if the label is missing. */
   readonly targetOf: (labels: Labels) => string | undefined;
-  /** How long the effect lasts, if it ends by itself and can be undone earlier. */
+  /**
+   * How long the action's effect lasts. Set only for temporary effects, which can also be undone before they
+   * expire.
+   */
   readonly durationHours?: number;
   /** Runs the action and returns a short description of the result. @throws Error if it fails */
   readonly run: (target: string) => Promise<string>;
@@ -22,7 +25,7 @@ export type Actions = Readonly<Record<'redrive' | 'retry' | 'block' | 'restart' 
 type Deps = {
   readonly db: Pool;
   readonly jobs: Pick<Jobs, 'redrive' | 'enqueue'>;
-  /** Functions that retry a run, by run kind. */
+  /** Functions that retry a failed run of a background task, keyed by the kind of task. */
   readonly retries: Readonly<Record<string, RetryRun>>;
   /** Lastro's ECS services; undefined if it does not run on ECS. */
   readonly services?: Services | undefined;
@@ -57,7 +60,8 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
     targetOf: ({ address }) => address,
     durationHours: 1,
     run: async (address) => {
-      // Behind a proxy that is not configured as trusted, all clients share one private address.
+      // Never block a private address: behind a proxy that is not configured as trusted, all clients share
+      // one.
       if (!isPublicAddress(address))
         throw new Error(`${address} is a private address, which is never blocked`);
       return `tokens from ${address} are rejected for an hour, except those already verified`;

@@ -6,7 +6,7 @@ import type { Firewall } from './firewall.ts';
 export type FirewallDeps = {
   readonly db: Pool;
   readonly log: Log;
-  /** If undefined, only Lastro itself rejects blocked addresses. */
+  /** The external firewall. If undefined, only Lastro itself rejects blocked addresses. */
   readonly firewall?: Firewall | undefined;
 };
 

@@ -26,9 +26,7 @@ const maxPerDay = 3;
 
 const author = 'lastro';
 
-/**
- * Enqueues the allowed actions of firing alerts. Each is planned once per alert, even by concurrent callers.
- */
+/** Enqueues the allowed automatic actions of firing alerts, once per alert, even with concurrent callers. */
 export const planActions = async (
   { db, jobs, allowed }: { db: Pool; jobs: Pick<Jobs, 'enqueue'>; allowed: ReadonlySet<string> },
   alerts: readonly Alert[],

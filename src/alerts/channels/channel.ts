@@ -27,7 +27,10 @@ export type Channel = {
   readonly target: z.ZodType<string>;
   /** Returns the environment variables that the channel requires. */
   readonly needs: (target: string, env: NodeJS.ProcessEnv) => readonly string[];
-  /** For a target that names the variable of a URL: why the channel cannot post to that URL, if it cannot. */
+  /**
+   * For channels that post to a URL from an environment variable: returns why the URL cannot be used, or
+   * undefined if it can.
+   */
   readonly problem?: (url: string, policy: WebhookPolicy) => string | undefined;
   /**
    * Whether the channel carries this kind of notification. For example, a resolved alert causes no phone

@@ -27,7 +27,8 @@ export const post = async (
     throw new Error(`no response from ${host}: ${messageOf(error)}`);
   });
   if (response.status <= 299) return;
-  // A proxy's error page repeats the URL, in an encoding of its own.
+  // A proxy's error page may repeat the secret URL with different percent-encoding, so mask each long segment
+  // separately.
   const secrets = `${pathname}${search}`.replace(/%[0-9a-f]{2}/gi, '/').match(/[\w-]{8,}/g) ?? [];
   const text = secrets.reduce(
     (rest, each) => rest.replaceAll(each, '***'),

@@ -89,7 +89,7 @@ export const selectorOf = (source: Source, node: SyntaxNode): Selector => {
   };
 };
 
-/** The newest value of each series that has not ended. */
+/** Returns the newest value of each series, omitting series that end in a staleness marker. */
 export const newest = (series: readonly Series[]): Sample[] =>
   series.flatMap(({ labels, points }) => {
     const value = points.at(-1)?.[1] ?? null;

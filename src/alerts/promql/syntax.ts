@@ -4,7 +4,10 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 /** The source text of an expression, for reading syntax nodes and reporting errors in them. */
 export type Source = {
   readonly of: (node: SyntaxNode) => string;
-  /** @throws ExpectedError always */
+  /**
+   * Reports an error at a syntax node.
+   * @throws ExpectedError always
+   */
   readonly refuse: (node: SyntaxNode, why: string) => never;
 };
 

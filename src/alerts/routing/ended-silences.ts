@@ -4,7 +4,10 @@ import type { Db } from '../../platform/postgres/pool.ts';
 
 const endedEntry = z.object({ id: z.string(), endsAt: z.string() });
 
-/** Ends the silences that a database restore reactivated, because they would suppress pages. Idempotent. */
+/**
+ * Ends again the silences that a database restore reactivated, because they would suppress on-call
+ * notifications. Idempotent.
+ */
 export const replayEndedSilences = async (db: Db, backlog: Backlog): Promise<void> => {
   await db.query(
     `UPDATE alert_silences SET ends_at = "endsAt" FROM json_to_recordset($1) AS ended (id text, "endsAt" timestamptz)

@@ -21,7 +21,7 @@ inhibit:
   {},
 );
 
-// A Friday of Renata's week, nine in the morning in São Paulo.
+// 09:00 in São Paulo on a Friday when Renata is on call.
 const morning = Date.parse('2026-01-09T12:00:00Z');
 const minute = 60_000;
 

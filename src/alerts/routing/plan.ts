@@ -78,13 +78,13 @@ const dueOfFiring = (routes: Routes, { alerts, messages, silences }: Known, now:
     .flatMap((route) =>
       open.filter((alert) => isMatched(route.match, alert)).flatMap((alert) => ofRoute(route, alert)),
     );
-  // Two routes may lead to one receiver.
+  // Deduplicate, because two routes may send the same alert to the same receiver.
   return [...new Map(due.map((each) => [`${each.receiver} ${each.alert.id}`, each])).values()];
 };
 
 /**
- * Returns the resolution notices that are due: for receivers that were notified of the firing on a channel
- * that also carries resolutions. Receivers removed from the routes file are skipped.
+ * Returns the resolution notices that are due. A receiver gets one if it was notified of the firing alert on
+ * a channel that also sends resolutions. Receivers removed from the routes file are skipped.
  */
 const dueOfEnded = ({ receivers }: Routes, { alerts, messages }: Pick<Known, 'alerts' | 'messages'>): Due[] =>
   alerts
@@ -101,6 +101,9 @@ const dueOfEnded = ({ receivers }: Routes, { alerts, messages }: Pick<Known, 'al
         .map((receiver) => ({ receiver, alert, reason: 'ended' }) as const);
     });
 
-/** Whether an alert is resolved and everyone who was notified of it has been notified of that too. */
+/**
+ * Whether an alert is resolved and everyone who was notified when it fired has been notified of the
+ * resolution.
+ */
 export const isClosed = (routes: Routes, alert: Alert, messages: readonly Message[]): boolean =>
   alert.state === 'resolved' && dueOfEnded(routes, { alerts: [alert], messages }).length === 0;

@@ -8,8 +8,8 @@ import { durationMs } from '../promql/syntax.ts';
 import { type Inhibition, type Match, matchSchema } from './matching.ts';
 
 /**
- * A receiver's address on one channel, such as `slack` with `SLACK_PLANTAO`, the setting that contains the
- * URL.
+ * A receiver's address on one channel. For example, channel `slack` with `SLACK_PLANTAO`, the environment
+ * variable that holds the webhook URL.
  */
 export type Address = { readonly channel: ChannelName; readonly target: string };
 
@@ -66,7 +66,10 @@ const rota = z.strictObject({
   people: z.array(z.string()).min(1),
 });
 
-/** A person or a rotation. A Zod union would report only that neither alternative matches. */
+/**
+ * A receiver: a person or an on-call rotation. The schema is picked explicitly, because a Zod union would
+ * report only that neither alternative matches.
+ */
 const receiver = z.record(z.string(), z.unknown()).transform((given, context): Person | Rota => {
   const { success, data, error } = ('people' in given ? rota : person).safeParse(given);
   if (success) return data;
@@ -105,7 +108,10 @@ const fileSchema = z.strictObject({
 /** The default without a routes file. Alerts then appear only in the log, `lastro alerts` and the portal. */
 export const noRoutes: Routes = { receivers: new Map(), routes: [], inhibit: [] };
 
-/** No error quotes text with a slash: it may be a webhook's URL, written in place of its variable. */
+/**
+ * Parses the routes file. Errors hide quoted text that contains a slash, because it may be a secret webhook
+ * URL written instead of its environment variable's name.
+ */
 const parseFile = (text: string, file: string): z.output<typeof fileSchema> => {
   try {
     return fileSchema.parse(parseYaml(text));
@@ -187,8 +193,8 @@ const clockOf = new Intl.DateTimeFormat('en-US', {
 });
 
 /**
- * Whether a route notifies anyone now. An alert that starts outside its hours is sent when they start, if it is still
- * firing.
+ * Whether the current time is within a route's active hours. An alert that starts outside those hours is sent
+ * when they begin, if it is still firing.
  */
 export const isRouteActive = (hours: Hours | undefined, now: Date): boolean => {
   if (!hours) return true;

@@ -35,8 +35,8 @@ export const openHistory = (reach: Lookbacks) => {
 
   return {
     /**
-     * Adds a process's reading, and marks the series missing from it as stale. Duplicate and older readings
-     * are ignored.
+     * Adds a snapshot of one process's metrics, and marks the series missing from it as stale. Duplicate and
+     * older snapshots are ignored.
      */
     add: ({ instance, ms, samples }: Reading): void => {
       const known = instances.get(instance);
@@ -59,7 +59,10 @@ export const openHistory = (reach: Lookbacks) => {
       }
       forget(nowMs);
     },
-    /** Carries forward the last values of all other processes, for when their readings are unavailable. */
+    /**
+     * Carries forward the last metric values of every process except `own`, for use while newer values cannot
+     * be loaded.
+     */
     hold: (own: string, nowMs: number): void => {
       for (const [instance, known] of instances) {
         if (instance === own) continue;

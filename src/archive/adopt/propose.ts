@@ -142,10 +142,16 @@ const statusesOf = (items: readonly Item[], place: string): Record<string, strin
   );
 };
 
-/** Placeholder path for an attribute that was not found. The mapping stays valid, but archives no orders. */
+/**
+ * Placeholder path for a DynamoDB attribute that was not found. A mapping that contains it is valid, but
+ * archives no orders.
+ */
 const nowhere = '?';
 
-/** Guesses a mapping from the table's items to orders. An operator should review it before use. */
+/**
+ * Guesses how a DynamoDB table's attributes map to order fields. An operator should review the mapping before
+ * use.
+ */
 export const proposeMapping = (table: InspectedTable): TableMapping => {
   const [key, sortKey] = table.keys;
   const kinds = kindsOf(table).map((kind) => ({ ...kind, found: attributesOf(kind.items) }));
@@ -171,7 +177,10 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
   };
 };
 
-/** What a run would do with the table's sample under a mapping, and what the operator should know or decide first. */
+/**
+ * Predicts what archiving would do with the sampled DynamoDB items under a mapping, and lists what the
+ * operator should know or decide first.
+ */
 export const assessMapping = (table: InspectedTable, mapping: TableMapping, cutoff: Date) => {
   const { attributes } = mapping;
   const statuses: Record<string, number> = {};
@@ -233,8 +242,8 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
     sample: table.sample.length,
     mapping,
     /**
-     * The number of sampled orders in each status, and the status it maps to. If that is null, the orders are
-     * not archived.
+     * For each status in the sample: its number of orders, and the Lastro status that it maps to (`as`).
+     * Orders whose `as` is null are not archived.
      */
     statuses: Object.entries(statuses).map(([status, orders]) => {
       const as = mapping.statuses[status] ?? status;
@@ -243,12 +252,12 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
     /** The date formats found, with their counts. */
     dates,
     /**
-     * The number of sampled orders that a run would archive now (`due`), and of those it would skip, by
-     * reason (`stay`).
+     * The number of sampled orders that would be archived now (`due`), and the number that would be skipped,
+     * by reason (`stay`).
      */
     due,
     stay,
-    /** Warnings for the operator to review before a run. */
+    /** Warnings for the operator to review before archiving. */
     notes,
   };
 };

@@ -120,7 +120,7 @@ describe('delayed deletion', () => {
     const before = await receiptOf('o4');
     const compacted = await compactArchive(maintenanceDeps(), { which: 'all' });
     expect(compacted).toMatchObject({ filesBefore: 3, filesAfter: 1 });
-    // A new receipt locates its row in the compacted file.
+    // A receipt issued after the compaction points to the order's row in the compacted file.
     const after = await receiptOf('o4');
     expect(after.locator).not.toEqual(before.locator);
     expect(after).toMatchObject({ order: before.order, proof: before.proof, statement: before.statement });
@@ -168,7 +168,7 @@ describe('restoring archived orders', () => {
     expect(await restore({ orderIds: ['o0'] })).toEqual({ o0: 'there already' });
     expect(await archivedOrder(database.pool, 'o0')).toBeUndefined();
     expect(await archivedOrder(database.pool, 'o2')).toMatchObject({ areaId: 'CRD01' });
-    // The order is marked as restored even if the restore fails right after its put.
+    // The order is marked as restored even if the restore fails right after writing it to DynamoDB.
     const lost = {
       ...table,
       put: async (item: Item) => {
@@ -179,7 +179,8 @@ describe('restoring archived orders', () => {
     const request = { table: 'ordens', orderIds: ['o3'], by: 'ana', keepDays: 30 };
     const dying = Array.fromAsync(restoreOrders({ ...archive.deps, table: lost }, request));
     await expect(dying).rejects.toThrow('lost');
-    // Restored orders are skipped until `keep_until`; after that they are deleted again without a new row.
+    // Archive runs skip restored orders until `keep_until`, then delete them from DynamoDB again without
+    // adding a lake row.
     expect((await archive.run()).counts).toMatchObject({ restored: 2, archived: 1, removed: 1 });
     expect([...table.items.keys()]).toEqual(['o0', 'o3']);
     await database.pool.query("UPDATE archive_restores SET keep_until = clock_timestamp() - interval '1 s'");

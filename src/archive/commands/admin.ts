@@ -193,7 +193,8 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
     for (const [otherTable, count] of leftOut) context.stderr.write(leftOutText(otherTable, count));
     const text = Object.entries(counts).map(([outcome, count]) => `${count} ${outcome}`);
     await writeOutput(context, options.json, counts, text.join(', ') || 'nothing to restore');
-    // Only orders selected by id affect the exit code. In a whole area, some newer versions are expected.
+    // Only a restore by order id can set a failing exit code. When a whole area is restored, some orders are
+    // expected to be newer in DynamoDB.
     if (order && (counts.newer || counts['not archived'] || counts['of another table'])) process.exitCode = 1;
   });
 
@@ -290,7 +291,9 @@ export const areaCommand = (
     if (Object.values(change).some((value) => value !== undefined)) {
       if (areaId === undefined) throw new ExpectedError('expected the id of an area to change');
       if (!options.dryRun) {
-        // A restored database has outdated rules. An unavailable store must not prevent a hold.
+        // Refuse the change if the database was restored and is behind the journal, since its area rules are
+        // outdated. If the object store is unavailable, skip that check, so that a legal hold can still be
+        // placed.
         if (await isBehind(journal).catch(() => false)) throw new DatabaseBehindError();
         await transaction(pool, (tx) => changeArea(tx, areaId, change, { by: operator(), now: clock() }));
         await publishOrWarn(context);

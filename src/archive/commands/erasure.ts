@@ -170,7 +170,7 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
     }
   });
 
-/** The functions that the archive needs from other capabilities. */
+/** The functions that the archive needs from other Lastro modules. */
 export type ArchivePorts = {
   /** Ids of issued reports that may hold any of these orders. */
   readonly issuedReports: (

@@ -19,7 +19,8 @@ const requestOf = (
   { olderThan, area, scan }: SelectOptions,
 ): ArchiveRequest => ({
   ...archive.request,
-  // `--older-than` replaces only the default age. Per-area ages were set deliberately, and still apply.
+  // `--older-than` replaces only the default minimum age for archiving. Ages configured for individual areas
+  // still apply, since they were set deliberately.
   ...(olderThan === undefined ? {} : { olderThan: parseAge(olderThan) }),
   areaId: area,
   scan,
@@ -95,7 +96,10 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
   });
 };
 
-/** Checks that the ledger has no holes. @throws ExpectedError naming the windows that are still holes */
+/**
+ * Checks that the ledger shows no failed or missing month for any area. @throws ExpectedError naming each
+ * such area and month
+ */
 const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive): Promise<void> => {
   const { holes } = await archiveStatus({ db: pool, lake }, table);
   if (holes.length === 0) return;

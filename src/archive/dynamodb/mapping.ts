@@ -12,8 +12,8 @@ const mappingShape = z.strictObject({
   /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
   key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),
   /**
-   * The sort key, if the table has one. `value` is its value for orders, with `{id}` for the order id:
-   * `METADATA`, `ORDER#{id}`.
+   * The sort key, if the table has one. `value` is the sort key of an order's item, such as `METADATA` or
+   * `ORDER#{id}`, where `{id}` stands for the order id.
    */
   sortKey: z.strictObject({ name: z.string(), value: z.string() }).optional(),
   attributes: z.strictObject({
@@ -66,7 +66,7 @@ export const readMapping = async (path: string): Promise<TableMapping> => {
   }
 };
 
-/** The key of an order by its id. */
+/** Builds the DynamoDB primary key for an order id. */
 export const keyOf = ({ key, sortKey }: TableMapping, orderId: string): Item => {
   const text = `${key.prefix}${orderId}`;
   return {
@@ -138,8 +138,8 @@ type Renaming = {
 };
 
 /**
- * Gives a map the standard attribute names. Converted and nested values are added as new attributes; the
- * others are only renamed. Both changes are recorded under `mark`.
+ * Gives a DynamoDB map the standard attribute names. Converted and nested values are added as new attributes;
+ * the others are only renamed. Renames and additions are recorded in the `_original` attribute.
  */
 const renamed = (map: Attributes, { places, names, convert }: Renaming): Attributes => {
   const moved = new Map<string, string>();
@@ -235,8 +235,8 @@ const localInstant = (text: string, timeZone: string): number => {
   // Reject a day that the month does not have, which would roll over into the next month.
   if (Number.isNaN(shown) || !new Date(shown).toISOString().startsWith(text.slice(0, 10))) return Number.NaN;
   const offsetAt = (at: number): number => clockIn(timeZone, at) - Math.floor(at / 1_000) * 1_000;
-  // Near a daylight saving change, try the offsets before and after it. For a skipped time neither fits, and
-  // the earlier one is used.
+  // Near a daylight saving change, try the UTC offsets before and after the change. If the clocks skipped
+  // this time, neither fits, and the offset before the change is used.
   const offsets = [shown - 86_400_000, shown + 86_400_000].map(offsetAt);
   const right = offsets.find((offset) => offsetAt(shown - offset) === offset);
   return shown - (right ?? (offsets[0] as number));

@@ -94,8 +94,8 @@ export type Condition = {
 const maxClauses = 140;
 
 /**
- * The attributes that every write changes. They come first, so that a truncated condition still includes
- * them.
+ * The attributes that every write to an order changes. They come first in the delete condition, so that they
+ * remain if it is cut to `maxClauses`.
  */
 const first = ['versao', 'data_atualizacao', 'status_ordem'];
 
@@ -115,7 +115,8 @@ export const unchangedCondition = (item: Item, known: Iterable<string> = []): Co
   const names = Object.keys(stored);
   const rank = (name: string): number => (first.indexOf(name) + first.length + 1) % (first.length + 1);
   names.sort((one, other) => rank(one) - rank(other));
-  // In a mapped table the version attribute can have any name, so truncation could drop it.
+  // With a table mapping the version attribute can have any name, so cutting the condition to `maxClauses`
+  // could drop it.
   if (names.length > maxClauses && (stored !== item || item.versao === undefined)) return null;
   const placeholders: Record<string, string> = {};
   const values: Record<string, AttributeValue> = {};

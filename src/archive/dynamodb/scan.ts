@@ -107,8 +107,8 @@ export async function* areasOf(table: OrdersTable): AsyncGenerator<string> {
     const page = await table.page({ kind: 'next area', after });
     const areaId = textOf(page.items[0]?.area_id);
     if (areaId === undefined && !page.next) return;
-    // An empty page is not the end. If the service ignores the seek, every order is read, but each area is
-    // still yielded once.
+    // An empty page does not end the listing. If DynamoDB ignores the start key that skips an area, every
+    // order is read, but each area is still yielded once.
     if (areaId !== undefined && !seen.has(areaId)) {
       seen.add(areaId);
       yield areaId;

@@ -20,9 +20,9 @@ export type RetryDeps = {
 };
 
 /**
- * A rate limiter for read or write units. A call's cost is known only from its response, so it delays the
- * next call. Throttling means that the live table is short of capacity: the rate is then halved, and recovers
- * slightly with each success.
+ * A rate limiter for read or write capacity units. A call's cost is known only from its response, so the
+ * delay for that cost falls on the next call. Throttling means that the live table is short of capacity: the
+ * rate is then halved, and recovers slightly with each success.
  */
 const openMeter = (cap: number, now: () => number, sleep: (ms: number) => Promise<void>) => {
   let rate = cap;

@@ -19,7 +19,7 @@ it.each([1_000, 7])(
       s3.add(`store/table/${number}`, Buffer.from('the erased person'));
       s3.add(`store/table/${number}`, undefined);
     }
-    // Its delete marker has not reached the replica.
+    // An object that was deleted in the primary bucket, but whose delete marker has not reached the replica.
     s3.add('replica/table/late', Buffer.from('the erased person'));
     const config = parseConfig({
       OBJECT_STORE: 's3://store',

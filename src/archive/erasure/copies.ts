@@ -24,7 +24,10 @@ export const copyPurger =
     return purged;
   };
 
-/** The replica is listed first, so that an object which is new in the store is not taken for a deleted one. */
+/**
+ * Deletes the replica's objects that the primary store no longer has. The replica is listed first, so that a
+ * newly written object is not mistaken for a deleted one.
+ */
 const removeDeleted = async (store: Store, replica: Store, prefix: string): Promise<number> => {
   const keys = new Set(await Array.fromAsync(replica.list(prefix), ({ key }) => key));
   for await (const { key } of store.list(prefix)) keys.delete(key);

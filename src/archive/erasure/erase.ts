@@ -57,8 +57,8 @@ export type EraseRequest = {
 };
 
 /**
- * A mention of the person in another client's order. It is `kept` if a retention period or hold applies, or
- * if it is stored as a number.
+ * A mention of the person in another client's order. Its outcome is `kept` if a retention period or legal
+ * hold applies, or if the identifier is stored as a number.
  */
 export type ReportedMention = {
   readonly orderId: string;
@@ -69,15 +69,17 @@ export type ReportedMention = {
 };
 
 /**
- * Erases or anonymises a person in the archive. The files that hold their orders are rewritten, the orders' receipts are
- * emptied (the leaves stay, so all other proofs hold), and every older copy is deleted. The whole request is refused if a
- * legal hold or a retention period applies. If it is killed, repeating the call finishes it.
+ * Erases or anonymises a person in the archive. The data files that hold their orders are rewritten, the
+ * orders' archive receipts are cleared (their Merkle leaves stay, so other orders' proofs remain valid), and
+ * every older copy is deleted. The whole request is refused if a legal hold or a retention period applies.
+ * Repeating the call finishes an interrupted erasure.
  *
- * Mentions of the person's CPF, e-mail or phone in other people's orders are replaced. They are only reported if a hold
- * or a retention period applies to that order, or if they are stored as numbers.
+ * Mentions of the person's CPF, e-mail or phone in other people's orders are replaced. A mention is reported
+ * but not replaced if its order is under a legal hold or a retention period, or if it is stored as a number.
  *
- * Orders in DynamoDB and issued reports are reported and not changed.
- * @throws LeaseHeldError a run is working on the table @throws DatabaseBehindError
+ * Orders in DynamoDB and issued reports are listed in the result, and not changed.
+ * @throws LeaseHeldError if an archive run is working on the table
+ * @throws DatabaseBehindError
  */
 export const erase = (deps: EraseDeps, request: EraseRequest) =>
   withTools(deps, async (tools) => {
@@ -110,7 +112,10 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       reports,
       /** Found orders that are also in DynamoDB, from where they would be archived again. */
       live,
-      /** Branches and tags of the table. They keep older snapshots, and the person in them, until they are dropped. */
+      /**
+       * Branches and tags of the Iceberg table. Until they are dropped, they keep older snapshots that
+       * contain the person's data.
+       */
       refs: Object.keys(basis.metadata.refs).filter((name) => name !== 'main'),
     };
     if (request.dryRun || retained.length > 0) {
@@ -139,13 +144,16 @@ type Erasure = {
   readonly erasureId: string;
   readonly at: Date;
   readonly search: Search;
-  /** The versions that are removed or changed. */
+  /** The archived order versions that the erasure removes or changes. */
   readonly changed: readonly FoundOrder[];
   readonly reports: readonly string[];
   readonly mentions: readonly ReportedMention[];
 };
 
-/** Rewrites the files, and commits them together with the emptied receipts and the record of the erasure. */
+/**
+ * Rewrites the affected data files, and commits them together with the cleared archive receipts and the
+ * record of the erasure.
+ */
 const commitErasure = async (
   tools: FencedDeps & Pick<EraseDeps, 'failpoint'>,
   basis: Table,
@@ -209,8 +217,9 @@ const auditErasure = (
   recordAudit(db, { at, by, action: `archive.${mode}`, resource, detail: { reference, ...detail } });
 
 /**
- * Hashes the subject for the audit trail, which is kept for years, cannot be erased, and so must not name a
- * person. The hash is keyed, because all CPFs can be tried against a plain one.
+ * Hashes the erasure's subject (client id or order ids) for the audit trail, which is kept for years, cannot
+ * be erased, and so must not name a person. The hash is keyed, because an unkeyed hash could be reversed by
+ * trying every CPF.
  */
 const subjectKey = async (journal: Journal, subject: Subject): Promise<string> =>
   `subject:${(await subjectHasher(journal))(JSON.stringify(subject)).slice(0, 16)}`;

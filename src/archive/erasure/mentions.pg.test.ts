@@ -38,8 +38,8 @@ const deps = () => ({
 });
 
 /**
- * Archives one order with Maria and her CPF as a participant, three others that mention the CPF, and one that
- * does not.
+ * Archives five orders: one in which Maria participates with her CPF, three that only mention that CPF, and
+ * one that does not.
  */
 const archiveMentions = async (): Promise<void> => {
   table.set(

@@ -9,7 +9,7 @@ const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention)
 export const otherCopiesText = ({ mentions, live }: Pick<Erased, 'mentions' | 'live'>): string[] => {
   const lines: string[] = [];
   if (mentions.length > 0) {
-    // List the kept mentions first, because the list may be truncated.
+    // List the mentions that were not replaced first, because the list may be truncated.
     const listed = mentions.toSorted((a, b) => Number(b.outcome === 'kept') - Number(a.outcome === 'kept'));
     lines.push(`mentions in other people's orders:`, ...listed.slice(0, maxListedMentions).map(mentionText));
   }

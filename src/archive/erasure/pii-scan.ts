@@ -59,8 +59,9 @@ export type Finder = ReturnType<typeof openFinder>;
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
- * Returns a pattern for an identifier's usual spellings. It has no boundaries, so that it also matches in
- * JSON text, where an escape's letter may precede it.
+ * Returns a regular expression for an identifier's usual spellings. It has no word boundaries, so that it
+ * also matches in JSON text, where the identifier may directly follow an escape sequence that ends in a
+ * letter.
  */
 const bodyOf = ({ kind, value }: Identifier): string => {
   if (kind === 'email') return escaped(value);

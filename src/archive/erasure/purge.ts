@@ -18,8 +18,9 @@ import { rowsOfFile } from '../table/reader.ts';
 import { archivedOrdersTable, folderPrefixOf } from '../table/schema.ts';
 import type { PurgeCopies } from './copies.ts';
 
-// An erasure does not wait for the recovery window. That is safe because a restored database does not go back to an
-// earlier state of the archive: it rolls forward to the journal's newest, which is published before anything is deleted.
+// An erasure deletes replaced files at once, instead of keeping them for `BACKUP_KEEP_DAYS`. That is safe
+// because a restored database does not use an earlier state of the archive: it rolls forward to the newest
+// state in the journal, which is published before anything is deleted.
 
 export type PurgeDeps = {
   readonly journal: Journal;
@@ -27,7 +28,7 @@ export type PurgeDeps = {
   readonly purgeCopies?: PurgeCopies | undefined;
 };
 
-/** Upper bound on the duration of a commit, from writing its first manifest. */
+/** Maximum time from writing a commit's first Iceberg manifest to completing the commit. */
 const commitMs = 6 * 3_600_000;
 
 /**
@@ -37,8 +38,9 @@ const commitMs = 6 * 3_600_000;
 const allButCurrent: ExpireOptions = { olderThan: new Date(8.64e15), keepLast: 1, ignoreMainRetention: true };
 
 /**
- * Deletes data files that are not part of the table and hold one of these rows: leftovers of killed runs, or of commits
- * that a restore undid. A compaction that is still writing such a file conflicts with the erasure anyway.
+ * Deletes data files that the table does not reference and that contain a row matching `isErased`. They are
+ * left by killed archive runs, or by commits that a database restore undid. A compaction that is still
+ * writing such a file conflicts with the erasure anyway.
  */
 export const purgeStrayFiles = async (
   { lake, journal }: PurgeDeps & { readonly lake: Lake },
@@ -60,8 +62,9 @@ export const purgeStrayFiles = async (
 };
 
 /**
- * Finishes committed erasures by deleting every copy of what they removed: older snapshots and their files, the stored
- * receipts, the lookup table, and the versions and replicas of all these. Safe to repeat.
+ * Finishes committed erasures by deleting every copy of the erased data: older snapshots and their files, the
+ * receipts files in the object store, the order lookup table, and the S3 versions and replicas of all these.
+ * Safe to repeat.
  */
 export const finishErasures = async (
   { journal, purgeCopies }: PurgeDeps,
@@ -102,7 +105,10 @@ const updateStoredReceipts = async ({ lake: { store }, pool }: FencedDeps): Prom
       await storeReceipts(store, batchId, await receiptsOf(pool, batchId));
 };
 
-/** Removes the lookup table from the catalog, even if its files are gone. Reports search more until it is rebuilt. */
+/**
+ * Removes the order lookup table from the catalog, even if its files are gone. Until it is rebuilt, reports
+ * have to search more data files.
+ */
 export const dropLookup = async (db: Db): Promise<void> => {
   const catalog = jdbcCatalog({ db });
   const name = parseTableName(orderLookupTable);
@@ -117,8 +123,8 @@ export const dropLookup = async (db: Db): Promise<void> => {
 const rebuildLookup = async (tools: FencedDeps): Promise<void> => {
   const { lake } = tools;
   const prefix = folderPrefixOf(orderLookupTable);
-  // List before dropping: a run on another DynamoDB table may create the next lookup table right after the
-  // drop.
+  // List the files before dropping the lookup table: right after the drop, an archive run for another
+  // DynamoDB table may create a new lookup table, whose files must stay.
   const keys = await Array.fromAsync(lake.store.list(prefix), ({ key }) => key);
   await dropLookup(tools.pool);
   await deleteFiles(lake, prefix, keys);

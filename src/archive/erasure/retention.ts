@@ -3,7 +3,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { addMonths } from '../eligibility.ts';
 import { type AreaRules, listAreas } from '../journal/area-rules.ts';
 
-/** The article under which personal data is retained despite an erasure request. */
+/** The legal basis for retaining personal data despite an erasure request. */
 export const retentionLegalBasis =
   'LGPD (Lei 13.709/2018), art. 16, I: kept to comply with a legal or regulatory obligation of the controller';
 

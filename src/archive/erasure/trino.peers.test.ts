@@ -39,7 +39,7 @@ it('rows that Trino deleted stay deleted through an erasure and a restore, and i
   } finally {
     await trino.stop();
   }
-  // Publishes the journal, as a worker does within a minute.
+  // This command publishes the recovery journal, which in production a worker does within a minute.
   await site.lastro('archive', 'run');
   await restore();
   await site.lastro('database', 'restored', '--reason', 'test');

@@ -4,7 +4,7 @@ import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { insertReceipts, moveReceipts, type NewReceipts, type Outcome } from './receipts.ts';
 
-/** One commit of the archive; see migrations/0006_archive.sql. */
+/** A batch of orders written to the archive in one commit; see migrations/0006_archive.sql. */
 export type Batch = {
   readonly batchId: string;
   readonly runId: string;
@@ -27,7 +27,7 @@ const columns = `batch_id AS "batchId", run_id AS "runId", interval_id AS "inter
   month::timestamp AT TIME ZONE 'UTC' AS month, state, orders, bytes::float8 AS bytes, files, archived_at AS "archivedAt", root,
   statement, published_key AS "publishedKey", remove_after AS "removeAfter"`;
 
-/** Returns the unfinished batches of a source, oldest first. */
+/** Returns the unfinished batches of a DynamoDB table, oldest first. */
 export const openBatches = async (db: Db, source: string): Promise<Batch[]> => {
   const { rows } = await db.query<Batch>(
     `SELECT ${columns} FROM archive_batches WHERE source = $1 AND state IN ('committed', 'verified') ORDER BY archived_at, batch_id`,
@@ -110,7 +110,8 @@ export const rejectBatch = async (tx: Tx, fence: Fence, batchId: string, detail:
 };
 
 /**
- * Records the intent to delete orders, so that one found missing after a crash is attributed to the archive.
+ * Records the intent to delete orders from DynamoDB, so that an order found missing after a crash counts as
+ * deleted by the archive.
  */
 export const markRemoving = async (
   tx: Tx,
@@ -126,7 +127,7 @@ export const markRemoving = async (
   );
 };
 
-/** The journal entry of a finished batch. Orders at all other positions were removed. */
+/** The journal entry of a finished batch. Orders not listed in `exceptions` were deleted from DynamoDB. */
 export const finishedEntry = {
   kind: 'archive.batch-finished',
   shape: z.object({
@@ -136,7 +137,10 @@ export const finishedEntry = {
   }),
 };
 
-/** Finishes a batch if every removal has an outcome, and journals the outcomes. */
+/**
+ * Marks a batch as finished if none of its orders still awaits deletion from DynamoDB, and writes the
+ * deletion outcomes to the journal.
+ */
 export const finishBatch = async (tx: Tx, fence: Fence, batchId: string): Promise<void> => {
   await assertFence(tx, fence);
   const { rows } = await tx.query<z.output<typeof finishedEntry.shape>>(
@@ -151,12 +155,12 @@ export const finishBatch = async (tx: Tx, fence: Fence, batchId: string): Promis
   if (rows[0]) await addJournalEntry(tx, finishedEntry.kind, rows[0]);
 };
 
-/** The outcomes that are reset to `pending` if the order is found in DynamoDB again. */
+/** The deletion outcomes that are reset to `pending` if the order is found in DynamoDB again. */
 const formerOutcomes: readonly Outcome[] = ['removing', 'removed', 'gone', 'changed', 'unprovable'];
 
 /**
- * Reopens the deletion of archived versions that are in DynamoDB again: restored, recreated identically, or
- * in a copy of the table. They will be deleted from `source`.
+ * Marks archived order versions as awaiting deletion again, because they are back in DynamoDB: restored,
+ * recreated identically, or in a copy of the table. They will be deleted from the table named by `source`.
  */
 export const reopenRemoval = async (
   tx: Tx,

@@ -91,7 +91,10 @@ export const insertReceipts = async (
 
 export type Move = { readonly position: number; readonly outcome: Outcome };
 
-/** Updates the outcomes of a batch's receipts, but only of those whose current outcome is in `from`. */
+/**
+ * Updates the deletion outcomes in a batch's receipts, skipping receipts whose current outcome is not in
+ * `from`.
+ */
 export const moveReceipts = async (
   db: Db,
   batchId: string,
@@ -110,13 +113,16 @@ const receiptPosition = z.object({ batchId: z.string(), position: z.int() });
 
 export type ReceiptPosition = z.output<typeof receiptPosition>;
 
-/** The journal entry of an erasure's receipts. It names neither orders nor people. */
+/** The journal entry that lists the receipts cleared by an erasure. It names neither orders nor people. */
 export const erasedEntry = {
   kind: 'archive.receipts-erased',
   shape: z.object({ receipts: z.array(receiptPosition) }),
 };
 
-/** Empties receipts. Their leaves stay, so the proofs of all other orders hold. */
+/**
+ * Clears the order id, version, hash and salt of receipts. Their Merkle leaves stay, so the proofs of all
+ * other orders remain valid.
+ */
 export const eraseReceipts = async (db: Db, receipts: readonly ReceiptPosition[]): Promise<void> => {
   await db.query(
     `UPDATE archive_receipts r SET outcome = 'erased', outcome_at = clock_timestamp(), ordem_id = NULL, version_hash = NULL, salt = NULL, versao = NULL

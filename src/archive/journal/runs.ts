@@ -42,23 +42,28 @@ export const noCounts = () => ({
 
 export type Counts = ReturnType<typeof noCounts>;
 
-/** The archive's pipeline name in the ledger, and its run kind. */
+/**
+ * The name that identifies archiving, both as a pipeline in the ledger and as the `kind` of its run records.
+ */
 export const pipeline = 'archive';
 
-/** Returns the source name of a DynamoDB table, as used by batches, scans and runs. */
+/**
+ * Returns `dynamodb:<table>`, the `source` value that identifies a DynamoDB table in batch, scan and run
+ * records.
+ */
 export const sourceOf = (table: string): string => `dynamodb:${table}`;
 
-/** Returns the table name in a source name; the inverse of `sourceOf`. */
+/** Returns the table name in a `dynamodb:<table>` string; the inverse of `sourceOf`. */
 export const tableOf = (source: string): string => source.slice(sourceOf('').length);
 
-/** Returns the ledger source name for one area of a table. */
+/** Returns the `source` value under which the ledger tracks one area's orders in a DynamoDB table. */
 export const ledgerSource = (table: string, areaId: string): string => `${sourceOf(table)} ${areaId}`;
 
 export type ArchiveRun = Pick<LeasedRun, 'runId' | 'fence' | 'at'> & { readonly table: string };
 
 /**
- * Starts work on one area and creation month: a planned window, a finished one that is due again, or a gap that is
- * retried.
+ * Starts the ledger interval for one area and creation month. The interval may be newly planned, finished but
+ * with more orders due, or a failed one that is retried.
  */
 export const startWindow = async (
   tx: Tx,
@@ -72,8 +77,8 @@ export const startWindow = async (
 };
 
 /**
- * Starts a ledger interval, reopening or refilling it first if necessary. @throws ExpectedError if another
- * run holds it
+ * Starts a ledger interval, first resetting it to planned if it is done or was given up (state `hole`).
+ * @throws ExpectedError if another run holds it
  */
 export const restartWindow = async (
   tx: Tx,
@@ -111,7 +116,10 @@ export const saveScan = async (db: Db, table: string, position: ScanPosition | n
   );
 };
 
-/** Plans windows for the intermediate months in which nothing was due, so that they do not appear as gaps. */
+/**
+ * Adds ledger intervals for months without due orders that lie between archived months, so that they are not
+ * reported as missing.
+ */
 const planEmptyMonths = async (tx: Tx, run: ArchiveRun): Promise<void> => {
   for (const { source, from, to } of await findGaps(tx, { pipeline })) {
     if (!source.startsWith(ledgerSource(run.table, ''))) continue;
@@ -122,9 +130,10 @@ const planEmptyMonths = async (tx: Tx, run: ArchiveRun): Promise<void> => {
 };
 
 /**
- * Closes windows that have nothing left to archive: months without due orders, and windows that earlier runs started
- * and whose orders have changed, were removed by others or were archived in another window. Call it once a run has seen
- * every order. Windows that failed in this run are not changed.
+ * Closes the ledger intervals (one per area and month) that have nothing left to archive: months without due
+ * orders, and intervals that earlier runs started and whose orders have since changed, were deleted by others
+ * or were archived in another interval. Call it once a run has seen every order. Intervals that failed in
+ * this run are not changed.
  */
 export const closeEmptyWindows = async (
   tx: Tx,

@@ -20,9 +20,9 @@ type LeafParts = {
 };
 
 /**
- * Computes an order's Merkle leaf. The salt enters only through the salted hash, so once it is destroyed the
- * leaf cannot be linked to an order. Salt and hash have fixed lengths, so plain concatenation is unambiguous
- * and needs no HMAC.
+ * Computes an order's Merkle leaf. The leaf depends on the salt only through the salted hash, so once the
+ * salt is destroyed the leaf cannot be linked to an order. Salt and hash have fixed lengths, so plain
+ * concatenation is unambiguous and needs no HMAC.
  */
 export const leafOf = ({ orderId, versionHash, salt, archivedAt }: LeafParts): Buffer => {
   const saltedHash = hash('sha256', `${salt}${versionHash}`, 'hex');
@@ -64,7 +64,7 @@ const statementShape = z.object({
 /** The signed summary of a batch. Compaction and erasures do not change it. */
 export type Statement = z.output<typeof statementShape>;
 
-/** Signs a statement. Ed25519 is deterministic, so the same statement always gives the same JWS. */
+/** Signs a batch statement. Ed25519 is deterministic, so the same statement always gives the same JWS. */
 export const signStatement = (keys: SigningKeys, statement: Statement): Promise<string> =>
   signJws({ keys, type: statementType }, canonicalJson(statement));
 
@@ -108,7 +108,8 @@ export const verifyReceipt = async (
 ): Promise<ReceiptVerdict> => {
   const { order, proof } = receipt;
   const no = (reason: string): ReceiptVerdict => ({ valid: false, reason });
-  // In a mapped table the id attribute has another name. The hash check below covers that case.
+  // With a table mapping the id attribute has another name, so only the hash check below detects a different
+  // order.
   if (item?.ordem_id !== undefined && textOf(item.ordem_id) !== order.orderId)
     return no('the item belongs to a different order');
   if (item !== undefined && itemHash(item) !== order.versionHash)

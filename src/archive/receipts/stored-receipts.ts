@@ -6,13 +6,13 @@ import { hashBytes } from '../dynamodb/item.ts';
 import { type Receipts, saltBytes } from '../journal/receipts.ts';
 import { leafOf } from './receipt.ts';
 
-// The salts of a batch exist nowhere but in its receipts, so the object store has a copy for a restored database.
-// A file is named by the number of its erased receipts. An erasure writes a new file and deletes the old one, which a
-// replica of the bucket follows more reliably than an overwrite.
+// A batch's Merkle salts exist only in its receipts, so the receipts are copied to the object store for use
+// after a database restore. Each file's name is the number of erased receipts in it. An erasure writes a new
+// file and deletes the old one, because S3 replicates that more reliably than an overwrite.
 
 export const receiptsFolder = 'archive/receipts/';
 
-/** A batch's receipts without their outcomes. */
+/** A batch's archive receipts without their deletion outcomes. */
 export type StoredReceipts = Omit<Receipts, 'outcomes'>;
 
 const fileShape = z.object({
@@ -54,12 +54,15 @@ export const storeReceipts = async (
   for (const old of await keysOf(store, batchId)) if (old < key) await store.remove(old);
 };
 
-/** Deletes the copy of a batch that was never signed. */
+/** Deletes the receipts files of a batch whose Merkle root was never signed. */
 export const removeStoredReceipts = async (store: Store, batchId: string): Promise<void> => {
   for (const key of await keysOf(store, batchId)) await store.remove(key);
 };
 
-/** Reads the newest copy; undefined if there is none or it is damaged. The caller checks it against the signed root. */
+/**
+ * Reads a batch's newest receipts file; undefined if there is none or it is damaged. The caller checks it
+ * against the signed Merkle root.
+ */
 export const readStoredReceipts = async (
   store: Store,
   { batch, archivedAt }: { readonly batch: string; readonly archivedAt: string },

@@ -51,7 +51,10 @@ export type ArchiveReconciled = {
   readonly orders: number;
   /** Number of recovered batches that got new receipts because theirs were missing from the store. */
   readonly reissuedBatches: number;
-  /** Batches that were committed and never signed. Their rows left the table; the orders are still in DynamoDB. */
+  /**
+   * Number of batches that were committed but never signed. Their rows were removed from the archive table;
+   * the orders are still in DynamoDB.
+   */
   readonly undoneBatches: number;
   /** Orders of recovered batches that another engine has deleted since. */
   readonly deletedOrders: number;
@@ -63,8 +66,8 @@ export type ArchiveReconciled = {
 };
 
 /**
- * Lists the batches that have a published root but are missing or unverified in the database. Call it before
- * reading the backlog.
+ * Lists the batches that have a published Merkle root but are missing or unverified in the database. Call it
+ * before reading the journal entries that the database lacks.
  */
 export const findUnknownBatches = async ({
   pool,
@@ -82,8 +85,9 @@ export const findUnknownBatches = async ({
 };
 
 /**
- * Rolls the archive of a restored database forward: its table, batches, receipts and ledger, its erasures, legal holds
- * and put-back orders. Never contacts DynamoDB, deletes nothing, and is safe to repeat.
+ * Brings the archive's state in a restored database up to date: the archive table, batches, receipts, ledger,
+ * erasures, legal holds and records of orders restored to DynamoDB. Never contacts DynamoDB, deletes nothing,
+ * and is safe to repeat.
  */
 export const reconcileArchive = async (
   deps: ReconcileArchiveDeps,
@@ -107,11 +111,13 @@ export const reconcileArchive = async (
 };
 
 /**
- * After a reconciliation: finishes the erasures that the lost database left incomplete, and updates the lookup table.
+ * After a reconciliation: finishes the erasures that were incomplete when the database was lost, and updates
+ * the order lookup table.
  */
 export const cleanUpReconciledArchive = async (deps: ReconcileArchiveDeps): Promise<void> => {
   if (!(await findTable(deps.lake, archivedOrdersTable))) return;
-  // The manifests of undone commits hold client ids. An erasure deletes them only if they are known to be abandoned.
+  // The Iceberg manifests of commits that the restore undid contain client ids. Mark them as abandoned, since
+  // an erasure deletes them only then.
   const { folder, files } = await listUnreferenced(deps.lake, archivedOrdersTable);
   await releaseFiles(
     deps.lake,
@@ -163,7 +169,8 @@ const recoverBatches = async (
       const count = ({ statement }: SignedBatch, found: { orders: number; missing: number }): boolean => {
         total.batches++;
         total.orders += found.orders;
-        // The journal's state is authoritative, so rows that it lacks were deleted on purpose.
+        // A table state taken from the journal is authoritative, so rows missing from that state were deleted
+        // on purpose.
         if (rolledForward === 'journal') total.deletedOrders += found.missing;
         else if (found.missing > 0)
           total.problems.push(
@@ -201,7 +208,10 @@ const readRoots = async ({ lake, keys }: RecoverDeps, ids: readonly string[], pr
   return signed;
 };
 
-/** Applies the outcomes of removals that finished after the restored time. */
+/**
+ * Replays from the journal the DynamoDB deletion outcomes of batches that finished after the database's
+ * restore point.
+ */
 const replayOutcomes = async (db: Db, backlog: Backlog): Promise<void> => {
   const finished = bodiesOf(backlog, finishedEntry.kind).map((body) => finishedEntry.shape.parse(body));
   for (const { batchId, finishedAt, exceptions } of new Map(
@@ -275,8 +285,8 @@ const asRun = (
   );
 
 /**
- * Retries `work` until the lease is free. A restored database may still hold the lease of a run that was
- * active at the restored time.
+ * Retries `work` until the archive's lease is free. A restored database may still hold the lease of a run
+ * that was active at the restore point.
  */
 const whenLeaseIsFree = async <T>(work: () => Promise<T>): Promise<T> => {
   for (const deadline = Date.now() + 2 * runLeaseTtlMs; ; await sleep(1_000)) {

@@ -23,8 +23,8 @@ export type RecoverDeps = Pick<ArchiveDeps, 'pool' | 'lake' | 'keys' | 'removeDe
 export type SignedBatch = { readonly statement: Statement; readonly jws: string };
 
 /**
- * Order counts of a recovered batch. `missing` counts orders that have a receipt or were signed for, but are
- * not in the table.
+ * Order counts of a recovered batch. `missing` counts orders that the batch's receipts or signed statement
+ * include, but the archive table lacks.
  */
 export type RecoveredBatch = { readonly orders: number; readonly missing: number };
 
@@ -66,7 +66,8 @@ export const recoverBatch = async (
   const stored = await readStoredReceipts(deps.lake.store, statement);
   if (stored?.count !== statement.orders || merkleRoot(stored.leaves).toString('hex') !== statement.root)
     return undefined;
-  // An erasure that was killed may not have reached the stored copy.
+  // An interrupted erasure may not have updated the receipts file in the object store, so clear its receipts
+  // here.
   const gone = new Set(
     erased.flatMap(({ batchId, position }) => (batchId === statement.batch ? [position] : [])),
   );
@@ -143,8 +144,8 @@ const recordBatch = (
       tx,
       positions.flatMap((position) => (receipts.ids[position] === null ? [{ batchId, position }] : [])),
     );
-    // The orders may already be deleted from DynamoDB. If the journal lacks the outcomes, the next run
-    // determines them.
+    // The orders may already be deleted from DynamoDB. If the journal lacks their deletion outcomes, the next
+    // archive run determines them.
     await moveReceipts(
       tx,
       batchId,
@@ -184,7 +185,8 @@ const insertInWindow = async (
     archivedAt: new Date(statement.archivedAt),
   };
   const orders = {
-    // An erased receipt gets a unique placeholder, and is emptied in the same transaction.
+    // An erased receipt has no order id, so it is inserted with a unique placeholder id, which the same
+    // transaction clears.
     ids: ids.map((id, position) => id ?? `${statement.batch}/${position}`),
     hashes,
     versions: ids.map((id) => rows.get(id ?? '')?.version ?? null),

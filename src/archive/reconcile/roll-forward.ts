@@ -14,7 +14,7 @@ import { archivedOrdersTable, folderPrefixOf } from '../table/schema.ts';
 
 const name = parseTableName(archivedOrdersTable);
 
-/** The source of the table's new state; null if the database's state was kept. */
+/** Where the archive table's newest state was found; null if the state in the database was kept. */
 export type RolledForward = 'journal' | 'metadata files' | null;
 
 /**
@@ -27,7 +27,8 @@ export const rollTableForward = async (
   unknownBatches: readonly string[],
 ): Promise<RolledForward> => {
   const newest = bodiesOf(backlog, 'archive.table').at(-1);
-  // Only batches absent from the database need a search; the table already contains the unverified ones.
+  // Search the metadata files only for batches that the database lacks. Batches that it records as unverified
+  // are already in the archive table.
   const { rows: absent } = await db.query<{ id: string }>(
     'SELECT id FROM unnest($1::text[]) id WHERE NOT EXISTS (SELECT FROM archive_batches WHERE batch_id = id)',
     [unknownBatches],
@@ -39,7 +40,8 @@ export const rollTableForward = async (
         absent.map(({ id }) => id),
       );
   if (to === undefined) return null;
-  // Not through the lake's own catalog, which would publish the change to Glue even from a drill's copy.
+  // Use the JDBC catalog directly. The lake's configured catalog would publish the change to Glue, even from
+  // a database copy restored for a recovery drill.
   const catalog = jdbcCatalog({ db });
   while ((await catalog.swap(name, { from: await catalog.load(name), to })) === 'conflict');
   return newest ? 'journal' : 'metadata files';
@@ -58,7 +60,7 @@ const searchMetadata = async (lake: Lake, unknownBatches: readonly string[]): Pr
   if (unknownBatches.length === 0 && !isBroken) return undefined;
   const files = await Array.fromAsync(lake.store.list(folderPrefixOf(archivedOrdersTable)));
   const version = (key: string): number => Number(/\/(\d+)-[^/]*\.metadata\.json$/.exec(key)?.[1] ?? -1);
-  // Never go back to an earlier version, which would look intact and hide the loss of a file.
+  // Never choose a metadata file older than the catalog's: it would look intact and hide the loss of a file.
   const own = version((await lake.catalog.load(name))?.metadataLocation ?? '');
   const candidates = files
     .filter(({ key }) => version(key) > own)

@@ -36,8 +36,8 @@ export type RunContext = {
   readonly session: () => Promise<DuckSession>;
   readonly rebuilder: Rebuilder;
   /**
-   * Serial queues that admit one batch at a time to each of DuckDB, commits, verification and DynamoDB
-   * deletion.
+   * One queue for each step (DuckDB write, commit, verification, DynamoDB deletion), so that a step handles
+   * one batch at a time.
    */
   readonly queues: Readonly<Record<'write' | 'commit' | 'verify' | 'remove', SerialQueue>>;
   readonly counts: Counts;
@@ -47,9 +47,9 @@ export type RunContext = {
 };
 
 /**
- * Archives one window's staged orders: write Parquet, commit, verify, delete. The next batch is written while
- * the previous one is verified, at most one ahead. After a crash, the next run finds committed batches
- * through `openBatches` and selects the other orders again.
+ * Archives the staged orders of one area and month: write Parquet, commit, verify, delete from DynamoDB. The
+ * next batch is written while the previous one is verified, at most one ahead. After a crash, the next run
+ * finds committed batches through `openBatches` and selects the other orders again.
  * @throws VerificationError if a committed batch does not read back correctly; its commit is then reverted
  */
 export const archiveWindow = async (context: RunContext, stages: readonly Stage[]): Promise<void> => {
@@ -71,7 +71,8 @@ export const archiveWindow = async (context: RunContext, stages: readonly Stage[
       }
       await verifying;
     } finally {
-      // Wait for the last verification even if an earlier batch failed, so that no work outlives the window.
+      // Wait for the last verification even if an earlier batch failed, so that no work continues after this
+      // function returns.
       await verifying.catch(() => {});
     }
   });
@@ -127,8 +128,8 @@ const commitStage = async (
     files: [file.path],
     archivedAt,
   };
-  // The catalog pointer, the batch and its receipts commit atomically. If the response is lost, the next run
-  // checks whether the batch exists.
+  // The Iceberg catalog entry, the batch record and its receipts commit atomically. If the database's
+  // response is lost, the next run checks whether the batch exists.
   const request = { fence: run.fence, id: batchId, runId: run.runId };
   const commitBatch = (): Promise<void> =>
     commit(
@@ -171,7 +172,8 @@ const verifyAndPublish = async (context: RunContext, batchId: string): Promise<v
       verifyBatch({ lake, db: pool, rebuilder: context.rebuilder }, batch),
     );
     await deps.failpoint?.('after-verify');
-    // A published root promises that a restored database can find the batch's commit and receipts in the store.
+    // Store the receipts and the journal before publishing the Merkle root, so that a restored database can
+    // recover every batch whose root is published.
     await Promise.all([storeReceipts(lake.store, batchId, receipts), publishJournal(deps.journal)]);
     const published = await publishRoot({ store: lake.store, keys }, statementOf(batch, root));
     await deps.failpoint?.('after-publish');
@@ -237,8 +239,8 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
 };
 
 /**
- * Resumes a batch from an earlier run: verifies it if necessary, and deletes its orders if the delay has
- * passed.
+ * Resumes a batch from an earlier run: verifies it if necessary, and deletes its orders from DynamoDB if the
+ * configured deletion delay has passed.
  */
 export const resumeBatch = async (
   context: RunContext,

@@ -13,17 +13,21 @@ import { selectionOf } from './selection.ts';
 import { removeStage } from './staging.ts';
 
 /**
- * Awaits a window's work and records a verification failure, so that the other windows are still archived.
+ * Awaits the archiving of one area and month, and records a verification failure instead of throwing, so that
+ * the others are still archived.
  */
 type Collect = (work: Promise<void>) => Promise<void>;
 
-/** Concurrent windows per chunk: one is written while another is verified and a third is deleted. */
+/**
+ * Number of area-and-month groups archived concurrently: one is written while another is verified and a third
+ * is deleted from DynamoDB.
+ */
 const windowsAtOnce = 3;
 
 /**
  * Selects due orders and archives them in chunks. The next chunk is selected while the previous one is
- * archived, at most one ahead. The scan position is saved once everything before it is archived, so a crash
- * only repeats the selection ahead.
+ * archived, at most one ahead. The scan position is saved once all orders before it are archived, so after a
+ * crash only the unfinished chunks are selected again.
  */
 export const selectAndArchive = async (
   context: RunContext,
@@ -51,7 +55,8 @@ export const selectAndArchive = async (
     if (isWhole && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
   if (isWhole) await saveScan(deps.pool, run.table, null);
-  // A resumed scan has not seen the earlier orders, so it cannot tell which windows are empty.
+  // A resumed scan has not seen the earlier orders, so it cannot tell which areas and months have nothing to
+  // archive.
   if (from === undefined) await transaction(deps.pool, (tx) => closeEmptyWindows(tx, run, request.areaId));
 };
 
@@ -119,7 +124,8 @@ const archiveAgain = async (context: RunContext, again: AlreadyArchived, collect
   if (again.size === 0) return;
   for (const [batchId, positions] of again) {
     const source = (await findBatch(deps.pool, batchId))?.source ?? '';
-    // Leave the batch alone while another run holds the table that it was archived from.
+    // Skip the batch while another archive run holds the lease on the DynamoDB table that the batch came
+    // from.
     if (source !== sourceOf(run.table) && (await isHeld(deps.pool, runLease(pipeline, tableOf(source))))) {
       context.counts.waiting += positions.length;
       continue;

@@ -64,8 +64,8 @@ export const classifyOrders = async (
     if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
     const version = known.versions.get(id)?.find((each) => each.hash === hash);
     if (!version) return { item, id, verdict: 'due', row, hash };
-    // A deletion pending in another table does not count: this table is a copy of it, and the order would
-    // never be deleted here.
+    // Ignore a deletion that is pending in another DynamoDB table. This table is then a copy of that one, and
+    // waiting would leave the order here forever.
     const isWaiting = openOutcomes.includes(version.outcome) && version.source === sourceOf(table);
     if (isWaiting || version.outcome === 'unprovable')
       return { item, id, verdict: isWaiting ? 'waiting' : 'unprovable' };
@@ -88,7 +88,7 @@ type Window = {
 
 /** A set of staged orders that is archived as a unit. */
 export type Chunk = {
-  /** The stages of each window, oldest first. */
+  /** The staging files of each area and month, oldest month first. */
   readonly windows: readonly Stage[][];
   readonly again: AlreadyArchived;
 };
@@ -147,8 +147,9 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
     for (const order of await classifyOrders(deps.pool, items, { cutoff, now: run.at, table: run.table })) {
       const { item, id, verdict } = order;
       for (const name of Object.keys(storedItem(item))) knownNames.add(name);
-      // An order can be read twice, through a repeated page or because it moved in the index. The first read
-      // wins: its archiving may be in progress, so the database's state for it may be stale.
+      // An order can be read twice, because a page was repeated or the order moved in the index. Ignore the
+      // second read: the first may still be being archived, so the database cannot yet show it as a
+      // duplicate.
       if (ids.has(id) || idsBefore.has(id)) continue;
       if (verdict === 'due' || verdict === 'again') ids.add(id);
       else counts[verdict]++;
@@ -165,8 +166,9 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
   };
 
   /**
-   * Closes the current chunk and starts a new one. Call it once the previous chunk is archived: duplicates
-   * are then detected by the sink for the last two chunks, and by the database for all earlier ones.
+   * Closes the current chunk and starts a new one. Call it only once the previous chunk is archived:
+   * duplicate orders are detected in memory for the last two chunks, and through the database for all earlier
+   * ones.
    */
   const takeChunk = (): Chunk => {
     const taken = [...windows.values()]

@@ -65,7 +65,7 @@ const requireLookup = async (
     findOrderFiles({ lake: archive.lake, session, files: cache }, [[{ kind: 'ordem', value }]]);
   expect((await ask(orderId))?.(joined)).toBe(true);
   expect((await ask('absent'))?.(joined)).toBe(false);
-  // Unknown files have to be searched.
+  // A file that the lookup index does not cover must always be searched.
   expect((await ask('absent'))?.(gone)).toBe(true);
 };
 

@@ -57,8 +57,8 @@ export const withTools = async <T>(
 
 export type CompactRequest = {
   /**
-   * `all` compacts every partition with at least two small files; `paying` only those that are worth it in a
-   * scheduled run.
+   * `all` compacts every partition with at least two small files. `paying`, for scheduled runs, requires
+   * `minFilesToCompact` of them while a partition still receives orders.
    */
   readonly which: 'all' | 'paying';
   readonly signal?: AbortSignal;
@@ -80,13 +80,14 @@ const quietMs = 7 * 86_400_000;
 
 /**
  * Compacts the small files in each month and area. Rows keep their content and archiving time, so receipts
- * stay valid. Before the commit, both the old and the new files are read back with the second Parquet
- * implementation, since they may be the only copy of the orders.
+ * stay valid. Before the commit, both the old and the new files are read back with hyparquet, independently
+ * of DuckDB, since they may be the only copy of the orders.
  *
- * Partitions with an unverified batch are skipped, because verifying or reverting it needs its own file.
- * After a crash the table has either the old files or the new ones. A stale lookup index only makes reports
- * search more, until the next run refreshes it.
- * @throws LeaseHeldError if a run holds the table @throws ExpectedError
+ * Partitions with an unverified batch are skipped, because verifying or reverting a batch needs its original
+ * file. After a crash the table has either the old files or the new ones. A stale lookup index only makes
+ * reports search more files, until the next run refreshes it.
+ * @throws LeaseHeldError if an archive run holds the table's lease
+ * @throws ExpectedError
  */
 export const compactArchive = (deps: MaintenanceDeps, request: CompactRequest): Promise<Compacted> =>
   withTools(deps, async (tools) => {
@@ -95,7 +96,8 @@ export const compactArchive = (deps: MaintenanceDeps, request: CompactRequest): 
     try {
       const compacted = await compactTable(tools, archivedOrdersTable, {
         rowGroupSize,
-        // Entries of removed files outlive their snapshot in the manifests, out of an erasure's reach.
+        // Drop the column bounds of removed files: they contain row values, and would stay in the Iceberg
+        // manifests, where a later erasure cannot remove them.
         forgetBounds: true,
         worth: (files) => {
           const window = windows.get(partitionKey(files[0]?.partition ?? []));

@@ -22,11 +22,11 @@ export type RemoveDeps = {
 const callsAtOnce = 16;
 
 /**
- * Deletes orders from DynamoDB, each only if it still equals the verified archived version. The intent is
- * recorded before and the outcome after. After a crash in between, the next run retries, and attributes a
- * missing order to the earlier attempt.
- * Returns undefined and deletes nothing if the write-ahead log has not been copied, since the receipts could
- * still be lost.
+ * Deletes orders from DynamoDB, each only if it still equals the verified archived version. The intent to
+ * delete is recorded first, and the outcome afterwards. After a crash in between, the next run retries, and
+ * counts a missing order as deleted by the earlier attempt.
+ * Returns undefined and deletes nothing if PostgreSQL's write-ahead log has no second copy yet, since the
+ * archive receipts could still be lost.
  */
 export const removeVerified = async (
   deps: RemoveDeps,
@@ -74,8 +74,8 @@ const removeOne = async (
 };
 
 /**
- * Restores a deleted item that had attributes missing from the archive, unless the order has been recreated
- * since.
+ * Writes a deleted item back to DynamoDB because it had attributes that the archived version lacks. Does
+ * nothing if the order has been recreated since.
  */
 const putBack = async (table: OrdersTable, old: Item): Promise<void> => {
   const put = await table.put(old);

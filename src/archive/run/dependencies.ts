@@ -74,7 +74,7 @@ export type ArchiveRequest = {
   readonly areaId?: string;
   /** Scans the whole table even if it has an index. */
   readonly scan?: boolean;
-  /** The input recorded for retrying the run; see `archiveRun`. */
+  /** The options stored with the run's record, so that the run can be retried; see `archiveRun`. */
   readonly input?: object;
   readonly signal?: AbortSignal;
 };

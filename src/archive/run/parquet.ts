@@ -21,8 +21,8 @@ export type WriteDeps = { readonly lake: Lake; readonly session: DuckSession };
 export const rowGroupSize = 4_096;
 const rowGroupBytes = '16MB';
 /**
- * A stage with a longer line than this is read single-threaded, because each DuckDB thread holds several
- * buffers of that size.
+ * A staging file with a line longer than this is read single-threaded, because each DuckDB thread holds
+ * several buffers of the line's size.
  */
 const longLine = 2_000_000;
 
@@ -50,8 +50,9 @@ const rowsSql = (stage: Stage, archivedAt: Date): string => {
 const monthNumber = (month: Date): number => (month.getUTCFullYear() - 1970) * 12 + month.getUTCMonth();
 
 /**
- * Writes a stage as one Parquet file of the table, sorted by client. Nothing is visible before a commit.
- * @throws Error when the file does not hold as many rows as were staged
+ * Converts a staging file to one Parquet data file, sorted by client. Readers do not see it until it is
+ * committed.
+ * @throws Error if the Parquet file does not hold as many rows as were staged
  */
 export const writeStage = async (
   { lake, session }: WriteDeps,

@@ -6,7 +6,10 @@ import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
 export type RestoreSelection = {
   /** The DynamoDB table that is written to. */
   readonly table: string;
-  /** Only orders archived from this table. Default: from `table` if it was ever archived, otherwise from any. */
+  /**
+   * Restores only orders archived from this DynamoDB table. Default: `table` if orders were ever archived
+   * from it, otherwise all tables.
+   */
   readonly fromTable?: string;
   readonly orderIds?: readonly string[];
   readonly areaId?: string;
@@ -18,8 +21,8 @@ type Selected = {
   readonly versions: ArchivedVersion[];
   readonly missing: string[];
   /**
-   * Orders archived only from another table, mapped to its name. They are in `versions` only if they were
-   * selected by id.
+   * Maps the id of each order archived only from another DynamoDB table to that table's name. Such orders are
+   * in `versions` only if they were selected by id.
    */
   readonly foreign: Map<string, string>;
 };
@@ -49,7 +52,8 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
     const [newest] = requested;
     const own = requested.find(isOwn);
     if (own) {
-      // A copy that took over one batch also inherits the later versions from the original table.
+      // If the order's batch was reassigned to a copy of its DynamoDB table, later versions archived from the
+      // original table also count for the copy.
       const latest = versions.find((each) => isOwn(each) || firstTable(each) === firstTable(own));
       selected.versions.push(latest ?? own);
     } else if (newest) {
@@ -60,7 +64,10 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
   return selected;
 };
 
-/** The table whose orders are restored. Undefined for a new or renamed table, which takes those of any table. */
+/**
+ * Returns the DynamoDB table whose archived orders are restored. Undefined if the target table is new or
+ * renamed, in which case orders from every table are restored.
+ */
 const sourceTable = (
   tables: ReadonlyMap<string, BatchTables>,
   { table, fromTable }: RestoreSelection,

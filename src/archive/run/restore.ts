@@ -18,7 +18,7 @@ type RestoreDeps = {
   readonly clock: () => Date;
 };
 
-/** Keeps the journal's segments small when a whole area is put back. */
+/** Orders per journal segment. The limit keeps segments small when a whole area's orders are restored. */
 const ordersPerSegment = 1_000;
 
 export type RestoreRequest = RestoreSelection & {
@@ -42,14 +42,15 @@ export type Restored = {
     | 'not archived'
     | 'would be restored'
     | 'of another table';
-  /** The table that it was archived from, if it is not one of the selected table's orders. */
+  /** The DynamoDB table that the order was archived from, if it differs from the selected table. */
   readonly otherTable?: string;
 };
 
 /**
- * Restores archived orders to DynamoDB exactly as they were, never overwriting an existing order. Each is
- * marked before the put, so that no run archives it within `keepDays`, even after a crash. The archive keeps
- * its row and receipt, so archiving it again unchanged only deletes it.
+ * Restores archived orders to DynamoDB exactly as they were, never overwriting an existing order. Each order
+ * is recorded as restored before it is written, so that no run archives it within `keepDays`, even after a
+ * crash. The archive keeps the order's row and receipt, so archiving it again unchanged only deletes it from
+ * DynamoDB.
  */
 export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest): AsyncGenerator<Restored> {
   await requireCurrentDatabase(deps.journal);

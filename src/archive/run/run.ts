@@ -20,9 +20,9 @@ import { VerificationError } from './verify.ts';
 import { openRebuilder } from './verify-pool.ts';
 
 /**
- * For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the file a few dozen MB at
- * most. Larger chunks would give fewer files, which compaction achieves anyway, and less overlap between a
- * run's steps.
+ * For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the Parquet file a few
+ * dozen MB at most. Larger chunks would give fewer files, which compaction achieves anyway, but would reduce
+ * the overlap between selecting and archiving.
  */
 export const defaultLimits: Limits = {
   batchOrders: 100_000,
@@ -84,7 +84,7 @@ export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest):
   );
 };
 
-/** Wraps a report so that progress and notices are also stored in the run's record. */
+/** Wraps the reporting callbacks so that progress and notices are also stored in the run's record. */
 const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report => ({
   ...report,
   selected: (read, due) => {
@@ -136,7 +136,7 @@ const archiveAll = async (
     try {
       await work;
     } catch (error) {
-      // A verification failure in one window does not stop the others.
+      // A verification failure in one area and month does not stop the others from being archived.
       if (!(error instanceof VerificationError)) throw error;
       faults.push(error);
       deps.report?.notice?.(error.message);

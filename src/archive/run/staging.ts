@@ -16,7 +16,7 @@ export type StagedOrders = {
   readonly versions: readonly (bigint | null)[];
 };
 
-/** Orders of one area and month, as lines of a file that DuckDB reads. */
+/** A staging file for DuckDB to read, with one line per order of one area and month. */
 export type Stage = {
   readonly areaId: string;
   /** First instant of the month of creation. */
@@ -86,8 +86,8 @@ const lineOf = (row: OrderRow, hash: string, archivedAt: Date | null): string =>
 };
 
 /**
- * Converts a row to its staged form. `archivedAt` is given for a rewritten row; if null, the batch's time is
- * used.
+ * Converts a row to a line of a staging file. Pass `archivedAt` when an already archived row is rewritten; if
+ * it is null, the batch's archiving time is used.
  */
 export const stagedOrder = (row: OrderRow, hash: string, archivedAt: Date | null = null) => ({
   orderId: row.ordem_id,
@@ -98,7 +98,10 @@ export const stagedOrder = (row: OrderRow, hash: string, archivedAt: Date | null
 
 export type Stager = ReturnType<typeof openStage>;
 
-/** Write buffer per open window. It is small because many areas over three years make hundreds of windows. */
+/**
+ * Write buffer size per open staging file. It is small because there is one file per area and month, which
+ * makes hundreds over three years.
+ */
 const flushBytes = 128 * 1024;
 
 /** Collects hashes in one buffer that grows by doubling. */

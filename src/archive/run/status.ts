@@ -6,7 +6,10 @@ import { type Outcome, openOutcomes } from '../journal/receipts.ts';
 import { type Counts, pipeline, sourceOf } from '../journal/runs.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 
-/** Objects below this are not moved to colder classes by S3, and cost more there than they save. */
+/**
+ * S3 does not move objects smaller than this to colder storage classes, where they would cost more than they
+ * save.
+ */
 const minColdBytes = 128 * 1024;
 
 /** Returns the status of a table's archive, as `lastro archive status --json` prints it. */
@@ -47,7 +50,7 @@ export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table:
       orders: open.reduce((sum, { orders }) => sum + orders, 0),
       next: next.length > 0 ? new Date(Math.min(...next)).toISOString() : null,
     },
-    /** The ledger windows that are holes. */
+    /** The areas and months that the ledger shows as failed or missing. */
     holes: holes.map(({ source: of, from, to, interval }) => ({
       source: of,
       from: from.toISOString(),

@@ -24,8 +24,8 @@ const minRowsForThreads = 2_000;
 const threads = 2;
 
 /**
- * Creates a rebuilder whose threads start with the first large file. They share the whole file in memory,
- * which is a few dozen megabytes.
+ * Creates a reader that rebuilds DynamoDB items from archive files. Its worker threads start with the first
+ * large file, and share one in-memory copy of each file, which is a few dozen megabytes.
  */
 export const openRebuilder = (): Rebuilder => {
   const pool = new Piscina<RebuildTask, RebuiltRows>({

@@ -11,7 +11,10 @@ export type RebuiltRows = {
   readonly hashes: Uint8Array<ArrayBuffer>;
   /** Each row's archiving time, in milliseconds since 1970. */
   readonly archivedAt: Float64Array<ArrayBuffer>;
-  /** Errors in rows that are corrupt regardless of their receipts, by row index. */
+  /**
+   * The index and error of each row that is corrupt in itself, before any comparison with its archive
+   * receipt.
+   */
   readonly faults: readonly { readonly at: number; readonly fault: string }[];
 };
 

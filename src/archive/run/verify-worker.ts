@@ -4,7 +4,7 @@ import { type RebuiltRows, rebuildRows, sharedFile } from './verify-rows.ts';
 /** One row group of an archive file. */
 export type RebuildTask = { readonly bytes: SharedArrayBuffer; readonly group: number };
 
-/** The task of a verification thread. */
+/** Entry point of a verification thread: rebuilds the items of one row group. */
 export default async ({ bytes, group }: RebuildTask): Promise<RebuiltRows> => {
   const file = await openArchivedFile(sharedFile(bytes), 'a file of the batch');
   return rebuildRows(await file.rows(group));

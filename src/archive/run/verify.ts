@@ -180,8 +180,8 @@ export const publishRoot = async (
     if (!(error instanceof ObjectExistsError)) throw error;
     const found = await readText(store, publishedKey);
     if (found === signed) return { statement: found, publishedKey };
-    // The keys may have been rotated since an earlier run crashed here, so compare the statement's content
-    // rather than its signature.
+    // The signing keys may have been rotated since an earlier run stored this statement and crashed, so
+    // compare the statement's content rather than its signature.
     const existing = await readStatement(publicJwks(keys), found);
     if (
       typeof existing !== 'string' &&
@@ -225,8 +225,9 @@ const requireStatement = async (
 const ordersAtOnce = 500;
 
 /**
- * Yields a batch's orders that await deletion, in groups of 500. Each is read back again and checked against
- * the statement's signature, the Merkle root, its leaf and its hash.
+ * Yields a batch's orders that await deletion from DynamoDB, in groups of 500. It first checks the batch's
+ * signed statement and Merkle root, then reads each order back from the lake and checks it against its Merkle
+ * leaf and hash.
  * @throws VerificationError
  */
 export async function* verifiedOrders(

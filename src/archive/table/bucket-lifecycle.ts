@@ -65,7 +65,10 @@ const textOf = (rules: readonly LifecycleRule[]): string => canonicalJson(JSON.p
 const prefixOf = ({ Filter, Prefix }: LifecycleRule): string =>
   Filter?.And?.Prefix ?? Filter?.Prefix ?? Prefix ?? '';
 
-/** S3 applies the shorter of two overlapping expirations, so adding `rule` would cut the retention of `other`. */
+/**
+ * Whether adding `rule` would shorten the retention set by `other`. S3 applies the shorter of two overlapping
+ * expirations.
+ */
 const shortens = (rule: LifecycleRule, other: LifecycleRule): boolean => {
   const [own, theirs] = [prefixOf(rule), prefixOf(other)];
   if (other.Status !== 'Enabled' || !(own.startsWith(theirs) || theirs.startsWith(own))) return false;
@@ -128,7 +131,8 @@ export const openBucket = (storeUrl: string, options: BucketOptions) => {
   };
   return {
     plannedRules,
-    // The API replaces the whole configuration, so the others' rules are sent back with ours.
+    // The S3 API replaces the whole lifecycle configuration, so the bucket's other rules are sent along with
+    // the archive's.
     applyRules: async (rules: readonly LifecycleRule[]): Promise<void> => {
       const { rules: planned } = await plannedRules(rules);
       await client.send(

@@ -50,7 +50,10 @@ const allKeys = async (): Promise<OrderKey[]> => {
   return keys;
 };
 
-/** Counts all archive rows with a key, and those in the files that the lookup selects. */
+/**
+ * Counts the archive rows that contain an order, contract or client id: in all data files, and in the files
+ * that the lookup table selects.
+ */
 const rowsBehind = async ({
   kind,
   value,

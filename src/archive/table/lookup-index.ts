@@ -67,12 +67,15 @@ const hashOf = (key: string): number => createHash('md5').update(key).digest().r
 /** Number of data files that one statement indexes. */
 const filesAtOnce = 32;
 
-/** The lookup's partitions: one for the list of indexed files, and one for each kind of key. */
+/**
+ * The lookup table's partitions: one for the list of indexed files, and one for each kind of id (order,
+ * contract, requester, participant).
+ */
 const fileKinds = ['arquivo', ...orderKeyKinds];
 
 /**
- * Writes the lookup rows for a plan's files, one file per kind of key. Only nine bytes per row are held and
- * sorted: the kind, the hash, and a file number instead of its path.
+ * Writes the lookup rows for the data files in `plan`, as one output file per lookup partition. Only nine
+ * bytes per row are held and sorted: the kind of id, its hash, and a file number instead of the file's path.
  */
 const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Promise<DataFile[]> => {
   const connection = await deps.session.connect();
@@ -132,12 +135,15 @@ const collectKeys = async (
   );
 };
 
-/** Whether a data file of the archive may hold an order with these keys. True for files that the lookup lacks. */
+/**
+ * Whether a data file of the archive may hold an order with the queried ids. Always true for files that are
+ * not indexed.
+ */
 type MayHold = (path: string) => boolean;
 
 /**
- * Queries the lookup for files that contain at least one key of every clause. Requires at least one key.
- * Returns null if there is no lookup table.
+ * Queries the lookup table for data files that contain at least one key from each list in `clauses`. Requires
+ * at least one key. Returns null if there is no lookup table.
  */
 export const findOrderFiles = async (
   { lake, files, session }: RewriteDeps,
@@ -197,7 +203,7 @@ export const compactOrderLookup = async (deps: FencedDeps): Promise<void> => {
   await compactTable(deps, orderLookupTable, { worth: (files) => files.length >= joinedFiles });
 };
 
-/** Data files whose keys the lookup has. */
+/** Returns the paths of the data files that the lookup table has indexed. */
 const knownFiles = async ({ lake, files, session }: RewriteDeps, lookup: Table): Promise<string[]> => {
   const plan = await planFiles(lake, lookup, { filter: [{ column: 'tipo', op: '=', value: 'arquivo' }] });
   using held = await files.hold(scanLocations(plan));

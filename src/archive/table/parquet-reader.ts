@@ -2,8 +2,8 @@ import { type AsyncBuffer, parquetMetadataAsync, parquetReadObjects } from 'hypa
 import { compressors } from 'hyparquet-compressors';
 import type { OrderRow } from './row-codec.ts';
 
-// Worker threads load this module, so it does not import the lake, whose code each thread would hold in
-// memory.
+// Worker threads load this module, so it imports nothing from `src/lake`, whose code each thread would hold
+// in memory.
 
 /** A row of the lake's table as it was read back. */
 export type ArchivedRow = OrderRow & { readonly hash_versao: string; readonly arquivado_em: Date };

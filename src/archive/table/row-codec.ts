@@ -2,7 +2,10 @@ import { isStorableText } from '../../shared/storable-text.ts';
 import { type Attributes, type AttributeValue, type Item, setAttribute, textOf } from '../dynamodb/item.ts';
 import { decodeValue, encodeMembers, encodeValue } from './json-codec.ts';
 
-/** The columns of an archived order that come from its item; see `archivedOrdersDefinition`. Null: no value. */
+/**
+ * The columns of an archived order that come from its DynamoDB item; see `archivedOrdersDefinition`. Null
+ * means that there is no value.
+ */
 export type OrderRow = {
   readonly ordem_id: string;
   readonly area_id: string;
@@ -74,7 +77,8 @@ export const rowOf = (item: Item): OrderRow => {
   if (at.toISOString() !== created) keep('data_criacao');
   const parties = participantColumns(item.participantes);
   if (!parties.exact) keep('participantes');
-  // These must run before the metadata is encoded, since they may add to `kept`.
+  // Compute the contract and version columns before the metadata is encoded, since they may add attributes to
+  // `kept`.
   const contract = columnText(item.contrato_id) ?? null;
   if (contract === null || !isText(item.contrato_id)) keep('contrato_id');
   const version = versionOf(item.versao) ?? keep('versao');
@@ -97,7 +101,7 @@ export const rowOf = (item: Item): OrderRow => {
   };
 };
 
-/** The item as a row, or the reason why the table cannot hold it. */
+/** Converts a DynamoDB item to an archive row, or returns the reason why the archive table cannot hold it. */
 export const rowOrError = (item: Item): OrderRow | InvalidItemError => {
   try {
     return rowOf(item);
@@ -170,13 +174,13 @@ type ParticipantColumns = {
   readonly ids: string[] | null;
   readonly metadata: string | null;
   readonly logs: string | null;
-  /** Whether the three columns can reproduce the attribute exactly. */
+  /** Whether `ids`, `metadata` and `logs` can reproduce the `participantes` attribute exactly. */
   readonly exact: boolean;
 };
 
 /**
- * Extracts participant ids from any representation: maps with an id or bare ids, in lists, sets or maps by
- * role.
+ * Extracts participant ids from any representation. A participant may be a bare id or a map with an id,
+ * inside a list, a set or a map keyed by role.
  */
 const idsIn = (value: AttributeValue): string[] => {
   if ('L' in value) return value.L.flatMap(idsIn);

@@ -19,7 +19,9 @@ export type QuarantineOptions = QuarantineFilter & {
   domains?: string;
 };
 
-/** A missing table is an error, so that it is not mistaken for an empty quarantine. */
+/**
+ * Throws if the events table does not exist, so that a missing table is not mistaken for an empty quarantine.
+ */
 const checkEvents = async ({ lake }: CommandDeps, table: string): Promise<void> => {
   if (await findTable(lake, table)) return;
   throw new ExpectedError(`table ${table} not found; see lastro tables`, 1);

@@ -36,7 +36,10 @@ export const planOrRun = (
   });
 };
 
-/** Runs once, or repeatedly with `--every` until stopped. Only the first run uses `readers`. */
+/**
+ * Runs consolidation once, or repeatedly with `--every` until stopped. Only the first run uses the already
+ * started reader threads in `readers`.
+ */
 const runRepeatedly = async (
   context: CliContext,
   deps: CommandDeps,
@@ -53,12 +56,14 @@ const runRepeatedly = async (
       await showSummary(context, runId, summary, options);
     } catch (error) {
       progress.end();
-      // With `--every`, the next run picks up the remaining files. An incident has already been opened.
+      // With `--every`, a failure does not end the command: the next run ingests the remaining files, and an
+      // incident has already been opened.
       if (options.every === undefined || signal.aborted) throw error;
       progress.notice(`the run failed: ${messageOf(error)}`);
     }
     if (options.every === undefined) return;
-    // Publish now; by default this happens only when the command ends.
+    // Publish the changed tables to Glue and as Hive manifests now; by default this happens only when the
+    // command ends.
     await deps.publishChanged();
     await sleep(options.every * 60_000, undefined, { signal }).catch(() => {});
     if (signal.aborted) return;

@@ -6,7 +6,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { readTextFile } from '../../platform/files/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 
-/** A SELECT that must find no row in the domain's result. */
+/** A test of a SQL model: a SELECT over the model's result that must return no rows. */
 export type DomainTest = { readonly name: string; readonly sql: string };
 
 /**
@@ -38,7 +38,10 @@ export type Domain = {
   readonly schema: object | undefined;
   /** The SQL dialect, from the file's `-- dialect:` line. */
   readonly dialect?: Dialect | undefined;
-  /** The readers, from the file's `-- readers:` line: `lake`, `admin` or a list of areas. */
+  /**
+   * Who may read the model's table, from the file's `-- readers:` line: `lake`, `admin` or a list of bank
+   * departments (areas).
+   */
   readonly readers?: Readers | undefined;
   /**
    * From `-- declassify: reason`. If set, the model does not inherit the masks and row filter of the events.

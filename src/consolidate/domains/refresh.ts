@@ -23,10 +23,7 @@ export type DomainDeps = ModelDeps & { readonly feedbackTopic?: string };
 
 const grouping = 'ingestion day';
 
-/**
- * Returns the `groups` of a change to the events table, so that SQL models recompute only the ingestion day
- * of these rows.
- */
+/** Tags a change to the events table with its ingestion day, so that SQL models recompute only that day. */
 export const changedDay = (ingestedAt: Date): Pick<Change, 'groups'> => ({
   groups: { [grouping]: [ingestedAt.toISOString().slice(0, 10)] },
 });
@@ -38,8 +35,8 @@ const payloadSql = {
 };
 
 /**
- * Converts a domain to a lake SQL model. The domain `pull_requests` over `kconnect.events` becomes
- * `kconnect.pull_requests`.
+ * Converts a `<domain>.sql` definition to a lake SQL model. For example, `pull_requests` over
+ * `kconnect.events` becomes the table `kconnect.pull_requests`.
  */
 const modelOf = (eventsTable: string, domain: Domain, exceptRun?: string): SqlModel => ({
   ...domain,
@@ -72,9 +69,9 @@ const modelOf = (eventsTable: string, domain: Domain, exceptRun?: string): SqlMo
 });
 
 /**
- * Brings every domain's table up to date, only for the days that changed; a domain whose file changed is rebuilt. Each
- * domain is one commit, and stays marked stale until then.
- * @throws ModelError after the other domains have been refreshed
+ * Brings every SQL model's table up to date, recomputing only the days that changed; a model whose file
+ * changed is fully rebuilt. Each model has its own commit, and stays marked stale until that commit.
+ * @throws ModelError after the other models have been refreshed
  */
 export const refreshDomains = async (
   deps: DomainDeps,
@@ -107,12 +104,12 @@ export const refreshDomains = async (
   if (failures.length > 0) throw failures[0];
 };
 
-/** `changeId` is the prefix of the ids of the commit and its messages. */
+/** `changeId` is the prefix of the commit's id and of its feedback messages' ids. */
 type DomainRun = Pick<TableRun, 'runId' | 'table'> & { readonly changeId: string };
 
 /**
- * Builds a domain as if a run, which ingested its rows on `day`, had never happened. Commit `changes` together with the
- * deletion of these rows, and call `record` in that transaction.
+ * Rebuilds a SQL model without the events that `run` ingested on `day`, for a rollback. Commit the returned
+ * `changes` together with the deletion of those events, and call `record` in that transaction.
  */
 export const buildWithout = async (deps: DomainDeps, run: DomainRun, domain: Domain, day: string) => {
   const model = modelOf(run.table, domain, run.runId);
@@ -175,7 +172,10 @@ const build = async (
   };
 };
 
-/** Returns the rows that are not yet in the table, so that a rebuilt day announces only its differences. */
+/**
+ * Returns the rebuilt rows that are not yet in the model's table, so that feedback messages are sent only for
+ * changed records.
+ */
 const changedRecords = async (
   { session }: DomainDeps,
   domain: Domain,

@@ -64,7 +64,7 @@ describe('feedback', () => {
     await kafka.close();
     expect(delivered).toMatchObject({ sent: 0, pending: 3, error: expect.any(String) });
     const { sent, send } = collect();
-    // The first message is not due yet, and later ones do not overtake it.
+    // The first message's retry is not due yet, and later messages are not sent before it.
     expect(await deliver(send)).toMatchObject({ sent: 0, pending: 3 });
     await dueNow();
     // Messages whose acknowledgement was lost are sent again with the same ids.

@@ -43,9 +43,9 @@ const pageSize = 100;
 /** Brokers reject larger messages by default, and an oversized message must not block later ones. */
 const maxMessageBytes = 900_000;
 /**
- * Max bytes per send. The messages for one partition form one broker batch, which has the same size limit as
- * a message. This is a third of that limit, because a dead letter quotes its message and may be twice as
- * long.
+ * Max bytes per send. The messages for one Kafka partition form one record batch, which has the same size
+ * limit as a single message. This value is a third of that limit, because a dead-letter message quotes the
+ * original and may be twice as long.
  */
 const maxPageBytes = 300_000;
 const retryLimitSeconds = 900;
@@ -102,8 +102,8 @@ const deliverPages = async (deps: FeedbackDeps & { signal: AbortSignal }): Promi
 };
 
 /**
- * Returns the oldest pending messages if the first is due, which preserves order. A large message gets its
- * own page.
+ * Returns the oldest pending messages, or none if the first one's retry is not due, which preserves their
+ * order. A message larger than `maxPageBytes` is returned alone.
  */
 const nextPage = async (db: Db): Promise<Row[]> => {
   const found = await db.query<Row & { due: boolean }>(

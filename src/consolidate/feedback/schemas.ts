@@ -69,8 +69,8 @@ const changeSchema = (record: object): object => ({
 export type CheckBody = (schema: string, body: unknown) => string | undefined;
 
 /**
- * Compiles the message schemas. A domain's records are validated against its `<domain>.schema.json`, if it
- * has one.
+ * Compiles the message schemas. A SQL model's changed records are validated against its
+ * `<domain>.schema.json`, if it has one.
  * @throws Error if a schema is invalid
  */
 export const feedbackChecks = (domains: readonly Domain[] = []): CheckBody => {

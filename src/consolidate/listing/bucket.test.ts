@@ -75,7 +75,8 @@ describe('listBucket', () => {
       'folders of topics/t/day=21/',
       'folders of topics/t/day=21/hour=0000/',
     ]);
-    // The rest are the other two pages of this hour, and three pages for each of the other hours.
+    // After those six requests come the two remaining pages of the first hour's folder, and three pages for
+    // each of the other three hours.
     expect(requests).toHaveLength(6 + 2 + 3 * 3);
   });
 

@@ -7,7 +7,7 @@ import { listingError, type Source } from './source.ts';
 /** One page of a listing: its objects grouped by folder, and its subfolders (common prefixes). */
 export type BucketPage = {
   readonly listed: readonly ListedFolder[];
-  /** Folder of the first object, even if hidden. Absent if the page has no objects. */
+  /** Folder of the page's first object, even if that folder is hidden. Absent if the page has no objects. */
   readonly firstFolder?: string;
   readonly below: readonly string[];
   readonly token?: string;
@@ -59,9 +59,9 @@ const foldersOfPage = 10;
  * contains part of it. Pagination is sequential (70 pages of 1,000 keys take at least seven seconds on AWS),
  * so large folders are listed in parallel.
  *
- * The first page decides. If it is the only page, its first key is directly under the prefix, or it spans
- * many small folders, the remaining pages are fetched in sequence. Otherwise all ancestor folders of its
- * first key are listed concurrently, and their other subfolders are listed recursively in the same way.
+ * The first page determines the strategy. Listing stays sequential if that page is the only one, starts with
+ * a key directly under the prefix, or spans many small folders. Otherwise all ancestor folders of its first
+ * key are listed concurrently, and their other subfolders are listed recursively in the same way.
  * @throws any error of `fetchPage`
  */
 export const listBucket = async (

@@ -21,7 +21,10 @@ export type ListedFolder = {
 export const versionAt = ({ sizes, modified, etags }: ListedFolder, index: number): string =>
   etags ? textAt(etags, index) : `${sizes[index]}-${modified[index]}`;
 
-/** The version of an object whose store has no ETag. It is a weak ETag, so only Lastro compares it. */
+/**
+ * Builds a version from size and modification time, for an object store without ETags. It has the form of a
+ * weak ETag, so it is never sent in a conditional GET.
+ */
 export const syntheticVersion = (size: number, modified: number): string => `W/${size}-${modified}`;
 
 /**

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { type ListedFolder, receivedFolder } from './listing.ts';
 
-/** Memory overhead of a folder, expressed as a number of objects. */
+/** Memory overhead of one listed folder, as the number of listed objects that would use the same memory. */
 const folderWeight = 20;
 
-/** Returns a folder's memory cost, expressed as a number of objects. */
+/** Returns a listed folder's memory cost, in units of one listed object. */
 export const weightOf = ({ sizes }: ListedFolder): number => sizes.length + folderWeight;
 
 /**

@@ -67,7 +67,8 @@ describe('the JSON grammar', () => {
     '[-0, 0e0, 1E+2, -1.5e-3]',
     '"\\" \\\\ \\/ \\b \\f \\n \\r \\t \\ud83c\\udfe6 🏦 \u007f \uffff"',
     'null',
-    // RFC 8259 leaves these open. The text is stored as it is, so they are accepted.
+    // RFC 8259 lets a parser accept or reject the following cases. They are accepted, because the text is
+    // stored verbatim.
     '[1e99999, 123456789012345678901234567890]',
     '["\\udc00", "\\ud800x"]',
     '['.repeat(500) + ']'.repeat(500),

@@ -5,7 +5,7 @@ import { createJsonScanner, type JsonFailureReason } from './json-scan.ts';
 /** Quarantine reasons. They are stored in tables and messages, so they must never be renamed. */
 export type Reason = JsonFailureReason | 'empty' | 'bom' | 'bad_utf8' | 'too_large' | 'bad_gzip' | 'bad_avro';
 
-/** Why a piece is not a document, and at which byte. */
+/** Why a byte range of the input is not a valid document, and the position of the error. */
 export type ParseFailure = {
   readonly reason: Reason;
   /** Byte offset of the error in the decompressed object. */
@@ -19,7 +19,7 @@ export type DocumentLimits = {
   readonly maxDepth: number;
 };
 
-/** The byte range `[from, to)` of an object: a document, or invalid input if `fault` is set. */
+/** The byte range `[from, to)` of a source file: a JSON document, or invalid input if `fault` is set. */
 export type Piece = { readonly from: number; readonly to: number; readonly fault?: ParseFailure };
 
 /**
@@ -93,7 +93,7 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
       if (to < 0) return { pieces, fault };
       pieces.push(measured(from, to, fault));
       from = skipSpace(bytes, to, end);
-      // `[][]` and `{} #` are one broken document, not two.
+      // A value must be followed by a line break, so `[][]` and `{} #` each count as one malformed document.
       if (from < end && !bytes.subarray(to, from).includes(newline)) {
         return { pieces, fault: { reason: 'malformed', position: from } };
       }

@@ -117,7 +117,10 @@ const skipLiteral = (bytes: Uint8Array, from: number): number => {
 
 /** Creates a scanner. It reuses its tables across documents, so each thread needs its own. */
 export const createJsonScanner = ({ maxDepth }: { maxDepth: number }): JsonScanner => {
-  /** For each open container: 0 for an array, else the object's own number within the document. */
+  /**
+   * For each open container: 0 for an array, or for an object a number that identifies it within the
+   * document.
+   */
   const open = new Uint32Array(maxDepth + 1);
   const keys = createKeyTable();
   let fault: JsonFailure | undefined;

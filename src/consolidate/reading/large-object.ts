@@ -71,9 +71,9 @@ export const copyLargeObject = async (
 };
 
 /**
- * Splits a JSON lines file into pieces, one block at a time. A piece's bounds refer to `bytes`, which is
- * valid until the next piece; an error's position refers to the file. For a line longer than a block, only
- * its start is returned.
+ * Splits a JSON lines file into documents and invalid byte ranges, one block at a time. Each range refers to
+ * `bytes`, which is valid until the next range is yielded; an error's position refers to the file. For a line
+ * longer than a block, only its start is returned.
  */
 export function* cutLargeObject(
   path: string,

@@ -17,7 +17,10 @@ import { exchange, startReadingThread, unexpected } from './thread.ts';
 export type BatchReading = {
   readonly events: readonly string[];
   readonly quarantine: readonly string[];
-  /** Bytes of the longest staged line of each kind. */
+  /**
+   * Length in bytes of the longest line in the event staging files, and (`longestRaw`) in the quarantine
+   * staging files.
+   */
   readonly longestLine: number;
   readonly longestRaw: number;
   readonly states: Uint8Array;
@@ -55,7 +58,8 @@ export type Readers = {
 const chunkFiles = 512;
 const chunkBytes = 8 * 1024 * 1024;
 /**
- * Chunks in flight per worker. With one in progress and one queued, a worker never waits for the main thread.
+ * Chunks of files in flight per worker thread. With one in progress and one queued, a worker never waits for
+ * the main thread.
  */
 const chunksAhead = 2;
 
@@ -163,7 +167,7 @@ const readBatch = async (
   };
 };
 
-/** Feeds one worker until no chunk is left. */
+/** Sends chunks of files to one worker thread until none is left. */
 const serve = ({
   stage: { worker, events, quarantine },
   takeChunk,

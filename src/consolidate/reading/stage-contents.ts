@@ -62,7 +62,10 @@ export const createReadWork = (limits: ReadLimits) => {
   let quarantine: StageFile | undefined;
 
   let folder = '';
-  /** Files of lines that are too large to be read whole, by the chunk that they belong to. */
+  /**
+   * JSON lines files that are too large to read into memory, grouped by chunk, for `takeLarge` to stream
+   * later.
+   */
   const postponed = new WeakMap<ChunkResult, { index: number; start: Buffer }[]>();
 
   /** Records the content's hash. Returns undefined if this content was already ingested. */
@@ -114,8 +117,8 @@ export const createReadWork = (limits: ReadLimits) => {
     // Avro is decoded only in memory, and its bytes must never be split into lines.
     const isAvro = isAvroFile(own);
     const isLines = !isAvro && (name.format === 'lines' || name.kafka !== undefined);
-    // Only the start of a large JSON lines file was read, and its hash cannot prove that the file is
-    // unchanged.
+    // If only the start of a large JSON lines file was read, its hash cannot prove that the file is
+    // unchanged, so the known hashes are ignored.
     const object = identify(result, index, key, name, contentHash(own), isWhole || !isLines ? known : []);
     if (!object) return;
     const unpacked: Content | ParseFailure = isWhole
@@ -135,7 +138,10 @@ export const createReadWork = (limits: ReadLimits) => {
         stage(result, index, object, unpacked.bytes, piece);
   };
 
-  /** Reads the files that `take` postponed, line by line. `open` streams a whole file of the chunk. */
+  /**
+   * Reads the large JSON lines files that `take` postponed, line by line. `open` streams the chunk's file at
+   * the given index.
+   */
   const takeLarge = async (
     chunk: ReadChunk,
     result: ChunkResult,

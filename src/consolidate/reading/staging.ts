@@ -12,11 +12,13 @@ export const separator = '\x01';
 export const stagedNewline = 0x03;
 export const stagedReturn = 0x04;
 
-/** Bits of a staged line's flag. */
+/** Bit values of the flags field in a staging file's line. */
 export const hasLineBreaks = 1;
 export const hasEncodedKey = 2;
 
-/** Max bytes of an invalid piece that the quarantine stores. The rest remains only in the source object. */
+/**
+ * Max bytes of invalid input that one quarantine entry stores. The rest remains only in the source object.
+ */
 export const maxRawBytes = 8 * 1024 * 1024;
 
 export type StagedObject = {

@@ -2,9 +2,10 @@ import { getCompileCacheDir } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import type { FromWorker, ToWorker, WorkerSetup } from './protocol.ts';
 
-/** Starts a thread that lists and reads (worker.ts). */
+/** Starts a worker thread that lists and reads source files (worker.ts). */
 export const startReadingThread = (workerData: WorkerSetup): Worker => {
-  // A thread uses the compile cache only if its environment names it. The cache saves 150 ms per thread.
+  // A worker thread uses Node's compile cache only if `NODE_COMPILE_CACHE` is set in its environment. The
+  // cache saves 150 ms per thread.
   const cache = getCompileCacheDir();
   const env = cache === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: cache };
   return new Worker(new URL('./worker.ts', import.meta.url), {

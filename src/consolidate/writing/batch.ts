@@ -113,7 +113,10 @@ const countBatch = ({ batch, reading, events, quarantine }: WrittenBatch): Batch
   };
 };
 
-/** Another process of the run has committed some of a batch's offsets since they were looked up. Nothing was committed. */
+/**
+ * Thrown if another process of the same run committed some of a batch's Kafka offsets after the batch checked
+ * them for duplicates. The batch is not committed.
+ */
 export class OffsetConflictError extends Error {}
 
 const countOffsets = (offsets: readonly TopicOffsets[]): number =>
@@ -127,8 +130,8 @@ export type CommitBatch = {
 };
 
 /**
- * Commits a batch atomically: rows, quarantine, index of processed objects, offsets, counts, stale marks of
- * SQL models, pending feedback, and anything that `also` writes.
+ * Commits a batch atomically: its rows, quarantine entries, index of processed objects, Kafka offsets, counts
+ * and feedback message, the stale flags of dependent SQL models, and anything that `also` writes.
  * @throws FenceLostError
  * @throws OffsetConflictError
  */

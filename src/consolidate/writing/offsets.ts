@@ -9,7 +9,10 @@ export type OffsetRange = { readonly first: number; readonly last: number };
 
 type OpenRange = { first: number; last: number };
 
-/** Adds a range that begins no earlier than those before it. */
+/**
+ * Appends an offset range, merging it into the last range if they overlap or touch. Ranges must arrive in
+ * order of their first offset.
+ */
 const extend = (ranges: OpenRange[], first: number, last: number): void => {
   const before = ranges.at(-1);
   if (before && first <= before.last + 1) before.last = Math.max(before.last, last);
@@ -65,7 +68,10 @@ export const batchOffsets = (
   return [...found.values()];
 };
 
-/** Returns SQL that reads the JSON from `listed` as a relation of `topic`, `partition` and `offsets`. */
+/**
+ * Returns SQL that reads a JSON parameter, as built by `listed`, as a relation of `topic`, `partition` and
+ * `offsets`.
+ */
 const relation = (parameter: string): string =>
   `(SELECT topic, partition, range_agg(int8range(first, last, '[]')) AS offsets
     FROM json_to_recordset(${parameter}) AS e (topic text, partition int, first int8, last int8)

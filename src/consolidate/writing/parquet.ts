@@ -59,7 +59,7 @@ const stagedRelation = (
   if (present.length === 0) return undefined;
   const list = present.map(quoteText).join(', ');
   const line = longestLine + 1024;
-  // The buffer must hold the longest line; larger ones only cost memory for each thread.
+  // The buffer must hold the longest line. A larger buffer would only cost memory in each thread.
   const buffer = Math.max(2 * 1024 * 1024, line * 2);
   return `read_csv([${list}], columns = ${fields}, auto_detect = false, header = false, delim = '${separator}',
     quote = '', escape = '', comment = '', new_line = '\\n', strict_mode = false, max_line_size = ${line}, buffer_size = ${buffer})`;
@@ -89,7 +89,7 @@ const copyToTable = async (
 ): Promise<DataFile | undefined> => {
   const local = join(session.folder, `${table.name.name}.parquet`);
   const options = copyOptions(table, { rowGroupSize });
-  // Level 1 writes JSON text nearly twice as fast as zstd's default, and no larger.
+  // Level 1 compresses JSON text nearly twice as fast as zstd's default level, and the file is no larger.
   const level = options.includes('COMPRESSION zstd') ? ', COMPRESSION_LEVEL 1' : '';
   await session.connection.run(
     `COPY (${await projectToTable(session.connection, table, `(${query})`)}) TO ${quoteText(local)}
@@ -101,7 +101,7 @@ const copyToTable = async (
   return file.records > 0 ? file : undefined;
 };
 
-/** The staging files and counts produced by the readers. */
+/** The staging files and counts produced by the threads that read a batch's input files. */
 export type StagedDocuments = Pick<BatchReading, 'events' | 'longestLine' | 'documents' | 'quarantined'>;
 
 export type EventsWritten = {
@@ -207,7 +207,7 @@ const keepOneOfEach = async (
   return { duplicates: Number(counts?.duplicates), conflicts: Number(counts?.conflicts) };
 };
 
-/** Writes the quarantined pieces as one Parquet file of the quarantine's table. */
+/** Writes a batch's invalid documents as one Parquet file of the quarantine table. */
 export const writeQuarantine = async (
   deps: RewriteDeps,
   table: Table,

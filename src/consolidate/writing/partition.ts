@@ -14,7 +14,9 @@ const partitionFields = ({ metadata }: Table): { column: string; transform: stri
 export const partitionColumns = (table: Table): string[] =>
   partitionFields(table).map(({ column }) => column);
 
-/** The partition that all rows of a batch share, in the order of the table's spec. */
+/**
+ * Returns the partition values that all rows of a batch share, in the order of the table's partition spec.
+ */
 export const partitionOf = (
   table: Table,
   { group, ingestedAt }: { group: Batch['group']; ingestedAt: Date },

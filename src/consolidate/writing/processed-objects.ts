@@ -12,9 +12,9 @@ import type { TableRun } from '../runs.ts';
 const folderUrl = (sourceUrl: string, path: string): string => `${sourceUrl}/${path}`;
 
 /**
- * A folder's lists, each joined into one string: the driver parses arrays 50 times slower, and the server
- * parses JSON 3 times slower. The separators are safe: a name has no `/`, a version no line feed (an ETag is
- * a header value), and a hash no comma.
+ * The names, versions and hashes of a folder's ingested objects, each list joined into one string: the
+ * PostgreSQL driver parses arrays 50 times slower, and the server parses JSON 3 times slower. The separators
+ * are safe: a name has no `/`, a version no line feed (an ETag is a header value), and a hash no comma.
  */
 type FolderLists = { folder: string; names: string; versions: string; hashes: string };
 
@@ -23,7 +23,10 @@ type FolderLists = { folder: string; names: string; versions: string; hashes: st
  */
 const maxLoadedWhole = 100_000;
 
-/** The objects that earlier runs ingested from these folders, or parts of folders, by folder. */
+/**
+ * Loads the records of the objects that earlier runs ingested from the listed folders, keyed by folder. A
+ * large folder may be listed only in part.
+ */
 export const loadIngested = async (
   db: Db,
   table: string,
@@ -78,7 +81,10 @@ export const loadIngested = async (
 /** Approximate max names per statement, to limit memory in the driver and the server. */
 const namesAtOnce = 20_000;
 
-/** Records a batch's objects as ingested. An unchanged one gets its new version, so that it is not read again. */
+/**
+ * Records a batch's objects as ingested. An object overwritten with the same content gets its new version
+ * recorded, so that it is not read again.
+ */
 export const storeIngested = async (
   tx: Tx,
   { table, source, runId }: TableRun,

@@ -54,7 +54,7 @@ const fields = `id, source, object_key AS "objectKey", position, topic, kafka_pa
   kafka_offset::DOUBLE AS "kafkaOffset", reason, fault_at::DOUBLE AS "faultAt", raw_bytes::DOUBLE AS "rawBytes",
   raw_cut AS "rawCut", content_hash AS "contentHash", quarantined_at::VARCHAR AS "quarantinedAt", run_id AS "runId"`;
 
-/** A quarantined piece with its bytes. */
+/** A quarantine entry with its original bytes. */
 export type QuarantinedWithBytes = Quarantined & { readonly raw: Buffer };
 
 const predicateOf = ({ id, reason, key, run }: QuarantineFilter): Predicate =>

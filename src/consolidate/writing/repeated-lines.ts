@@ -13,8 +13,8 @@ import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 
 /**
- * Inserts rows given as SQL text, such as `('a', 1)`. Each statement has at most 5,000, because DuckDB parses
- * it in memory.
+ * Inserts rows given as SQL text, such as `('a', 1)`. Each INSERT has at most 5,000 rows, because DuckDB
+ * parses the whole statement in memory.
  */
 export const insertRows = async (
   connection: DuckSession['connection'],
@@ -44,9 +44,9 @@ export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, '
 };
 
 /**
- * Removes from `events` (a SELECT of staged documents) the documents that the table already has from the same
- * objects, once per stored occurrence. For a file that grew, only the new lines remain. Returns the SELECT of
- * the rest, which reads the temporary table `repeated_lines`, and the number removed.
+ * Filters `events` (a SELECT of staged documents): each document that the table already has from the same
+ * object cancels one equal staged document. For a file that grew, only the new lines remain. Returns the
+ * filtered SELECT, which reads the temporary table `repeated_lines`, and the number of documents removed.
  */
 export const withoutRepeated = async (
   { lake, session: { connection }, files }: RewriteDeps,

@@ -1,7 +1,10 @@
 import type { PartitionBy, TableDefinition } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
-/** Columns of an events table, in order. The document is JSON text, verbatim: types are given in the domains. */
+/**
+ * Columns of an events table, in order. The document is stored verbatim as JSON text; its fields get types
+ * only in the domain tables derived from it.
+ */
 export const eventColumns: TableDefinition['columns'] = [
   { name: 'source', type: 'string', required: true, doc: 'URL of the source directory or bucket' },
   { name: 'object_key', type: 'string', required: true, doc: 'Key of the object within the source' },
@@ -52,8 +55,9 @@ export const quarantineTable = (table: string): string => `${table}_quarantine`;
 const kafkaColumns = ['topic', 'kafka_partition'];
 
 /**
- * Parses `--partition day(ingested_at),topic`. Accepts hour, day, month or year of `ingested_at`, `topic` and
- * `kafka_partition`. All rows of a batch can share these values, so a batch is one file.
+ * Parses a `--partition` value such as `day(ingested_at),topic`. Accepts `topic`, `kafka_partition`, and the
+ * hour, day, month or year of `ingested_at`. All rows of a batch can share these values, so each batch is
+ * written as one file.
  * @throws ExpectedError
  */
 export const parsePartitionBy = (text: string): PartitionBy[] =>

@@ -6,14 +6,14 @@ export type QuotaKey = { readonly grupo: string; readonly numero: number };
 
 /** The consórcio database, on SQL Server or PostgreSQL. */
 export type ConsorcioDatabase = {
-  /** Every credit that a group sells or sold. */
+  /** Returns every plan: each credit amount that a consórcio group offers or once offered. */
   readonly plans: () => Promise<readonly Plan[]>;
   readonly indexMonths: () => Promise<readonly IndexMonth[]>;
   /** Returns a quota with its current holder, or undefined if it has none. */
   readonly quota: (grupo: string, numero: number) => Promise<Quota | undefined>;
   /** Returns the keys of all quotas that have a holder. */
   readonly quotaKeys: () => Promise<readonly QuotaKey[]>;
-  /** How many members have a CPF, with or without a quota. */
+  /** Counts the members with this CPF, whether or not they hold a quota. */
   readonly countMembers: (cpf: string) => Promise<number>;
 };
 

@@ -57,8 +57,8 @@ const literal = (value: string | number | undefined): string =>
   typeof value === 'number' ? String(value) : `N'${value?.replaceAll("'", "''")}'`;
 
 /**
- * Opens one session per query. The legacy database is used only until the cutover, and a hanging query then
- * blocks no other.
+ * Opens one SQL Server session per query, so that a hanging query blocks no other. That is acceptable because
+ * the legacy database is used only until the cutover.
  */
 const onSqlServer = (url: string): Opened => ({
   query: async (text, values) => {

@@ -98,7 +98,7 @@ describe('withdrawing access', () => {
         async () => (await desk.call('GET', path, { as })).headers.get('location') ?? undefined,
       );
     };
-    // An earlier withdrawal of another right does not stop Eva's new link.
+    // An earlier test withdrew another of Eva's rights, which must not block a link issued afterwards.
     const [gil, eva] = [await linkFor('gil'), await linkFor('eva')];
     expect(await statusOf(gil, null)).toBe(200);
     await withdraw('gil');

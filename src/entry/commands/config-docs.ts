@@ -63,7 +63,10 @@ export const settingsReference = () =>
     }),
   );
 
-/** Hides a URL's password, which may contain `@`, or else its user name, which is then a key. */
+/**
+ * Hides a URL's password, which may contain `@`. If there is no password, hides the user name, which is then
+ * an access key.
+ */
 const withoutPassword = (text: string): string => text.replace(/(:\/\/(?:[^:/]*:)?)[^/]*@/, '$1***@');
 
 export type EffectiveSetting = {

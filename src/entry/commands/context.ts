@@ -18,16 +18,25 @@ const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   };
 };
 
-/** Commands that only compute from their input. They do not load the settings' schema, which takes longer than they do. */
+/**
+ * Commands that only compute from their input. They skip loading the settings schema, which would take longer
+ * than the command itself.
+ */
 const readsNoSettings = /^quorum (decide|explain|lint|new|replay)$/;
 
-/** Whether a command uses the configuration folder. The others must work while the folder is broken. */
+/**
+ * Whether a command uses the configuration folder. Commands that do not must work even if the folder is
+ * invalid.
+ */
 const usesConfigFolder = (command: string, source: string): boolean =>
   !/^(down|completion|config docs|secrets new)$/.test(command) &&
-  // A new definition must not be written into the temporary copy of a folder in S3.
+  // If the folder is in S3, a `new` command must not write its generated file into the temporary local copy.
   !(command.endsWith(' new') && source.startsWith('s3://'));
 
-/** Adds the settings of the configuration folder to each of the environments, for this process and its children. */
+/**
+ * Adds the configuration folder's settings to both `env`, for this process, and `inherited`, for its child
+ * processes.
+ */
 const applyConfigFolder = async (env: NodeJS.ProcessEnv, inherited: NodeJS.ProcessEnv): Promise<void> => {
   const { configFolderSettings } = await import('../installation/config-folder.ts');
   const { trustConfiguredAuthorities } = await import('../../platform/connections/authorities.ts');

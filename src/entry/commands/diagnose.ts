@@ -202,7 +202,7 @@ const checkDatabase = async (config: Config): Promise<Finding> => {
 };
 
 const checkObjectStore = async (config: Config): Promise<Finding> => {
-  // Do not create the home folder here, because its absence marks a first start.
+  // Do not create LASTRO_HOME here, because its absence is how a first start is recognised.
   if (!config.OBJECT_STORE && !existsSync(config.LASTRO_HOME))
     return ok(`${join(config.LASTRO_HOME, 'store')} (created at the first start)`);
   const { store, close } = await openConfiguredStore(config);
@@ -238,7 +238,7 @@ const checkSandbox = async (url: string): Promise<Finding> => {
   return warn(`${url} (sandbox) is unreachable`, 'Start it with `lastro up`, or configure the real systems.');
 };
 
-/** Returns the checks of the issuer, the partners and every other outbound connection. */
+/** Returns the checks of the OIDC issuer, the partner systems and every other outbound connection. */
 const externalChecks = (config: Config, sandbox: () => Promise<string>): Checks => {
   try {
     const connections = connectionChecks(config);

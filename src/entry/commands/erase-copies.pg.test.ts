@@ -34,7 +34,10 @@ const run = async (commands, args) => {
 
 const erase = (cpf, ...args) => run(register, ['erase', cpf, '--reference', 'LGPD-1', ...args]);
 
-/** A decided order of a person, with its notification in the mail outbox and its message in the store. */
+/**
+ * Creates a decided order for a person, with a notification in the e-mail outbox and a message in the object
+ * store.
+ */
 const decidedOrder = async (cpf) => {
   const { orderKey } = await desk.decide(orderOf('alone', { requester: { type: 'person', document: cpf } }));
   await desk.db.query(

@@ -37,7 +37,10 @@ import { erasePerson } from '../recovery/erasure.ts';
 
 type EraseOptions = { client?: string; reference: string; dryRun?: boolean; json?: boolean };
 
-/** `lastro erase`: erases one person wherever the catalogue of personal data allows it, and lists the rest. */
+/**
+ * `lastro erase`: erases one person's data wherever the catalogue of personal data allows it, and lists the
+ * data that remains.
+ */
 export const register: RegisterCommands = (program, context) => {
   program
     .command('erase')
@@ -63,7 +66,10 @@ Exit codes: 0 only copies that expire by themselves remain, 1 other data remains
     .action((cpf: string, options: EraseOptions) => erase(context, plainDocument(cpf), options));
 };
 
-/** A consórcio database that cannot be read is listed as remaining, so that the rest of the result is not lost. */
+/**
+ * Searches the consórcio database for the person. If it cannot be read, it is listed among the locations
+ * where data may remain, so that the rest of the erasure's result is still reported.
+ */
 const searchConsorcio = (
   db: Pool,
   url: string | undefined,
@@ -98,7 +104,8 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
     const personIds = await idsOfPerson(journal, cpf);
     const request = { cpf, personIds, reference, by, at, dryRun, heldAreas, reports: archive?.reports ?? [] };
     const { desk, ...others } = await erasePerson(journal, request);
-    // Erase from the lake only after the erasure is journaled, so that a restore cannot partly undo it.
+    // Erase from the lake only after the erasure is in the recovery journal, so that a database restore
+    // cannot partly undo it.
     const inLake = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
     if (!dryRun) {
       for (const { table: resource, rows, files } of inLake.erased)

@@ -5,7 +5,10 @@ import { loadSandboxCommands } from './sandbox.ts';
 
 type CommandGroup = {
   about: string;
-  /** `subcommand` is the next word of the command line. A group may use it to load less. */
+  /**
+   * Loads the command group. `subcommand` is the next word of the command line, which a group may use to
+   * import fewer modules.
+   */
   load: (subcommand?: string) => Promise<{ register: RegisterCommands }>;
 };
 

@@ -24,7 +24,7 @@ import { databaseName, noInstallation } from '../installation/existing.ts';
 export type CommandPostgres = {
   readonly pool: Pool;
   readonly url: string;
-  /** True unless this process started the server. */
+  /** False only if this process started the PostgreSQL server. */
   readonly reused: boolean;
   /** Ends the pool, and stops the embedded server if no other Lastro process uses it. */
   readonly close: () => Promise<void>;
@@ -34,8 +34,8 @@ export type CommandPostgres = {
  * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
  * necessary. Then runs `prepare` or, by default, upgrades or checks the schema according to
  * `MIGRATE_AT_START`.
- * @throws ExpectedError if the database cannot be reached or started, has another version, is lost (unless
- * `mayBeEmpty`), or has not been created (if `mustExist`)
+ * @throws ExpectedError if the database cannot be reached or started, has an incompatible version, has been
+ * lost (unless `mayBeEmpty`), or has not been created (if `mustExist`)
  */
 export const openCommandPostgres = async (
   config: Config,
@@ -53,8 +53,8 @@ export const openCommandPostgres = async (
     ? { url: config.DATABASE_URL, reused: true, stop: async () => {} }
     : await startEmbeddedPostgres({ home: config.LASTRO_HOME, log: notice });
   const pool = openPool({ url: server.url, max: connectionBudget(config).main });
-  // Start before the first commit: this process may be the one that has to release commits if the WAL copy is
-  // unavailable.
+  // Start the WAL supervisor before the first commit. Commits wait for the backup's WAL receiver, and this
+  // process may have to lift that wait if the receiver is down.
   const supervisor = superviseWal({
     url: server.url,
     notice,

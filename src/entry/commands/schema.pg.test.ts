@@ -55,7 +55,8 @@ it('decides orders with a role that cannot alter tables, after another role has 
   const desk = await openDesk({ database: { pool, url: url.href, drop: () => pool.end() } });
   opened.defer(desk.close);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
-  // Simulate a failover to another server: the restricted role must be able to start a new epoch.
+  // Simulate a failover to another server. The restricted role must be able to record it by starting a new
+  // database epoch.
   await pool.query(`UPDATE epocas SET servidor = 'another/1'`);
   expect(await ensureEpoch(pool, { by: 'plantão', reason: 'failover' })).toBe(2);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
@@ -98,7 +99,7 @@ it('grants rights on tables in a schema other than public, where epochs and the 
   opened.defer(desk.close);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
   expect(await ensureEpoch(pool, { by: 'plantão', reason: 'restore' })).toBe(2);
-  // The running desk may have moved the order's entry to a segment already.
+  // The running server may already have published the order's journal entry as a segment in the object store.
   const placed = await pool.query(
     `SELECT FROM journal_entries WHERE kind = 'desk.placed'
      UNION SELECT FROM journal_segments WHERE starts_with(segment_id, 'recent/')`,

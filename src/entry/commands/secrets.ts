@@ -36,7 +36,7 @@ Examples:
     .option(...jsonOption)
     .action(async ({ json, shell }: { json?: boolean; shell?: boolean }) => {
       const made = await newSecrets();
-      // The values are JSON, hexadecimal and base64, which have no single quotes.
+      // Quoting needs no escapes: the values are JSON, hexadecimal or base64, and contain no single quotes.
       const lines = Object.entries(made).map(([name, value]) =>
         shell ? `export ${name}='${value}'` : `${name}=${value}`,
       );

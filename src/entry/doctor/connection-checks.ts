@@ -73,7 +73,10 @@ const checkPartner = async (
   }
 };
 
-/** The partners that neither a connection, stored mandates nor the default sandbox serves. */
+/**
+ * Returns the partner systems that have no configured connection, and that neither stored mandates nor the
+ * default sandbox stand in for.
+ */
 const unservedPartners = (config: Config): PartnerName[] => {
   const connections = partnerConnections(config);
   const isAllStored = config.MANDATES_SERVE === undefined && Object.keys(connections).length === 0;
@@ -82,7 +85,10 @@ const unservedPartners = (config: Config): PartnerName[] => {
     : partnerNames.filter((name) => !connections[name] && !config.MANDATES_SERVE?.includes(name));
 };
 
-/** Checks that every partner has a source. It opens no connection. */
+/**
+ * Checks that every partner system's data comes from a connection, stored mandates or the sandbox. It opens
+ * no connection.
+ */
 export const checkPartnerSources = async (config: Config): Promise<Finding> => {
   const unserved = unservedPartners(config).join(', ');
   if (unserved === '') return ok('every partner has a source');
@@ -91,7 +97,10 @@ export const checkPartnerSources = async (config: Config): Promise<Finding> => {
     : fail(`no source for ${unserved}`, `Add partners.default, or list them in MANDATES_SERVE. ${docs}`);
 };
 
-/** Returns one check for all partners on the shared connection, and one for each partner with its own. */
+/**
+ * Returns one check for all partners that share the default connection, and one for each partner that has its
+ * own connection.
+ */
 const partnerChecks = (config: Config, own: Connections['partners']): Checks => {
   const entries = Object.entries(partnerConnections(config)) as [PartnerName, PartnerConnection][];
   const groups = Map.groupBy(entries, ([name]) => (own[name] ? `partner ${name}` : 'partners'));
@@ -247,7 +256,8 @@ const databaseSettings = ['MIGRATE_SOURCE', 'MIGRATE_TARGET', 'CONSORCIO_URL'] a
 
 const checksOf = (config: Config, connections: Connections): Checks => {
   const { sources, webhooks, alerts } = connections;
-  // Checked elsewhere or not at all: listed sources, the sandbox's stand-ins for unset addresses, and files.
+  // URL prefixes to skip: the `sources` of the connections file, which have their own checks, the sandbox
+  // APIs that replace unset URLs, and local files.
   const skipped = [
     ...Object.values(sources).map(({ url }) => url),
     `http://127.0.0.1:${config.LASTRO_SANDBOX_PORT}/apis/`,

@@ -11,14 +11,20 @@ import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 const docs = 'See docs/operations/identity.md.';
 const timeoutMs = 5_000;
 
-/** Issuers whose tokens get no rights without their preset. */
+/**
+ * Hosts of the identity providers whose tokens get no rights unless the identity file selects that provider's
+ * `preset`.
+ */
 const presetHosts = [
   ['entra', /^(login\.microsoftonline\.com|sts\.windows\.net)$|\.ciamlogin\.com$/],
   ['okta', /\.okta(preview|-emea)?\.com$/],
   ['cognito', /^cognito-idp\..*\.amazonaws\.com$/],
 ] as const;
 
-/** The finding for a well-known issuer that lacks its preset. */
+/**
+ * Returns a failure if the issuer is a well-known identity provider and the identity file does not select its
+ * `preset`.
+ */
 export const missingPreset = ({ issuer, preset = 'generic', claims }: TrustedIssuer): Finding | undefined => {
   const [needed] = presetHosts.find(([, host]) => host.test(new URL(issuer).hostname)) ?? [];
   if (needed === undefined || preset !== 'generic' || claims) return undefined;
@@ -74,11 +80,14 @@ const checkPortalClient = async ({ portal }: Identity, callback: string): Promis
   return fail(`the issuer returns ${error}: ${answer.get('error_description') ?? 'no description'}`, advice);
 };
 
-/** The finding for settings with which people sign in at the issuer, but get a token that Lastro refuses. */
+/**
+ * Returns a failure if, with these settings, people can sign in at the issuer but get a token that Lastro
+ * refuses.
+ */
 export const portalTokenFault = ({ issuers: [main], portal }: Identity): Finding | undefined => {
   if (!main.roles?.size) return undefined;
   const refused = "the portal's access tokens would be refused";
-  // With a `resource`, Cognito adds an `aud`.
+  // Cognito puts an `aud` claim in its access tokens only if the sign-in request has a `resource` parameter.
   if (
     main.preset === 'cognito' &&
     !portal.parameters?.resource &&
@@ -88,7 +97,8 @@ export const portalTokenFault = ({ issuers: [main], portal }: Identity): Finding
       refused,
       `Add the portal's client id, ${portal.clientId}, to "audience" in the identity file. ${docs}`,
     );
-  // For these scopes alone, Entra ID issues a token for Microsoft Graph.
+  // If only these standard scopes are requested, Entra ID issues a token for Microsoft Graph instead of for
+  // Lastro.
   if (main.preset === 'entra' && /^(\s*(openid|profile|email|offline_access))*\s*$/.test(portal.scope))
     return fail(refused, `Add the API's scope, api://APP_ID/.default, to PORTAL_SCOPE. ${docs}`);
   return undefined;
@@ -101,8 +111,8 @@ const checkPortalRights = async ({ issuers: [main] }: Identity): Promise<Finding
   const { claims } = await discoverIssuer(main.issuer).catch(() => ({ claims: [] as unknown[] }));
   if (claims.includes('scopes_filtered')) return ok('from scopes, which the issuer filters by person');
   const advice = `Map roles in OIDC_IDENTITY_FILE, or set OIDC_FILTERS_SCOPES if the issuer filters scopes by person. ${docs}`;
-  // An identity entry without roles may be deliberate, for an API-only installation, so it gets only a
-  // warning.
+  // An issuer listed in the identity file without roles may be deliberate, for an API-only installation, so
+  // it gets only a warning.
   return (main.tokenScopes === 'api' ? fail : warn)('people who sign in at the portal get no rights', advice);
 };
 
@@ -115,7 +125,7 @@ export const identityChecks = (config: Config, issuer: string): Checks => {
     return { issuer: () => fail(messageOf(error), 'Lastro does not start until this is corrected.') };
   }
   const portalOf = (finding: Finding): Finding =>
-    // Without roles nobody uses the portal, so its client need not exist.
+    // If no roles are mapped, nobody can use the portal, so a missing OIDC client for it is only a warning.
     finding.status === 'fail' && identity.issuers[0].tokenScopes === 'systems' && !identity.issuers[0].roles
       ? { ...finding, status: 'warn' }
       : finding;

@@ -15,8 +15,9 @@ const descriptions = {
 };
 
 /**
- * Returns how many companies to list for a warning. Role warnings are common, so their list is truncated.
- * Other warnings affect decisions, so every company is listed.
+ * Returns the max number of companies to list under a mandate warning. Warnings about unused or unfilled
+ * roles are common, so their list is truncated. Other warnings affect order decisions, so every company is
+ * listed.
  */
 const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : Number.POSITIVE_INFINITY);
 

@@ -6,8 +6,8 @@ import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 const docs = 'See docs/desk/signatures.md.';
 
 /**
- * Returns the signature connections, or none if the connections file is invalid. A separate check reports
- * that error.
+ * Returns the `signatures` section of the connections file, or an empty object if the file is invalid. A
+ * separate check reports that error.
  */
 const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf>['signatures']> => {
   try {
@@ -60,7 +60,8 @@ const checkTimestamps = async (config: Config): Promise<Finding> => {
     import('../../platform/security/document-timestamps.ts'),
   ]);
   const { DOCUMENT_CERTIFICATE: given, DOCUMENT_CERTIFICATE_PASSWORD: password = '' } = config;
-  // A generated certificate is self-signed, so it needs no validation data.
+  // Without DOCUMENT_CERTIFICATE, Lastro generates a self-signed certificate, which needs no chain or
+  // revocation data.
   const identity = given === undefined ? undefined : await readIdentity(given, password);
   const stamp = await openDocumentTimestamps(config, identity);
   if (!stamp) return ok('not configured');

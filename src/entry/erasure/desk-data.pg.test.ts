@@ -35,7 +35,10 @@ afterAll(async () => {
   await rm(trustFolder, { recursive: true });
 });
 
-/** Places an order that awaits signatures, and uploads a contract that names a person and that they have signed. */
+/**
+ * Places an order that awaits signatures, and uploads a contract PDF that names the given person and bears
+ * their signature.
+ */
 const orderSignedBy = async (name: string, cpf: string): Promise<{ key: string; signed: Buffer }> => {
   const [{ orderKey: key }, as] = [await desk.orderFor(cnpj), await desk.own()];
   const contract = contractPdf([`Contrato com ${name}, CPF ${dotted(cpf)}`]);

@@ -20,7 +20,7 @@ export type Leftovers = {
 export type Searched = Pick<PersonErased, 'desk' | 'mandates'> & {
   readonly dryRun: boolean;
   readonly isHeld: boolean;
-  /** The copies found after the erasure or, in a dry run, before any change. */
+  /** The person's data found in the database after the erasure or, in a dry run, before any change. */
   readonly database: readonly DatabaseFinding[];
   readonly store: readonly StoreFinding[];
   readonly lake: LakeErasure;

@@ -1,2 +1,3 @@
-// Runs the same tests, but with every command in the subfolder instead of a sample.
+// Runs the tests of existing.pg.test.ts again, trying every CLI command from a subfolder of the installation
+// instead of only a sample.
 import './existing.pg.test.ts';

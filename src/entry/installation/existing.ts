@@ -34,7 +34,7 @@ const creating = new Set([
   'sandbox sqlserver',
 ]);
 
-/** Whether a command, such as `mandates apply`, may be the first one of an installation. */
+/** Whether a command, such as `mandates apply`, may create the database of a new installation. */
 export const mayCreateDatabase = (command: string, { LAKE_CATALOG }: Config): boolean =>
   // Tables in the Glue catalog exist independently of the database, so they can be queried without an
   // installation.
@@ -61,7 +61,10 @@ export const databaseName = (url: string): string => {
 
 const readingBackups = new Set(['backup list', 'backup verify', 'restore']);
 
-/** Throws if a command that reads backups has neither a configured store nor an existing home folder. */
+/**
+ * Throws if a command reads backups, but no backup or object store is configured and LASTRO_HOME holds no
+ * installation.
+ */
 export const requireBackupStore = (command: string, configOf: () => Config): void => {
   if (!readingBackups.has(command)) return;
   const { BACKUP_STORE, OBJECT_STORE, LASTRO_HOME: home } = configOf();

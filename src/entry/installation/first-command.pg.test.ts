@@ -10,7 +10,7 @@ import { freePort } from '../../../test/services/free-port.ts';
 it('`lastro sandbox consorcio --serve` works as the first command of an installation', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-first-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  // Under root, PostgreSQL runs as another user.
+  // If the tests run as root, PostgreSQL runs as another user, who must be able to enter this folder.
   await chmod(folder, 0o711);
   const port = String(await freePort());
   const args = ['sandbox', 'consorcio', '--serve', '--json', '--parcelas', '4000', '--port', port];

@@ -7,8 +7,8 @@ import { readUpRecord, type UpRecord } from '../home-lock.ts';
 import { servesPort } from '../ports.ts';
 
 /**
- * Returns the `lastro up` process that is running for a home folder. A stale record from a killed process is
- * ignored, even if its PID has been reused.
+ * Returns the `lastro up` process that is running for a LASTRO_HOME. A stale `up.json` from a killed process
+ * is ignored, even if its PID has been reused.
  */
 export const findUp = async (home: string): Promise<UpRecord | undefined> => {
   const record = await readUpRecord(home);

@@ -27,8 +27,8 @@ afterEach(async () => {
 });
 
 /**
- * Makes changes, then restores the database to its state before them. Lastro has not yet detected the restore
- * on return.
+ * Runs `changes`, then restores the database to its earlier state. When this returns, Lastro has not yet
+ * detected the restore.
  */
 const lose = async (changes: () => Promise<unknown>): Promise<void> => {
   await publishOrWarn(site.context());

@@ -25,8 +25,8 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { installationSecret, newSecrets } from '../../platform/security/installation-secrets.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
-// These tests share one history with every kind of operation, and one restore to a point before those
-// operations.
+// These tests share one setup: it performs every kind of journaled operation, then restores the database to a
+// point before them.
 const { aurora, limited, other } = companies;
 let site: Installation;
 let snapshots: Snapshots;
@@ -248,7 +248,8 @@ describe('operation after reconciliation', () => {
       .query('SELECT vigente_desde FROM versoes_mandato WHERE chave = $1 AND versao = 2', [aurora.cnpj]);
     expect(rows[0].vigente_desde.toISOString()).toBe(lost?.changedAt);
     expect((await area.order(aurora)).verdict).toBe('no_quorum');
-    // The director signed while the suspension was missing.
+    // The director signed while the restored database lacked their suspension, so that signature must not
+    // complete the order.
     const signing = async () => (await area.read(keys.open)).body.signing;
     await expect.poll(signing).toMatchObject({ state: 'awaiting_signatures', hold: { reason: 'no_quorum' } });
     await site

@@ -48,8 +48,8 @@ export const replayDesk = async (
 };
 
 /**
- * Reapplies the restrictions on table readers that a restore undid, if the database awaits reconciliation.
- * Idempotent.
+ * Reapplies the restrictions on who may read lake tables, if a restore undid them and the database awaits
+ * reconciliation. Idempotent.
  */
 export const narrowReaders = async (
   { config, db, lake }: { config: Config; db: Db; lake: Lake },
@@ -82,14 +82,16 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
     keepDays: recentEntryDays(config.BACKUP_KEEP_DAYS),
     replay: async (backlog) => {
       await replayDesk({ journal, jobs, clock, sqsUrl: config.MESSAGES_SQS_URL }, backlog);
-      // Skip the archive's table. Only reconciliation may commit to it, because it rolls that table forward.
+      // Skip the archived orders table. Only reconciliation may commit to it, because reconciliation must
+      // first recover its commits from after the restore point.
       await withOpened(openConfiguredLake({ config, pool: db, clock }), ({ lake }) =>
         narrowReaders({ config, db, lake }, archivedOrdersTable),
       );
     },
   });
   try {
-    // Check LINK_SECRET again: the store was opened with it before the journal could reveal a rotation.
+    // Check LINK_SECRET again: the object store was opened with it before the journal replay could reveal
+    // that the secret had been rotated.
     await openConfiguredLinks(config, db);
   } catch (error) {
     await close();

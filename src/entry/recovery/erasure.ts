@@ -37,7 +37,10 @@ export type PersonErasure = {
   readonly by: string;
   readonly at: Date;
   readonly dryRun: boolean;
-  /** Set for a replay: orders created after this time, that of the original erasure, are not erased. */
+  /**
+   * The time of the original erasure, set when it is replayed after a restore. Orders created later are not
+   * erased.
+   */
   readonly until?: Date;
   /** Reports that are already known to contain the person. */
   readonly reports: readonly string[];
@@ -106,7 +109,10 @@ const entryShape = z.object({
   by: z.string(),
   at: z.coerce.date(),
   isHeld: z.boolean().default(false),
-  /** Absent in the entries of releases that did not erase from the lake. */
+  /**
+   * The bank areas that were under a legal hold. Absent in journal entries from releases that did not erase
+   * from the lake.
+   */
   heldAreas: z.array(z.string()).optional(),
   orders: z.array(z.string()),
   reports: z.array(z.string()),
@@ -143,8 +149,8 @@ export type ErasuresReplayed = {
   readonly references: readonly string[];
   readonly orders: number;
   /**
-   * References of the erasures whose person is kept by a mandate again, because the restore undid the end of
-   * their term.
+   * Request references of the erasures that could not be fully reapplied, because the restore undid the end
+   * of the person's term in a company's mandate.
    */
   readonly keptByMandates: readonly string[];
 };
@@ -157,8 +163,8 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
   let orders = 0;
   const keptByMandates = new Set<string>();
   for (const erasure of erasures) {
-    // Erase the journaled orders by key: in the restored state they may still be open or on hold, which would
-    // protect them.
+    // Erase by key the orders that the journal entry lists. In the restored database they may still be open
+    // or under a legal hold, so a normal erasure would keep them.
     const { rows } = await db.query<{ orderId: string; areaId: string }>(
       'SELECT envelope_id AS "orderId", area_id AS "areaId" FROM envelopes WHERE envelope_id = ANY ($1)',
       [erasure.orders],
@@ -184,8 +190,8 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
 };
 
 /**
- * Reapplies the erasures to the lake, which the restore also rolled back. Nothing may be deleted until the
- * replay is complete, so it keeps the earlier snapshots and returns a function that expires them.
+ * Reapplies the erasures to the lake, which the restore also rolled back. No file may be deleted until the
+ * replay is complete, so this keeps the tables' earlier snapshots and returns a function that expires them.
  */
 export const replayLakeErasures = async (
   opened: Parameters<typeof withLakeDeps>[0] & { readonly journal: Journal },

@@ -64,7 +64,10 @@ describe('two successive restores that undo the same later operations', () => {
     return response.body;
   };
 
-  /** Reviews whether the prohibition applies to an order of this amount, and saves the answer for reuse. */
+  /**
+   * Answers the manual review of whether a mandate's prohibition rule applies to an order of this amount, and
+   * saves the answer for reuse.
+   */
   const review = async (amountCents: number, outcome: string): Promise<void> => {
     const { orderKey } = await area.order(reserved, amountCents);
     const path = `/v1/orders/${orderKey}/review`;

@@ -209,7 +209,7 @@ describe('restore to before an erasure', () => {
     await api.call('POST', `/v1/orders/${orderKey}/cancel`);
     await api.close();
     await archive({ b1: 'bia', m2: maria });
-    // Leaves the old files in the recovery window.
+    // The compaction keeps the files that it replaces until the recovery window ends.
     await site.lastro('archive', 'compact');
     await site.withLake(({ store }) => store.put('reports/rpt_01KAAAAAAAAAAAAAAAAAAAAAAA/1.csv', maria));
     expect(await objectsNaming(site, [maria])).toContainEqual(expect.stringMatching(/^replica.*parquet$/));
@@ -334,7 +334,8 @@ describe('restore to before many stream commits', () => {
       await maintain(site);
     }
     expect(await events()).toEqual({ n: 42, positions: 42 });
-    // The first 40 events in one compacted file, and the last two.
+    // Three files remain: one compacted file with the first 40 events, and one for each of the last two
+    // events.
     expect((await storedKeys(site)).filter((key) => key.endsWith('.parquet'))).toHaveLength(3);
   });
 

@@ -52,8 +52,8 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const journal = openJournal(config, pool, lake.store);
     const backlog = await readBacklog(journal);
     const withdrawals = await replayWithdrawals(pool, backlog);
-    // Replay these first: they may rotate the keys loaded below, and the erasures must see the changed
-    // mandates and orders.
+    // Replay the order desk's changes first: they may rotate the keys loaded below, and the erasures must see
+    // the changed mandates and orders.
     const replayed = await replayWithJobs(request, journal, backlog);
     const deps = {
       pool,
@@ -134,8 +134,8 @@ const eraseAgain = async (journal: Journal, backlog: Backlog, replayed: readonly
 };
 
 /**
- * Replays the journaled order desk changes. The job queue, which notifies areas of ended orders, is opened
- * only if needed.
+ * Replays the order desk's changes from the journal. The job queue, which notifies bank areas of ended
+ * orders, is opened only if needed.
  */
 const replayWithJobs = async (
   { config, pool }: ReconcileRequest,
@@ -184,16 +184,16 @@ const dropFromCatalog = async (db: Db, tables: readonly string[]): Promise<void>
 };
 
 /**
- * Starts the recovery window for files written after the restored time. Returns the folders of the tables
- * created since then.
+ * Schedules the files written after the restore point for deletion once the recovery window has passed.
+ * Returns the folders of the tables created after the restore point.
  */
 const releaseAbandonedFiles = async (db: Db, lake: Lake): Promise<string[]> => {
   await restartRecoveryWindow(lake);
   const { rows } = await db.query<{ since: Date | null }>(
     'SELECT max(created_at) AS since FROM journal_segments',
   );
-  // Without journal segments, as in a new database, there is no time from which to tell which files are
-  // newer.
+  // The newest journal segment dates the restore point. Without one, as in a new database, there is no way to
+  // tell which files are newer.
   const since = rows[0]?.since;
   if (!since) return [];
   const after = new Date(lake.clock().getTime() + (lake.recovery?.windowMs ?? 0));

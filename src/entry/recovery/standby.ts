@@ -6,10 +6,11 @@ import { registerStandbyMetrics } from '../../recovery/recovery.ts';
 import { describePortError } from '../ports.ts';
 
 export type StandbyServer = {
-  /** Records the time since the lease was last renewed. */
+  /** Updates the standby's metric of the time since the active region last renewed its lease. */
   readonly onStandby: (leaseAgeMs: number) => void;
   /**
-   * Called once the region holds the lease. From then on the process is starting up and no longer a standby.
+   * Called once this process's region holds the lease that makes it the active region. From then on the
+   * process is starting up and no longer a standby.
    */
   readonly onActive: () => void;
   readonly close: () => Promise<void>;

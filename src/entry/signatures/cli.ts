@@ -40,7 +40,8 @@ const openAuthority = async (context: CliContext, { company, power, amount }: Op
   const powers = await mandates.listPowerKeys(db);
   if (!powers.includes(power))
     throw new ExpectedError(`--power: expected one of ${powers.join(', ')}, found ${power}`);
-  // A detected restore is recorded in the database, and makes the authority undetermined.
+  // If the database was restored from a backup, record that now, so that the signers' authority is reported
+  // as undetermined.
   await detectRestore(context);
   const usesStoredPowers = mandates.usesStoredRecords(context.config(), 'powers');
   return async ({ signatures: signers }: PdfCheck): Promise<Authority> => {

@@ -16,7 +16,8 @@ import { lakeTables } from './tables.ts';
 
 const name = 'gold.decisoes_credito';
 
-// One statement reads the queue and the decisions from the same snapshot. A deleted decision has a null area.
+// One statement reads the export queue and the credit decisions from the same snapshot. A deleted decision
+// comes back with a null `area_id`.
 const changedSql = `
   SELECT f.sequencias, json_build_object('decisao_id', f.decisao_id, 'proposta_id', proposta_id, 'area_id', area_id,
     'modelo', modelo, 'versao', versao, 'data_decisao', data_decisao, 'pontuacao', pontuacao, 'probabilidade', probabilidade,
@@ -29,7 +30,10 @@ const changedSql = `
         FROM (SELECT * FROM decisoes_a_exportar ORDER BY sequencia LIMIT $1) fila GROUP BY decisao_id) f
   LEFT JOIN decisoes_credito d USING (decisao_id) LEFT JOIN revisoes_decisao r USING (decisao_id)`;
 
-/** Creates the table if the desk has decisions, or adds the columns that it lacks. Then all decisions are queued. */
+/**
+ * Creates the lake table if there are credit decisions to export, or adds the columns that it lacks. In
+ * either case, queues every decision for export.
+ */
 const openTable = async ({ pool, lake }: ExportDeps, { fence }: ExportLease): Promise<Table | null> => {
   const found = await findTable(lake, name);
   const present = new Set(found ? currentSchema(found.metadata).fields.map((field) => field.name) : []);
@@ -39,7 +43,7 @@ const openTable = async ({ pool, lake }: ExportDeps, { fence }: ExportLease): Pr
   if (found && added.length === 0) return found;
   return transaction(pool, async (tx) => {
     await assertFence(tx, fence);
-    // An existing table still needs the queued removals.
+    // Clear the export queue only for a new table. An existing table still needs the queued deletions.
     if (!found) await tx.query('DELETE FROM decisoes_a_exportar');
     const { rowCount } = await tx.query(
       'INSERT INTO decisoes_a_exportar (decisao_id) SELECT decisao_id FROM decisoes_credito ORDER BY decisao_id',

@@ -36,7 +36,8 @@ export const exportDeskChanges = async ({
         await exportDimensions(deps, held);
         let exported = 0;
         for (const exportNext of [exportOrders, exportDecisions]) {
-          // Only a full batch is followed by another. Under steady traffic the queue is never empty, and each batch is a commit.
+          // Continue only after a full batch. Waiting for an empty queue would never end under steady
+          // traffic, and each small batch would cost a commit.
           for (let more = batchSize; more >= batchSize; exported += more) {
             held.signal.throwIfAborted();
             more = await exportNext(deps, held);

@@ -33,11 +33,12 @@ export type ExportLease = { readonly fence: Fence; readonly signal: AbortSignal 
 const ordersTable = 'gold.envelopes';
 const stagesTable = 'gold.etapas_envelope';
 
-/** Changes per commit. */
+/** Max queued changes exported per lake commit. */
 export const batchSize = 50_000;
 
-// One statement reads the queue and the orders from the same snapshot, so each queued change is seen with its
-// effect. A deleted order has a null area. A stage lasts until the next stage or the order's end.
+// One statement reads the export queue and the orders from the same snapshot, so each queued change is seen
+// with its effect. A deleted order comes back with a null `area_id`. Each stage of an order (processing, or
+// waiting for a review or a partner) lasts until the next stage or the order's end.
 const changedSql = `
   SELECT f.sequencias, f.envelope_id, json_build_object(
     'envelope_id', f.envelope_id, 'area_id', e.area_id, 'data_criacao', e.data_criacao,
@@ -102,7 +103,8 @@ export const exportOrders = async (deps: ExportDeps, lease: ExportLease): Promis
   const [oldOrders, oldStages] = [oldRows(orders), oldRows(stages)];
   await session.connection.run(newOrdersSql(oldOrders));
   await session.connection.run(newStagesSql(oldStages));
-  // Orders that left the desk must leave no values behind, in data files or in the manifest entries of old files.
+  // The old rows of orders deleted from PostgreSQL must leave no trace, either in data files or in the column
+  // bounds that Iceberg manifests keep for old files.
   const erase = '(FROM mudadas WHERE area_id IS NULL)';
   const changes = [
     await orders.write({ add: 'ordens_novas', erase, mergeSmallFiles: true }),
@@ -144,7 +146,8 @@ const openTables = async (
     await assertFence(tx, fence);
     await queueAll(tx);
     if (!orders) await tx.query('DELETE FROM ordens_por_dia');
-    // An order's total time is computed from both tables.
+    // An order's total duration is computed from both the orders table and the stages table, so it is
+    // recounted if either is new.
     if (!orders) await tx.query("DELETE FROM etapas_por_dia WHERE etapa = 'total'");
     if (!stages) await tx.query('DELETE FROM etapas_por_dia');
     return {

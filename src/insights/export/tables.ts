@@ -1,6 +1,9 @@
 import { autoCompactionProperty, type TableDefinition } from '../../lake/lake.ts';
 
-/** The desk's tables in the lake. Names and columns of the first five are fixed by the domain's data model. */
+/**
+ * The order desk's tables in the lake. The names and columns of the first five follow the business data model
+ * and must not change.
+ */
 export const lakeTables = {
   'gold.envelopes': {
     columns: [

@@ -24,8 +24,8 @@ type OrderRow = {
   undecided: number;
 };
 
-// Computes every breakdown of the page in one pass over the daily totals. Failure reasons count only orders
-// without quorum; cancelled and timed-out orders are not refusals.
+// Computes all breakdowns of the dashboard's order figures in one pass over the daily totals. Failure reasons
+// count only orders without quorum; cancelled and timed-out orders are not refusals.
 const ordersSql = `
   SELECT g.*, coalesce(a.nome_area, p.nome_plataforma, m.tipo_assinatura) AS name
   FROM (
@@ -152,7 +152,10 @@ type StageRow = {
   ms: number;
 };
 
-/** Returns the time that orders spend in each stage, largest total first. */
+/**
+ * Returns the time that orders spend in each stage, such as processing or waiting for a partner, largest
+ * total first.
+ */
 export const stageFigures = async (db: Db, period: Period) => {
   const { rows } = await db.query<StageRow>(
     `SELECT etapa AS stage, parceiro AS partner, ate_ms::float8 AS "upTo", sum(etapas)::float8 AS count,
@@ -183,7 +186,8 @@ export const stageFigures = async (db: Db, period: Period) => {
 };
 
 /**
- * Returns each area's first and last day of use and its volume, including areas that are no longer active.
+ * Returns each bank area's first and last day of use and its volume, including areas that are no longer
+ * active.
  */
 export const adoptionFigures = async (db: Db, period: Period) => {
   const before = periodBefore(period);

@@ -2,7 +2,10 @@ import { type Principal, requestedAreas } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 
-/** An inclusive range of São Paulo days, and the areas whose figures are visible; null means all areas. */
+/**
+ * An inclusive range of days in São Paulo time, and the bank areas whose figures are visible; null means all
+ * areas.
+ */
 export type Period = {
   readonly from: string;
   readonly to: string;

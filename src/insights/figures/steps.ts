@@ -1,6 +1,7 @@
 /**
- * Durations are counted in a logarithmic histogram with 20 steps per decade (12% each), so that medians over
- * any period and areas need only a few rows. A step is identified by its upper bound in ms.
+ * Durations are counted in a logarithmic histogram with 20 buckets (steps) per power of ten, each 12% wider
+ * than the last, so that a median over any period and bank areas needs only a few rows. A bucket is
+ * identified by its upper bound in ms.
  */
 const perDecade = 20;
 
@@ -13,7 +14,10 @@ export const stepSql = (ms: string): string =>
 
 export type Steps = readonly { readonly upTo: number; readonly count: number }[];
 
-/** Returns the upper bound of the step that contains a quantile, or null if there are no durations. */
+/**
+ * Returns the upper bound of the histogram bucket that contains a quantile, or null if there are no
+ * durations.
+ */
 export const quantile = (steps: Steps, share: number): number | null => {
   const total = steps.reduce((sum, { count }) => sum + count, 0);
   let seen = 0;

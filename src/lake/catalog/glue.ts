@@ -92,10 +92,12 @@ const listTables = async ({ client, mirror }: Place, namespace: string | undefin
       }
     } catch (error) {
       if (error instanceof EntityNotFoundException) continue;
-      // The account's catalog also lists other teams' databases. Asking for one by name still reports the error.
+      // The account's catalog also holds other teams' databases, whose errors may be skipped. An error in a
+      // database requested by name is always thrown.
       if (namespace !== undefined) throw error;
       if (isDenied(error)) continue;
-      // A mirror lists its own databases by name. The only catalog of a lake must not return a partial list.
+      // A mirror may skip a failing database, because it also lists its own databases by name. If Glue is the
+      // lake's only catalog, the list must be complete.
       if (!mirror) throw error;
       process.emitWarning(`skipped the Glue database ${database}: ${messageOf(error)}`);
     }
@@ -138,7 +140,8 @@ const swapTable = async (
 ): Promise<'done' | 'conflict'> => {
   if (from === null) return to === null ? 'done' : create(place, table, to);
   const found = await getTable(place, table);
-  // Glue compares the version; the location is compared as well, for a catalog that lost its versions (a restore).
+  // Glue compares only the `VersionId`. Compare the metadata location too, in case a restore of the catalog
+  // has reset its version ids.
   if (!found || entryOf(table, found).metadataLocation !== from.metadataLocation) return 'conflict';
   if (from.version !== undefined && found.VersionId !== from.version) return 'conflict';
   const DatabaseName = table.namespace;
@@ -171,7 +174,8 @@ const create = async (place: Place, table: TableName, to: string): Promise<'done
   try {
     await client.send(new CreateDatabaseCommand({ DatabaseInput: { Name: table.namespace } }));
   } catch (error) {
-    // An administrator may have created the database. CreateTable shows whether it exists.
+    // If CreateDatabase is denied, an administrator may already have created the database. CreateTable below
+    // shows whether it exists.
     if (isDenied(error)) denial = error;
     else if (!(error instanceof AlreadyExistsException)) throw error;
   }

@@ -171,7 +171,7 @@ it("refreshes Hive manifests in the worker's minute job, including commits of ki
   await addRow(kept.lake, 'desk.minutes');
   await minute();
   await expect.poll(shown).toBe(1);
-  // A process that dies never closes its lake.
+  // Simulate a killed process by committing through a lake connection that is never closed.
   const killed = await open();
   await addRow(killed.lake, 'desk.minutes');
   await minute();
@@ -202,7 +202,8 @@ it('keeps Hive manifests current under concurrent publishers, and continues afte
   const both = [{ namespace: 'desk', name: 'full' }, table];
   await expect(failing(both)).rejects.toThrow('no space left');
   expect(await rowsShown(test.lake, 'hive/desk/busy/manifest')).toBe(4);
-  // A table that is already published causes no store reads until it changes.
+  // Once a table's Hive manifests are current, publishing reads nothing from the object store until the table
+  // changes.
   const asked: string[] = [];
   const counting = openHivePublisher({
     ...test.lake,

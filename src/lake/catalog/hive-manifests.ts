@@ -61,7 +61,7 @@ export const writeHiveManifests = async (
   return { partitions: manifests.size, written, removed };
 };
 
-/** What Hive manifests cannot express about these files, if anything. */
+/** Returns the reason why Hive manifests cannot represent these files, or undefined if they can. */
 const obstacleIn = ({ metadata }: Table, files: readonly LiveFile[]): string | undefined => {
   if (files.some(({ content }) => content !== 'data')) return 'rows that were deleted by delete files';
   if (files.some(({ specId }) => specId !== metadata['default-spec-id']))
@@ -132,9 +132,9 @@ export const setHiveManifests = async (lake: Lake, table: Table, on: boolean): P
 const recheckAfterMs = 3_600_000;
 
 /**
- * Returns a function that brings tables' Hive manifests up to date with the catalog. A published table is
+ * Returns a function that brings tables' Hive manifests up to date with the catalog. A table already done is
  * skipped until it changes or an hour has passed. The hourly check repairs stale manifests left by a process
- * that was killed between its last put and its recheck.
+ * that was killed after writing them but before checking that the table had not changed meanwhile.
  */
 export const openHivePublisher = (lake: Lake): ((tables: readonly TableName[]) => Promise<void>) => {
   const shown = new Map<string, { location: string; at: number }>();

@@ -1,15 +1,17 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Catalog, CatalogEntry, LakeView, Swap, TableName } from '../iceberg/catalog.ts';
 
-/** Name of the catalog in the rows; other engines are configured with the same one. */
+/**
+ * The `catalog_name` in the catalog's PostgreSQL rows. Other engines must be configured with the same name.
+ */
 const name = 'lastro';
 
 type Row = { table_namespace: string; table_name: string; metadata_location: string };
 
 /**
- * The Iceberg JDBC catalog in Postgres, in the rows of Java's `JdbcCatalog`, schema version 1. The commit is one
- * UPDATE that compares the old metadata location: locations carry a random part and are never used twice, so a
- * statement that arrives late or twice changes nothing.
+ * The Iceberg JDBC catalog in PostgreSQL, stored in the same tables as Java's `JdbcCatalog`, schema version
+ * 1. A commit is one UPDATE that compares the old metadata location. Locations include a random id and are
+ * never reused, so a statement that arrives late or twice changes nothing.
  */
 export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
   list: async (namespace) => {
@@ -46,7 +48,8 @@ const swapRow = async (db: Db, table: TableName, { from, to }: Swap): Promise<'d
   const key = [name, table.namespace, table.name];
   if (from === null) {
     if (to === null) return 'done';
-    // One statement, so that it is atomic without a transaction of our own. Java keeps namespaces as properties.
+    // Inserts the namespace and the table in one statement, so that it is atomic without a transaction.
+    // Java's `JdbcCatalog` records a namespace as a row of properties.
     const { rowCount } = await db.query(
       `WITH namespace AS (
          INSERT INTO iceberg_namespace_properties (catalog_name, namespace, property_key, property_value)

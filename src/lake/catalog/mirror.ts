@@ -4,8 +4,8 @@ import { type Catalog, formatTableName, isLakeTable, type TableName } from '../i
 export type CatalogMirror = {
   readonly publish: (tables: readonly TableName[]) => Promise<void>;
   /**
-   * Publishes every table, and removes the entries of dropped tables under `warehouse`. Returns the names of
-   * both.
+   * Publishes every table to the mirror catalog, and removes the mirror's entries for dropped tables under
+   * `warehouse`. Returns the names of the published and the removed tables.
    */
   readonly publishAll: (warehouse: string) => Promise<{ published: string[]; removed: string[] }>;
 };
@@ -49,8 +49,9 @@ const warn =
   };
 
 /**
- * The entries of the mirror, among which are those of dropped tables. An error in a namespace of `tables` is returned
- * as a failure. Any other is a warning, because the catalog is shared with other teams.
+ * Lists the tables in the mirror catalog, including any that the lake has dropped. An error in a namespace
+ * used by `tables` is returned as a failure. An error in any other namespace is a warning, because the
+ * catalog is shared with other teams.
  */
 const listEntries = async (
   to: Catalog,

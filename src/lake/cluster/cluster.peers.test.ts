@@ -53,7 +53,7 @@ describe.skipIf(!hasSeaweed()).each([
   let home: string;
   const statements: string[] = [];
 
-  /** The lake, with `before` called ahead of each statement that goes to the cluster. */
+  /** Returns a copy of the lake that calls `before` ahead of each SQL statement sent to the cluster. */
   const watched = (before: (sql: string) => unknown): Lake => {
     const { lake } = configured;
     const own = lake.cluster;
@@ -74,7 +74,7 @@ describe.skipIf(!hasSeaweed()).each([
     opened.defer(cluster.stop);
     home = await mkdtemp(join(tmpdir(), 'lastro-cluster-'));
     opened.defer(() => rm(home, { recursive: true, force: true }));
-    // The SDK finds its keys in the environment.
+    // The AWS SDK reads its credentials from the environment.
     const before = { ...process.env };
     opened.defer(() => void Object.assign(process, { env: before }));
     for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY']) process.env[name] = cluster.env[name];
@@ -132,7 +132,7 @@ describe.skipIf(!hasSeaweed()).each([
     );
     const notices: string[] = [];
     for (const each of [local, fixture]) {
-      // The second day is an increment, and refreshes only some groups of gold.
+      // The second run is incremental, and refreshes only some partitions of the gold tables.
       for (const [at, names] of [
         ['2026-06-19T05:00:00Z', /./],
         [now, /^bcb_ptax/],
@@ -153,7 +153,8 @@ describe.skipIf(!hasSeaweed()).each([
       .map(formatTableName)
       .filter((name) => /^(silver|gold)\./.test(name));
     expect(tables.filter((name) => name.startsWith('gold.'))).toHaveLength(6);
-    // The time of a capture depends on the order in which concurrent requests were answered.
+    // Leave out the columns with fetch ids and times, which depend on the order in which concurrent requests
+    // were answered.
     const columns =
       "COLUMNS(lambda name: name NOT IN ('captura_id', 'valido_desde', 'valido_ate', 'visto_em'))";
     for (const name of tables)
@@ -186,7 +187,8 @@ describe.skipIf(!hasSeaweed()).each([
           day === 3 ? onDuckDb : {},
         );
         expect(statements.some((sql) => sql.startsWith('MERGE'))).toBe(day !== 3);
-        // A statement must not grow with the number of lists.
+        // No statement may inline a VALUES list, which would grow with the number of full extracts from the
+        // source API.
         expect(statements.filter((sql) => sql.includes('VALUES'))).toEqual([]);
         await table.expectRight();
       }
@@ -217,7 +219,7 @@ describe.skipIf(!hasSeaweed()).each([
     ];
     const table = changingTable(fixture, 'motores', { gold });
     const notices: string[] = [];
-    // More partitions than one INSERT may write.
+    // 230 ids give `gold.por_id` more partitions than one INSERT may write.
     await table.take(load(230), { notice: (message) => notices.push(message) });
     expect(await fixture.rows('gold.parte', 'pct')).toEqual([{ pct: '66.67' }]);
     expect(await fixture.rows('gold.parte_trino', 'pct')).toEqual([{ pct: '66.00' }]);

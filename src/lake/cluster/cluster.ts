@@ -5,9 +5,12 @@ import type { ColumnType, Type } from '../iceberg/schema/schema.ts';
 /** Trino or Athena as the writer of the lake's data files (`TRANSFORM_ENGINE`). Lastro still commits them. */
 export type Cluster = {
   readonly name: 'trino' | 'athena';
-  /** Unlike the engine for queries, this one accepts INSERT and MERGE. */
+  /**
+   * Returns a client for the cluster. Unlike the read-only engine used for users' queries, it accepts INSERT
+   * and MERGE.
+   */
   readonly engine: () => Promise<Pick<LakeEngine, 'query'>>;
-  /** The catalog in which the engine looks up work tables. */
+  /** The catalog in which the engine looks up a job's temporary work tables. */
   readonly catalog: Catalog;
   /** Makes the latest commits of these tables visible to the engine, if it reads a mirror of the catalog. */
   readonly publish: (tables: readonly string[]) => Promise<void>;

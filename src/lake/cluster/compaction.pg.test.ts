@@ -117,7 +117,7 @@ it("compaction stays within Athena's statement size limit for many files and par
   }));
   await append(lake, 'demo.many', { add });
   const { deps, statements } = withEngine('athena', "(SELECT DATE '2026-01-01' AS dia)", 101);
-  // The listed files do not exist, so the job ends at the first batch's checksum.
+  // The table's data files do not exist, so the compaction fails when it computes the first batch's checksum.
   await expect(compactTable(deps, 'demo.many')).rejects.toThrow(/No files found/);
   const longest = Math.max(...statements.map((sql) => Buffer.byteLength(sql)));
   expect(longest).toBeGreaterThan(150_000);

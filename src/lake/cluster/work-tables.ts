@@ -21,7 +21,7 @@ import { partitionKeysSql, quoteTable } from './trino-sql.ts';
  */
 export const maxWorkMs = 24 * 3_600_000;
 
-/** Athena's limit for one INSERT, and Trino's default for one writer. */
+/** Max partitions per INSERT: Athena's limit, and Trino's default for one writer. */
 const partitionsPerInsert = 100;
 
 /** A temporary table that the cluster reads and writes. */
@@ -36,9 +36,14 @@ export type WorkTable = {
  * are valid files of that table, which no reader sees until Lastro commits them.
  */
 export type Twin = WorkTable & {
-  /** Inserts the rows of a relation that has these columns. Default: all of the table's. */
+  /**
+   * Inserts the rows of a SQL relation that has the given `columns`, by default all of the table's columns.
+   */
   readonly insert: (relation: string, columns?: readonly string[]) => Promise<void>;
-  /** Returns the files that the cluster removed from and added to the twin, as a `replace` change. */
+  /**
+   * Returns the files that the cluster removed from and added to this work table, as a `replace` change for
+   * the real table.
+   */
   readonly changes: () => Promise<{ replace: LiveFile[]; with: DataFile[] }>;
 };
 
@@ -57,8 +62,8 @@ export type Work = AsyncDisposable & {
     columns: TableDefinition['columns'],
   ) => Promise<WorkTable>;
   /**
-   * Creates a twin of a table. With `rows`, it starts with the rows of the loaded snapshot. No data is
-   * copied.
+   * Creates a twin: a work table with the same schema, partitioning and data folder as `table`. With `rows`,
+   * it starts with the rows of the loaded snapshot. No data is copied.
    */
   readonly twin: (table: Table, content: 'rows' | 'empty') => Promise<Twin>;
 };
@@ -114,7 +119,7 @@ export const openWork = (lake: Lake, cluster: Cluster, signal?: AbortSignal): Wo
     },
     [Symbol.asyncDispose]: async () => {
       closed.abort(new Error('the job has ended'));
-      // `sweepWorkTables` removes what cannot be removed now.
+      // Ignore failures: `sweepWorkTables` later removes any work table that is left.
       await Promise.allSettled(created.map((name) => removeWorkTable(lake, cluster.catalog, name)));
     },
   };
@@ -192,7 +197,7 @@ const changesOf = async (lake: Lake, table: Table, content: 'rows' | 'empty', tw
   const folder = `${keyOf(lake.store, table.metadata.location)}/`;
   const stray = added.find(({ path }) => !keyOf(lake.store, path)?.startsWith(folder));
   if (stray) {
-    // A file outside the real table's folder would be deleted with the twin.
+    // A file outside the real table's folder would be deleted when the temporary work table is removed.
     throw new ExpectedError(
       `the engine wrote ${stray.path} outside the folder of ${formatTableName(table.name)}: it must honour the table property write.data.path. Nothing was committed`,
       1,
@@ -206,7 +211,7 @@ const changesOf = async (lake: Lake, table: Table, content: 'rows' | 'empty', tw
   };
 };
 
-/** Removes the entry and the table's own folder, which has none of a real table's files. */
+/** Removes a work table's catalog entry and its own folder, which holds no files of a real table. */
 const removeWorkTable = async (lake: Lake, catalog: Lake['catalog'], name: TableName): Promise<void> => {
   const entry = await catalog.load(name);
   if (entry) await catalog.swap(name, { from: entry, to: null });

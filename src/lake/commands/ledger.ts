@@ -111,7 +111,7 @@ const showLedger = async (
       found += 1;
       if (row.state === 'failed' || row.state === 'hole') bad += 1;
       if (found <= limit) yield batchOf([row]);
-      // `--check` also counts the rows beyond the display limit.
+      // With `--check`, keep reading past the display limit, to count every failed or missing interval.
       else if (!check) return;
     }
   };
@@ -121,7 +121,10 @@ const showLedger = async (
   if (check && bad > 0) throw new ExpectedError(`${bad} windows failed or are missing`, 1);
 };
 
-/** Yields the intervals that match the filter, then the gaps between them if the filter includes holes. */
+/**
+ * Yields the ledger intervals that match the filter. If the filter allows the state `hole` (missing data),
+ * then also yields the time ranges that were never planned.
+ */
 async function* ledgerEntries(db: Db, filter: IntervalFilter): AsyncGenerator<Interval | Hole> {
   yield* allIntervals(db, filter);
   if (filter.states && !filter.states.includes('hole')) return;

@@ -11,7 +11,10 @@ import { namedColumns, ownPolicy } from '../policies/table-policy.ts';
 
 type Rollback = { readonly name: string; readonly table: Table; readonly to: string };
 
-/** Masks and row filters find their columns by name, so a rollback must not undo the rename of one. */
+/**
+ * Masks and row filters find their columns by name, so a rollback must not undo the renaming of a column that
+ * they use.
+ */
 const requireProtectedNames = async (
   context: CliContext,
   { name, table: { metadata } }: Rollback,
@@ -33,8 +36,9 @@ const requireProtectedNames = async (
 };
 
 /**
- * Makes an earlier snapshot current, with its columns and the properties that later commits replaced.
- * @throws ExpectedError if a column would lose its protection
+ * Makes an earlier snapshot current, and restores its columns and the table properties that later commits
+ * replaced.
+ * @throws ExpectedError if a column would lose its mask or row filter
  */
 export const rollBackTable = async (context: CliContext, lake: Lake, rollback: Rollback): Promise<void> => {
   const { name, table, to } = rollback;

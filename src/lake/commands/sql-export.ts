@@ -29,7 +29,10 @@ export const exportQuery = async (
   return { ...written, truncated };
 };
 
-/** Batches would turn nested columns into JSON text, so the engine exports all rows and the first ones are copied. */
+/**
+ * Writes the first `maxRows` rows as Parquet. Streaming them through JavaScript would turn nested columns
+ * into JSON text, so the engine exports all rows to a temporary file, and the first rows are copied from it.
+ */
 const exportFirstParquetRows = async (
   { engine, workFolder }: ExportDeps,
   sql: string,

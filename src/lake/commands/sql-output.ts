@@ -54,7 +54,7 @@ export const writeCsv = async (batches: Batches, sink: Sink): Promise<Written> =
   return { rows, truncated };
 };
 
-// The widths come from the first rows; a wider value further down only shifts its own line.
+// Column widths are measured on the first rows. A wider value further down misaligns only its own line.
 const measuredRows = 1_000;
 const widestCell = 100;
 

@@ -104,7 +104,7 @@ const runSql = async (
       signal,
       localFiles: true,
       timeoutMs: options.timeout && options.timeout * 1_000,
-      // The other engines have their own access control and audit log.
+      // Only DuckDB needs this guard. Trino and Athena have their own access control and audit log.
       guard: engineName === 'duckdb' ? await terminalGuard(context) : undefined,
     };
     if (isInteractive) {

@@ -13,8 +13,8 @@ import { textLiteral } from './trino-types.ts';
 const downloadsAtOnce = 4;
 
 /**
- * Returns the S3 URL of a path in the scratch area.
- * @throws QueryError if the store is not on S3, the only place Athena can write to
+ * Returns the S3 URL of a path under the query's temporary prefix.
+ * @throws QueryError if the object store is not on S3, the only place Athena can write to
  */
 export const scratchUrl = ({ store, prefix }: Scratch, below: string): string => {
   if (!store.url.startsWith('s3://'))

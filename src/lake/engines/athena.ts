@@ -88,7 +88,7 @@ export const openAthenaEngine = (options: AthenaOptions): LakeEngine => {
           .send(new StopQueryExecutionCommand({ QueryExecutionId: running }))
           .catch(() => undefined);
       }
-      // If this cleanup fails, the owner of the scratch area removes the objects later.
+      // If this cleanup fails, the caller that supplied the temporary prefix removes its objects later.
       if (queryOptions.scratch) await clearScratch(queryOptions.scratch).catch(() => undefined);
     }
   }

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { confineToFiles } from './duckdb-confinement.ts';
 
-// Tests the second line of defence in isolation: these statements bypass the parser's check and go straight
-// to the confined DuckDB.
+// Tests DuckDB's own file restrictions in isolation: these statements skip `parseStatement`, which would
+// normally reject them first.
 
 let folder: string;
 let session: DuckSession;

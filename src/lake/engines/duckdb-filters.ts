@@ -36,8 +36,9 @@ export const findFilters = (tree: Node): Map<Node, Filter[]> => {
 
 type Relation = { readonly node: Node; readonly prunable: boolean };
 
-// Join types in which a row's matches do not depend on the other rows of its side. Pruning would change the
-// result of a positional join (row position) or an ASOF join (nearest neighbour).
+// Join types in which a row's matches do not depend on the other rows of the same table, so skipping files is
+// safe. Skipping would change the result of a positional join (row position) or an ASOF join (nearest
+// neighbour).
 const plainJoins = new Set(['REGULAR', 'CROSS', 'NATURAL']);
 
 const relationsOf = (from: Node, prunable = true): Relation[] => {
@@ -155,7 +156,8 @@ const toLiteral = (constant: Constant, type: Type, op: Filter['op']): Literal | 
       : undefined;
   }
   if (typeof type === 'string' && type.startsWith('decimal')) {
-    // With more digits than the column keeps, the engine compares at the finer scale.
+    // A constant with more decimal places than the column cannot prune files, because DuckDB compares at the
+    // finer scale.
     const scale = Number(/,\s*(\d+)\)/.exec(type)?.[1] ?? 0);
     return cast === undefined && constant.scale <= scale ? decimal(constant) : undefined;
   }
@@ -166,7 +168,7 @@ const toLiteral = (constant: Constant, type: Type, op: Filter['op']): Literal | 
     const naive = cast === 'TIMESTAMP' || cast === 'DATE';
     if (!isText(constant, ['TIMESTAMP WITH TIME ZONE', 'TIMESTAMP', 'DATE'])) return undefined;
     const at = instant(text(value), cast === 'DATE') ?? (naive ? undefined : zoned(text(value)));
-    // The session is in UTC.
+    // A time without a zone is in UTC, the DuckDB session's time zone.
     return at === undefined || /(Z|[+-]\d\d:\d\d)$/.test(at) ? at : `${at}Z`;
   }
   return undefined;

@@ -245,7 +245,10 @@ export const isNode = (value: unknown): value is Node =>
 
 export const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** Names compare without case in DuckDB (it folds ASCII and more; both sides are folded the same way here). */
+/**
+ * Lower-cases a name for comparison, because DuckDB's names are case-insensitive. Apply it to both names
+ * being compared.
+ */
 export const lower = (value: unknown): string => text(value).toLowerCase();
 
 export const visit = (value: unknown, see: (node: Node) => void): void => {

@@ -48,9 +48,9 @@ type PlanDeps = {
 const maxViewDepth = 10;
 
 /**
- * Plans one view per table and version, in dependency order. References to the same version share a view over
- * the union of their files. Each table is loaded once, so all references see the same snapshot. Lake views
- * apply the caller's access to the underlying tables.
+ * Plans one DuckDB view per table and version, in dependency order. References to the same version share a
+ * view over the union of their files. Each table is loaded once, so all references see the same snapshot. A
+ * view stored in the catalog is read with the caller's access to its underlying tables.
  */
 export const planViews = async (deps: PlanDeps, statement: Statement): Promise<SessionView[]> => {
   const { lake, connection, guard, snapshots = {} } = deps;
@@ -85,7 +85,8 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
       const table = loaded.get(fullName) ?? (await loadTable(lake, fullName));
       loaded.set(fullName, table);
       const options = mention.at === undefined ? pinned(snapshots[fullName]) : toScanOptions(mention.at);
-      // An older snapshot has its own schema, in which a name may stand for another column.
+      // An older snapshot has its own schema, in which a column name may refer to a different column than it
+      // does now.
       const schema =
         Object.keys(options).length === 0
           ? currentSchema(table.metadata)
@@ -100,8 +101,8 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
         sequence: factsOf(table, versions).sequence,
         find: factsFinder(lake, versions),
       });
-      // Conditions on masked columns cannot prune: they compare masked values, whereas file bounds describe
-      // the real ones.
+      // Conditions on masked columns cannot prune files: they compare masked values, whereas a file's column
+      // bounds describe the real values.
       const conditions = (filters.get(mention.node) ?? []).filter(
         ({ column }) => !access?.masks.keys().some((masked) => lower(masked) === lower(column)),
       );

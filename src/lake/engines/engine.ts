@@ -42,8 +42,8 @@ export type QueryOptions = {
    */
   readonly localFiles?: boolean;
   /**
-   * Decides what the caller may see of each table. DuckDB only: other engines reject a query with a guard,
-   * because they rely on their own access control.
+   * Decides what the caller may see of each table. DuckDB only: other engines rely on their own access
+   * control, and reject any query that sets this option.
    */
   readonly guard?: Guard | undefined;
   /**
@@ -51,15 +51,16 @@ export type QueryOptions = {
    */
   readonly snapshots?: Readonly<Record<string, string>>;
   /**
-   * Temporary storage for an engine that writes results as objects. If absent, results go to the engine's
-   * configured location and are not deleted.
+   * Temporary storage for an engine that writes its results to the object store. If absent, results go to the
+   * engine's configured location and are not deleted.
    */
   readonly scratch?: Scratch;
 };
 
 /**
- * Temporary storage for one query: an exclusive store prefix that ends with `/`. The engine deletes its
- * objects when the query ends; the prefix's owner cleans up after a killed process.
+ * Temporary storage for one query: an object store prefix that ends with `/` and that nothing else uses. The
+ * engine deletes the objects when the query ends; if the process is killed, whoever supplied the prefix must
+ * clean up.
  */
 export type Scratch = { readonly store: Store; readonly prefix: string };
 
@@ -72,7 +73,9 @@ export type CopyOptions = Omit<QueryOptions, 'maxRows'> & {
 export type CopyTarget = {
   readonly file: string;
   readonly format: 'parquet' | 'csv' | 'ndjson';
-  /** The file is read back and removed, so writing it fast matters more than its size. */
+  /**
+   * True if the file will only be read back and removed, so that writing it fast matters more than its size.
+   */
   readonly isTemporary?: boolean;
 };
 
@@ -81,7 +84,9 @@ export type CopyTarget = {
  * DuckDB also accepts an unambiguous unqualified name.
  */
 export type LakeEngine = {
-  /** Set by an engine that does not preserve every type; see `alteredColumns`. */
+  /**
+   * The engine's name, set only if the engine may alter values of some column types; see `alteredColumns`.
+   */
   readonly name?: 'athena';
   /**
    * Streams the result. There is always at least one batch, so the columns are known. Leaving the loop early

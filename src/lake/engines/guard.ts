@@ -13,7 +13,9 @@ export type TableRead = {
   readonly columns: ReadonlySet<string> | 'all';
   /** Sequence number of the oldest snapshot that the query can reach. */
   readonly sequence?: number | undefined;
-  /** Finds the tables that this one is derived from. */
+  /**
+   * Looks up another table by name, so that the guard can inspect the tables that this one is derived from.
+   */
   readonly find: (name: string) => Promise<TableFacts | null>;
 };
 

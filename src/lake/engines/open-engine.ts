@@ -40,7 +40,7 @@ export const openRemoteEngine = async (
   });
 };
 
-/** Opens the engine that SQL_ENGINE names. Only DuckDB calls `lake`. */
+/** Opens the engine that SQL_ENGINE names. The `lake` callback is called only if that engine is DuckDB. */
 export const openEngine = async ({
   lake,
   config,

@@ -5,7 +5,7 @@ const readers = new Set(['SELECT', 'WITH', 'VALUES', 'TABLE', 'SHOW', 'DESCRIBE'
 /**
  * Rejects anything but a query before it goes to a remote engine. It checks the first keyword, which
  * determines the statement type in Trino's grammar (EXPLAIN is excluded because `EXPLAIN ANALYZE INSERT`
- * writes). Remote engines use their own access control, so a query with a guard is rejected too.
+ * writes). Remote engines use their own access control, so a query with the `guard` option is rejected too.
  * @returns the trimmed statement without its final semicolon
  * @throws QueryError
  */

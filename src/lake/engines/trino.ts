@@ -41,8 +41,9 @@ const responseSchema = z.object({
 type Answer = z.output<typeof responseSchema>;
 
 /**
- * A Trino cluster over its REST protocol: one statement is posted, then each page names the next one until there is
- * none. One page is in memory at a time; Trino itself waits for a slow reader. Time zone of the session: UTC.
+ * A client for a Trino cluster's REST protocol: it posts one statement, then follows each result page's link
+ * to the next. One page is in memory at a time; Trino itself waits for a slow reader. The session's time zone
+ * is UTC.
  */
 export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
   const base = new URL(options.url);

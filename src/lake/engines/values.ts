@@ -1,4 +1,4 @@
-/** An integer as a JSON number while a double holds it exactly, as text beyond. */
+/** Returns an integer as a JSON number if a double holds it exactly, otherwise as a string. */
 export const exactInteger = (value: bigint): number | string => {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : String(value);

@@ -4,7 +4,10 @@ import { droppedFolders, releasedFiles } from '../maintenance/expired-files.ts';
 import type { ErasureDeps } from './erase-table.ts';
 import { mentionSql } from './mentions.ts';
 
-/** A dropped table whose files have the person. `until`: the day on which its recovery window ends. */
+/**
+ * A dropped table whose files still contain the person's data. `until`: the day on which the files stop being
+ * kept for database restores.
+ */
 export type DroppedTable = {
   readonly table: string;
   readonly rows: number;

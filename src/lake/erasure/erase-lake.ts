@@ -42,19 +42,25 @@ export type LakeDeps = ErasureDeps & { readonly policies: Policies };
 
 export type LakeRequest = ErasureRequest & {
   readonly dryRun: boolean;
-  /** The person's opaque ids. Rows that have one are listed, and not erased. */
+  /**
+   * The pseudonymous ids that stand for the person instead of the CPF. Rows that contain such an id are
+   * reported, but not erased.
+   */
   readonly personIds?: readonly string[];
-  /** Leaves earlier snapshots alone: a restored database may delete nothing until it is reconciled. */
+  /**
+   * Does not expire earlier snapshots: after a database restore, no lake file may be deleted until the
+   * database is reconciled with the lake.
+   */
   readonly keepsSnapshots?: boolean;
 };
 
 /**
  * A table that still contains the person's data. `ground` says why:
- * - `rebuild`: it has their data without their CPF.
+ * - `rebuild`: it has their data without their CPF, and must be rebuilt.
  * - `pinned`: the data is in the branch or tag `ref`.
  * - `source`: it is built from the table `ref`, which keeps the CPF.
  * - `dropped`: the data is in the files of a dropped table.
- * - `scored`: it has their opaque id.
+ * - `scored`: it has their pseudonymous id, as tables of batch scores do.
  */
 export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly table: string;
@@ -65,15 +71,15 @@ export type LakeRemainder = Omit<Left, 'ground'> & {
 export type LakeErasure = {
   readonly erased: readonly { table: string; columns: readonly string[]; rows: number; files: number }[];
   readonly remaining: readonly LakeRemainder[];
-  /** Tables whose earlier snapshots or replaced files have the person, until these expire. */
+  /** Tables that still hold the person's data in earlier snapshots or replaced files, until those expire. */
   readonly expiring: readonly string[];
-  /** Tables that declare no erasure, and have the person only in earlier snapshots. */
+  /** Tables without erasure settings that hold the person's data only in earlier snapshots. */
   readonly inSnapshots: readonly string[];
 };
 
 /**
- * The result for one table. `isClear`: the table declares an erasure and no data of the person remains, so
- * its copies may be erased too. `erasedVersions`: see `erasedVersionsSql`.
+ * The result of erasing from one table. `isClear`: the table has erasure settings and none of the person's
+ * data remains, so tables that copy its rows may be erased too. `erasedVersions`: see `erasedVersionsSql`.
  */
 type Done = TableOutcome &
   RawSource & { readonly isClear: boolean; readonly erasedVersions: string; readonly layout: SourceLayout };
@@ -95,15 +101,15 @@ type Plan = {
   readonly subjects?: readonly Subject[];
   readonly stale?: readonly string[];
   /**
-   * Columns computed from a CPF, which may be the CPF or a hash of it. They count as stale unless the rule
-   * finds the person.
+   * Columns derived from a CPF, which may hold the CPF itself or a hash of it. Unless `rule` finds the
+   * person's rows, these columns are reported as needing a rebuild.
    */
   readonly computed?: readonly string[];
 };
 
 /**
- * Returns a table's result if the person is gone from both the table and its history, so that its raw copies
- * may be erased.
+ * Returns a table's erasure result if the person is gone from both the table and its history table. Only then
+ * may the raw copies of its rows (quarantine, change and bronze tables) be erased.
  */
 const clearedSource = async ({ visit }: Walk, name: string): Promise<Done | undefined> => {
   const [current, history] = [await visit(name), await visit(`${name}_historico`)];
@@ -121,7 +127,7 @@ const responsesRule = (
     anyOf(
       schema.fields.filter(({ name }) => names.includes(name)).map((field) => mentionSql(field, request.cpf)),
     );
-  // A stream's bronze has one event per row.
+  // The bronze table of a stream has one event per row, so whole rows can be deleted.
   if (!isPipelineBronze(schema)) return rawRule(schema, source, mentions('chave', 'documento'), request);
   return {
     ...deleteRule(mentions('corpo', 'fatia')),
@@ -140,8 +146,8 @@ const silversOf = ({ tables }: Walk, bronze: string): GovernedTable[] => {
 };
 
 /**
- * Returns the rule for a quarantine, change or bronze table, provided the person is gone from every table
- * whose rows it copies.
+ * Returns the erasure rule for a quarantine, change or bronze table, provided the person is gone from every
+ * table whose rows it copies.
  */
 const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schema: Schema): Promise<Plan> => {
   const { request } = walk;
@@ -168,14 +174,14 @@ const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schem
   };
 };
 
-/** Whether an erasure changed a model after the last one that changed its source. */
+/** Whether the SQL model's table was last erased from no earlier than its source table. */
 const wasErasedWith = async ({ lake }: LakeDeps, model: string, source: string): Promise<boolean> => {
   const erasedAt = async (name: string) =>
     (await loadTable(lake, name)).metadata.properties[erasedProperty] ?? '';
   return (await erasedAt(model)) >= (await erasedAt(source));
 };
 
-/** Whether a model was last built before an erasure changed its source. */
+/** Whether a SQL model was last built before an erasure changed its source table. */
 const predatesErasure = async ({ lake, pool }: LakeDeps, model: string, source: string): Promise<boolean> => {
   const erasedAt = (await loadTable(lake, source)).metadata.properties[erasedProperty] ?? null;
   const { rowCount } = await pool.query('SELECT FROM sql_models WHERE table_name = $1 AND built_at < $2', [
@@ -210,13 +216,14 @@ const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
   const { name, table, policy } = governed;
   const { request } = walk;
   const schema = currentSchema(table.metadata);
-  // The desk and the archive erase their own tables, by their own retention periods.
+  // Lastro's built-in tables are erased by the signature desk and the order archive, which apply their own
+  // retention periods.
   if ((await builtInTables()).has(name)) return {};
   const declared = declaredSubjects(policy, schema);
   const side = sideTableOf(name, table.metadata.properties);
   if (declared.length === 0 && side && side.kind !== 'history') return sidePlan(walk, name, side, schema);
-  // A response also contains other people's records, so an erasure declared on the bronze table must not
-  // delete the whole row.
+  // A stored API response also contains other people's records, so an erasure declared on the bronze table
+  // must not delete the whole row.
   if (side?.kind === 'responses' && isPipelineBronze(schema)) return sidePlan(walk, name, side, schema);
   if (name === failingRows) {
     const cleared: string[] = [];
@@ -242,7 +249,10 @@ const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
       };
 };
 
-/** Expires the snapshots that a rollback or time travel could bring the person back from. Returns whether there were any. */
+/**
+ * Expires the snapshots from which a rollback or time travel could recover the person's data. Returns whether
+ * there were any.
+ */
 const expireEarlier = async (
   { deps, request }: Walk,
   { name, policy }: GovernedTable,
@@ -285,7 +295,10 @@ const eraseVersionsOf = async (
   }
 };
 
-/** Takes the CPF out of the index of a pipeline's requests, from which a rebuild would read it again. */
+/**
+ * Removes the CPF from the request parameters that a pipeline recorded in `pipeline_captures`, from which a
+ * rebuild would read it again.
+ */
 const eraseSlices = async ({ deps, request }: Walk, bronze: string): Promise<void> => {
   await deps.pool.query(
     `UPDATE pipeline_captures SET slice = (
@@ -310,8 +323,8 @@ const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemain
 };
 
 /**
- * Erases a person from the tables that declare it, and from their history, quarantine, change, bronze and model tables,
- * and searches all other tables, dropped ones too, for the CPF. Safe to repeat.
+ * Erases a person from the tables that have erasure settings, and from their history, quarantine, change,
+ * bronze and SQL model tables. Searches all other tables, dropped ones too, for the CPF. Safe to repeat.
  */
 export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promise<LakeErasure> => {
   const tables = new Map((await governedTables(deps.lake, deps.policies)).map((each) => [each.name, each]));
@@ -346,7 +359,8 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     if (outdated.length > 0) remaining.push({ ...remainder, ground: 'rebuild', columns: outdated });
     for (const pin of await pinsOf(deps, governed.table, request.cpf))
       remaining.push({ ...remainder, ...pin, ground: 'pinned' });
-    // Under a legal hold, rejected rows and responses are kept, because their area is unknown.
+    // Under a legal hold, rejected rows and raw API responses are kept, because it is unknown which bank
+    // department (area) they belong to.
     const isClear = subjects.length > 0 && left.length === 0 && !isHeld(governed.policy, request);
     visited.set(name, {
       ...outcome,

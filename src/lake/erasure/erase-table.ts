@@ -16,13 +16,15 @@ import type { ErasureRequest, RowRule } from './rules.ts';
 export type ErasureDeps = RewriteDeps & { readonly pool: Pool };
 
 export type TableRule = RowRule & {
-  /** If set, the rows stay, and their responses are edited. */
+  /** If set, matching bronze rows are not deleted; this function edits the API response stored in each. */
   readonly edit?: ResponseEdit;
   /** A SQL condition for the rows to look at. Default: those that have the CPF. */
   readonly finds?: string;
 };
 
-/** Rows that still have the person. `until`: when the last retention period ends. */
+/**
+ * Rows that still contain the person's data after an erasure. `until`: when the last retention period ends.
+ */
 export type Left = {
   readonly ground: 'legal_hold' | 'retention' | 'undeclared' | 'deleted_rows';
   readonly rows: number;
@@ -97,7 +99,7 @@ const merged = (left: readonly Left[]): Left[] =>
         .at(-1) ?? null,
   }));
 
-/** The sum of two erasures from one table. */
+/** Combines the outcomes of two erasures from the same table. */
 export const combined = (first: TableOutcome | undefined, second: TableOutcome): TableOutcome =>
   first
     ? {
@@ -164,7 +166,10 @@ type Sought = string | ((plan: ScanPlan) => string);
 const soughtSql = (plan: ScanPlan, sought: Sought): string =>
   typeof sought === 'string' ? rowMentionSql(plan, sought) : sought(plan);
 
-/** The branches and tags whose snapshots have the person, with how many rows. A credit model pins its data by a tag. */
+/**
+ * Returns the branches and tags whose snapshots contain the person's rows, with the row counts. For example,
+ * a credit model uses a tag to preserve its data.
+ */
 export const pinsOf = async (deps: ErasureDeps, table: Table, sought: Sought) => {
   const pins: { ref: string; rows: number }[] = [];
   for (const ref of Object.keys(table.metadata.refs).filter((name) => name !== 'main')) {

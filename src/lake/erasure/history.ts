@@ -8,8 +8,9 @@ import { filesWith } from './mentions.ts';
 import type { RowRule } from './rules.ts';
 
 /**
- * A SQL condition for a silver table's history: the row is an earlier version of one that `rule` erases. Such a version
- * lacks the date on which the contract ended later, so the current row decides its retention. Silver is sorted by its key.
+ * Returns a SQL condition that matches, in a silver table's history, the earlier versions of the rows that
+ * `rule` erases. An earlier version lacks a date that was set later, such as a contract's end, so the current
+ * row decides its retention. Versions are matched by the silver table's key, which is also its sort order.
  */
 export const erasedVersionsSql = async (deps: ErasureDeps, table: Table, rule: RowRule): Promise<string> => {
   const plan = await planFiles(deps.lake, table);

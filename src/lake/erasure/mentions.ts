@@ -8,13 +8,16 @@ import { scanPlan } from '../scan.ts';
 const isNumber = ({ type }: Field): boolean =>
   typeof type === 'string' && /^(int|long|double|decimal)/.test(type);
 
-/** A column as text. In binary data each byte that is not printable becomes a quote, which ends a number. */
+/**
+ * Returns SQL for a column as text. In binary data each non-printable byte becomes a quote, so that its hex
+ * escape cannot merge with adjacent digits.
+ */
 export const textSql = ({ name, type }: Field): string =>
   type === 'binary'
     ? `regexp_replace(${quoteName(name)}::VARCHAR, '\\\\x[0-9A-F]{2}', '"', 'g')`
     : `${quoteName(name)}::VARCHAR`;
 
-/** A SQL condition, never null: the column has the CPF. */
+/** Returns a SQL condition, never null, that is true if the column contains the CPF. */
 export const mentionSql = (field: Field, cpf: string): string => {
   const column = quoteName(field.name);
   if (isNumber(field)) return `coalesce(${column}::DOUBLE = ${Number(cpf)}, false)`;
@@ -46,7 +49,7 @@ export const holderSql = (field: Field, member: readonly string[] | undefined, c
 
 export const anyOf = (conditions: readonly string[]): string => `(${conditions.join(' OR ') || 'false'})`;
 
-/** The files of a plan, in groups that fit the file cache. */
+/** Splits a scan's files into groups that each fit in the local file cache. */
 export const inGroups = (files: readonly ScanFile[]): ScanFile[][] => {
   const groups: ScanFile[][] = [];
   let bytes = Infinity;

@@ -28,8 +28,8 @@ export const withLakeDeps = async <T>(
 };
 
 /**
- * Yields CPF-like values, normalised to eleven digits, from the columns declared for erasure and from their
- * tables' quarantines.
+ * Yields CPF-like values, normalised to eleven digits, from the columns that have an `erase` setting and from
+ * the quarantine tables of their tables.
  */
 export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
   const tables = await governedTables(deps.lake, deps.policies);
@@ -58,8 +58,8 @@ export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
 }
 
 /**
- * A lake table that contains a person's data. `records`: that person's columns of the rows declared to be
- * about them.
+ * A lake table that contains a person's data. `records`: the rows whose declared CPF column identifies the
+ * person, reduced to the columns that hold that person's data.
  */
 export type LakeHolding = {
   readonly table: string;

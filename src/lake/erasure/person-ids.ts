@@ -5,7 +5,10 @@ import type { GovernedTable } from '../policies/decide.ts';
 import { type ErasureDeps, isInEarlierSnapshots, pinsOf } from './erase-table.ts';
 import { anyOf, countRows } from './mentions.ts';
 
-/** Searches a table's hidden text columns for a person's opaque ids, as batch scores and the models over them have. */
+/**
+ * Searches a table's hidden text columns for a person's pseudonymous ids. Such ids occur in tables of batch
+ * scores and in SQL models built from them.
+ */
 export const findPersonIds = async (
   deps: ErasureDeps,
   { name, policy }: GovernedTable,

@@ -32,7 +32,10 @@ const valuesSql = (raw: Schema, source: Schema, { column, field }: Subject): str
   });
 };
 
-/** A SQL condition, never null: the raw row is about somebody else, because it has another document where the CPF belongs. */
+/**
+ * Returns a SQL condition, never null, that is true if the raw row is about somebody else: its CPF field
+ * holds a different document number.
+ */
 export const isOthersSql = (raw: Schema, { schema, subjects }: RawSource, cpf: string): string => {
   const values = subjects.flatMap((subject) => valuesSql(raw, schema, subject));
   const matches = (pattern: string): string =>
@@ -41,8 +44,8 @@ export const isOthersSql = (raw: Schema, { schema, subjects }: RawSource, cpf: s
 };
 
 /**
- * Deletes the raw rows that `mentions` finds. Those of other people stay, and so do a load's rejected rows whose date shows
- * that they are within the retention period.
+ * Returns a rule that deletes the raw rows matching `mentions`. It keeps rows about other people, and rows
+ * rejected by a file load whose date is still within the retention period.
  */
 export const rawRule = (
   raw: Schema,

@@ -38,7 +38,8 @@ export const editResponse = (
   try {
     parsed = parseExact(body);
   } catch {
-    // The response is not valid JSON. The search that follows the erasure reports it.
+    // The response is not valid JSON, so it is left unchanged. The search for the CPF that follows the
+    // erasure reports it.
     return undefined;
   }
   const pruned = prune(parsed);
@@ -48,8 +49,9 @@ export const editResponse = (
 };
 
 /**
- * A JSON response without the records that have the CPF in one of these fields. Other people's records stay, also if they
- * name the person, because silver is rebuilt from them. Undefined: nothing was removed.
+ * Returns a JSON response without the records that have the CPF in one of these fields, or undefined if
+ * nothing was removed. Other people's records stay even if they mention the person, because the silver table
+ * is rebuilt from them.
  */
 export const withoutRecords = (
   body: string,
@@ -63,7 +65,7 @@ export const withoutRecords = (
   );
 };
 
-/** A row of a pipeline's bronze. `at`: when it was fetched, in ms. */
+/** A row of a pipeline's bronze table: one API response. `at`: when it was fetched, in epoch ms. */
 export type Response = {
   readonly id: string;
   readonly body: string;
@@ -77,7 +79,7 @@ export type ResponseEdit = (
   response: Response,
 ) => Partial<Pick<Response, 'body' | 'slice' | 'address'>> | undefined;
 
-/** The placeholder that replaces an erased CPF in a request. */
+/** The placeholder that replaces an erased CPF in a stored request's parameters and URL. */
 export const erasedSlice = 'apagado';
 
 /** Removes the person's records from a response, and their CPF from its request. */
@@ -92,7 +94,7 @@ export const personEdit = (
     const named = Object.keys(slice).filter((name) => pattern.test(slice[name] ?? ''));
     const isParent = Object.keys(parent).some((name) => !(name in slice));
     const isPersons = subjects.some(({ column }) => named.includes(slices[column] ?? ''));
-    // Silver reads an empty body as a response without records.
+    // An empty body is safe to store: the silver build reads it as a response without records.
     const edited = isPersons
       ? ''
       : withoutRecords(body, isParent ? Object.values(parent) : fields, cpf, isParent ? undefined : records);

@@ -5,7 +5,7 @@ import { type Lineage, originOf } from '../lineage/lineage.ts';
 import type { TablePolicy } from '../policies/table-policy.ts';
 import { anyOf, holderSql } from './mentions.ts';
 
-/** Quality checks keep the rows that they rejected, of all pipelines, in this table. */
+/** The table in which the quality checks of all pipelines keep the rows that they rejected. */
 export const failingRows = 'qualidade.linhas_reprovadas';
 
 /** The placeholder for an anonymised value in a non-nullable column. */
@@ -20,7 +20,7 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly erase: 'delete' | 'anonymise';
   /** The columns with that person's data. */
   readonly own: readonly string[];
-  /** The column's path in the source's responses. */
+  /** The column's path in the source API's responses. */
   readonly field: string;
   /** For a column of JSON documents, the path of the CPF that identifies each document's owner. */
   readonly member?: readonly string[] | undefined;
@@ -46,7 +46,9 @@ export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema):
   });
 };
 
-/** The columns of a model that come from these columns of a source. */
+/**
+ * Returns the columns of a SQL model that are copied or computed from the given columns of a source table.
+ */
 export const derivedColumns = ({ columns }: Lineage, table: string, sources: readonly string[]): string[] => {
   const origins = sources.map((column) => originOf(table, column));
   return columns.flatMap(({ name, copies, uses }) =>
@@ -55,8 +57,8 @@ export const derivedColumns = ({ columns }: Lineage, table: string, sources: rea
 };
 
 /**
- * Returns the subject columns that a model inherits from a source, so that an erasure matches the result of
- * the model's next build.
+ * Returns the columns that identify a person (subjects) that a SQL model inherits from a source table, so
+ * that erasing from the model gives the same result as its next build.
  */
 export const inheritedSubjects = (lineage: Lineage, table: string, subjects: readonly Subject[]): Subject[] =>
   subjects.flatMap(({ column, erase, own, member }) =>
@@ -72,20 +74,20 @@ export const inheritedSubjects = (lineage: Lineage, table: string, subjects: rea
 export type ErasureRequest = {
   readonly cpf: string;
   readonly at: Date;
-  /** The areas under a legal hold. */
+  /** The bank departments (areas) under a legal hold. */
   readonly heldAreas: readonly string[];
 };
 
 /**
- * Whether a legal hold can apply to a table's rows. A table that belongs to no area is covered by a hold on
- * any area.
+ * Whether a legal hold can apply to a table's rows. A table that belongs to no bank department (area) is
+ * covered by a hold on any department.
  */
 export const isHeld = ({ readers, area }: TablePolicy, { heldAreas }: ErasureRequest): boolean =>
   heldAreas.some((held) => area !== undefined || typeof readers === 'string' || readers.areas.includes(held));
 
 /** How to erase the rows of one table, in SQL. No condition is ever null. */
 export type RowRule = {
-  /** The rows that change. */
+  /** The condition for the rows that the erasure deletes or anonymises. */
   readonly erasable: string;
   readonly deleted: string;
   /** The anonymising expressions, as items of `SELECT * REPLACE`. */
@@ -110,7 +112,8 @@ export const deleteRule = (condition: string): RowRule => ({
 });
 
 /**
- * The rule of a table with subjects. A row whose area or date cannot be read is kept.
+ * Returns the erasure rule for a table with columns that identify a person (`subjects`). A row is kept if its
+ * department (area) or retention date is needed but cannot be read.
  * @param subjects `matches` is a SQL condition for the person's rows. Default: `holderSql`.
  * @param isReleased a SQL condition for rows whose retention is known to have ended
  */

@@ -20,17 +20,19 @@ import {
   subjectRule,
 } from './rules.ts';
 
-// A version of a row may have the person's name, but no CPF. Only its key ties it to the person, so these versions are
-// erased first: while the rows with the CPF exist, an interrupted erasure finds them again.
+// A version of a row may have the person's name but no CPF, and then only the row key ties it to the person.
+// Such versions are erased before the rows with the CPF, so that an interrupted erasure can still find their
+// keys when it is rerun.
 
 /**
- * A summary of one key's rows that contain the CPF: the person's other values, and the time of the latest row
- * (in ms).
+ * A summary of the rows that share one key and contain the CPF: the person's other values in them, and the
+ * time of the latest row (in epoch ms).
  */
 type Trace = { readonly key: string; readonly values: readonly string[]; readonly last: number };
 
 /**
- * SQL expressions that read a silver column as text, and the row's timestamp, from a particular table layout.
+ * SQL expressions that read a silver column (as text) and a row's timestamp from one storage format: typed
+ * columns, JSON or stream events.
  */
 type Shape = { readonly text: (column: string) => string; readonly at: string };
 
@@ -53,7 +55,10 @@ const keySql = ({ key }: Search, { text }: Shape): string =>
 const valuesSql = (subject: Subject, { text }: Shape): string =>
   `list_filter([${othersOf(subject).map(text)}]::VARCHAR[], lambda v: v NOT IN ('', '${anonymised}'))`;
 
-/** A SQL condition: the row has no document for the subject, and is a version of the person's. See `isVersion`. */
+/**
+ * Returns a SQL condition that is true if the row has no document number in the subject column but is a
+ * version of one of the person's rows. See `isVersion`.
+ */
 const versionSql = (search: Search, subject: Subject, shape: Shape, traces: readonly Trace[]): string => {
   if (traces.length === 0) return 'false';
   const values = valuesSql(subject, shape);
@@ -67,9 +72,10 @@ const versionSql = (search: Search, subject: Subject, shape: Shape, traces: read
 };
 
 /**
- * Whether a record that has a trace's key but no document number belongs to the person. An earlier record
- * does, unless it may be only about another subject. A later record does only if all its values are the
- * person's, because the key may have been reassigned.
+ * Whether a record without a document number belongs to the person, given that it has the same key as their
+ * rows with the CPF. A record older than the last of those rows does, unless it may be only about another
+ * person in the row. A newer record does only if all its values are the person's, because the key may have
+ * been reassigned.
  */
 const isVersion = (search: Search, { values, last }: Trace, own: readonly string[], at: number): boolean =>
   own.length > 0 ? at <= last || own.every((value) => values.includes(value)) : isSole(search) && at < last;
@@ -126,7 +132,10 @@ const eventShape = (search: Search): Shape => ({
   at: 'lido_em',
 });
 
-/** The key and a subject's values in a record of a response. Undefined if the record has no key. */
+/**
+ * Reads the row key, the document number and the person's other values from one record of an API response.
+ * Returns undefined if the record has no key.
+ */
 const readRecord = (search: Search, subject: Subject, record: unknown, { slice }: Response) => {
   const text = (column: string): string | null => {
     const name = search.source.slices?.[column];
@@ -139,7 +148,8 @@ const readRecord = (search: Search, subject: Subject, record: unknown, { slice }
 };
 
 /**
- * Collects each subject's traces from a pipeline's responses, with values formatted as the source sent them.
+ * For each column that identifies a person, summarises by row key the records with the CPF in a pipeline's
+ * API responses. Values are formatted as the API sent them.
  */
 const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[][]> => {
   const { deps, request, subjects, source } = search;
@@ -169,8 +179,8 @@ const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[]
 const versionsRule = (condition: string): TableRule => ({ ...deleteRule(condition), finds: condition });
 
 const responseVersionsRule = (search: Search, traces: readonly Trace[][]): TableRule => {
-  // Only bodies that contain a key's text are parsed. The match uses letters and digits only, because JSON
-  // may escape other characters.
+  // Only response bodies that contain the text of a row key are parsed. The match uses letters and digits
+  // only, because JSON may escape other characters.
   const candidates = traces.flat().map(({ key }) => {
     const texts = (JSON.parse(key) as string[]).flatMap((part) => part.match(/[A-Za-z0-9]+/)?.[0] ?? []);
     return `(${[...texts.map((text) => `contains(fatia || corpo::VARCHAR, '${text}')`), 'true'].join(' AND ')})`;
@@ -190,8 +200,8 @@ const responseVersionsRule = (search: Search, traces: readonly Trace[][]): Table
 };
 
 /**
- * Returns the rules that erase row versions from a silver table's raw copies. Bronze comes last, because it
- * is needed to find the versions in the other copies.
+ * Returns the rules that erase row versions from the tables with raw copies of a silver table's rows. The
+ * bronze table comes last, because it is needed to find the versions in the other tables.
  */
 const rawRules = async (
   search: Search,
@@ -234,8 +244,8 @@ const rawRules = async (
 
 /**
  * Erases the CPF-less versions of the rows that `rule` erases from a silver table. Covers the table and its
- * history, and also its raw copies if neither retains the person. Yields each table's outcome after its
- * commit.
+ * history table and, if neither must retain the person's data, the tables with raw copies of its rows. Yields
+ * each table's outcome after its commit.
  */
 export async function* eraseVersions(
   deps: ErasureDeps,
@@ -246,7 +256,7 @@ export async function* eraseVersions(
   const [current, history] = [tables.get(name), tables.get(`${name}_historico`)];
   if (!current || !history || !name.startsWith('silver.')) return;
   const { metadata } = current.table;
-  // Silver is sorted by its key.
+  // A silver table is sorted by its key, so the sort order gives the key columns.
   const ids = defaultSortOrder(metadata).fields.map((field) => field['source-id']);
   const key = currentSchema(metadata).fields.flatMap((field) =>
     ids.includes(field.id) ? [field.name.toLowerCase()] : [],
@@ -296,8 +306,8 @@ export async function* eraseVersions(
     const table = tables.get(each);
     if (!table) continue;
     const outcome = await eraseTable(deps, each, versions, request);
-    // The search in responses also matches bodies that merely contain the key's text, so leftovers are not
-    // reported.
+    // The search in API responses also matches bodies that merely contain a row key's text, so the rows that
+    // still match are not reported as remaining.
     yield [table, versions.edit ? { ...outcome, left: [] } : outcome];
   }
 }

@@ -10,8 +10,8 @@ export type CatalogEntry = {
   /** The catalog's own version of the entry (Glue: VersionId). Absent where the location itself is compared. */
   readonly version?: string;
   /**
-   * The location that a mirror last published (`mirror.ts`). If it differs from `metadataLocation`, another
-   * engine has committed since.
+   * The metadata location that was last copied to this catalog from the primary one (`mirror.ts`). If it
+   * differs from `metadataLocation`, another engine has committed since.
    */
   readonly published?: string;
 };
@@ -47,7 +47,10 @@ export type Catalog = {
 /** The namespace of the temporary tables that Trino or Athena write to. They are not tables of the lake. */
 export const workNamespace = 'lastro_work';
 
-/** Whether a catalog's entry is a table of the lake. A work table shares files with one, and must never be maintained. */
+/**
+ * Whether a catalog entry is a lake table rather than a temporary table of Trino or Athena. A temporary table
+ * shares files with a lake table, so table maintenance must never run on it.
+ */
 export const isLakeTable = ({ namespace }: TableName): boolean => namespace !== workNamespace;
 
 export const isTableName = (text: string): boolean =>

@@ -66,7 +66,7 @@ export const commitChange = async (
   return {
     snapshotId: snapshot?.['snapshot-id'] ?? staged.snapshotId,
     commitId,
-    // Another process may have committed the same id between our check and our swap.
+    // Another process may have committed the same commit id between our check for it and our catalog update.
     already: snapshot !== undefined && snapshot['snapshot-id'] !== staged.snapshotId,
     table: after,
   };
@@ -83,7 +83,10 @@ export const committedAs = (metadata: TableMetadata, commitId: string): Snapshot
 
 export const removeNothing = async (): Promise<ReadonlySet<string>> => new Set();
 
-/** Commits a replacement. Delete files that apply to no remaining data file leave the table with it. */
+/**
+ * Commits a replacement of files. The same commit removes the delete files that no longer apply to any data
+ * file.
+ */
 export const rewriteFiles = async (
   lake: Lake,
   name: string,
@@ -92,8 +95,8 @@ export const rewriteFiles = async (
   options: CommitOptions,
 ): Promise<Committed> => {
   const sequence = currentSnapshot(basis.metadata)?.['sequence-number'] ?? 0;
-  // The new files keep the basis's sequence number, so that deletes committed meanwhile by another engine
-  // still apply to them.
+  // The new files keep the sequence number of the snapshot that they were computed from (`basis`), so that
+  // deletes committed meanwhile by another engine still apply to them.
   const aged = add.map((file) =>
     file.content === 'data' ? { ...file, dataSequenceNumber: sequence } : file,
   );

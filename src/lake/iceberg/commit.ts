@@ -118,7 +118,8 @@ const writeNext = async (
   ];
   const version = Number(/\/v?(\d+)[^/]*$/.exec(entry.metadataLocation)?.[1] ?? 0) + 1;
   const unread = countRetirable(log, minKept, now);
-  // If this commit is rolled back, the only effect is that the metadata log still names the retired files.
+  // Old metadata files are deleted or shortened before the commit. If it is rolled back, the only effect is
+  // that the metadata log still names them.
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});
   return writeMetadata(deps.store, version, {

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import type { Schema } from './schema/schema.ts';
 
 /**
- * Who may read a table over the API: `lake` is every token with the scope `lake:read`, `admin` is administrators only,
- * and `{ areas }` is tokens of these areas.
+ * Who may read a table over the API: `lake` is every token with the scope `lake:read`, `admin` is
+ * administrators only, and `{ areas }` is tokens of these bank departments (areas).
  */
 export const readersSchema = z.union([
   z.enum(['lake', 'admin']),
@@ -31,7 +31,7 @@ export type TableFacts = {
 export const ownerProperty = 'lastro.owner';
 export const readersProperty = 'lastro.readers';
 
-/** The value of `readersProperty`. */
+/** Formats a table's readers as the value of the table property `readersProperty`. */
 export const formatReaders = (readers: Readers | undefined): string =>
   typeof readers === 'object' ? `areas:${readers.areas.join(',')}` : (readers ?? 'undeclared');
 
@@ -49,7 +49,7 @@ export const declaredReaders = (properties: TableProperties): Readers | 'undecla
 };
 
 const personalColumnSchema = z.strictObject({
-  /** How the column is shown to readers without a grant. */
+  /** How the column is shown to readers who have not been granted access to personal data. */
   shown: z.enum(['masked', 'hidden', 'clear']).default('masked'),
   /**
    * The column has the CPF of the person that the row is about, and `lastro erase` may delete the row, or set its
@@ -60,9 +60,12 @@ const personalColumnSchema = z.strictObject({
   with: z.array(z.string()).readonly().optional(),
   /** A row is not erased until `days` after the date in its column `from`. */
   retain: z.strictObject({ days: z.int().positive(), from: z.string().min(1) }).optional(),
-  /** The legal ground for keeping the data, for the record of processing. */
+  /** The legal basis for keeping the data, shown in the record of personal data processing. */
   ground: z.string().min(1).optional(),
-  /** The field's name in the source's responses, if it is not the column's. In a column of JSON: the CPF's path. */
+  /**
+   * The field's name in the source API's responses, if it differs from the column's name. For a JSON column:
+   * the path of the CPF in the document.
+   */
   field: z.string().min(1).optional(),
 });
 
@@ -78,24 +81,33 @@ export type PersonalColumn = z.output<typeof personalColumnSchema>;
 export const personalProperty = 'lastro.personal';
 
 /**
- * Property prefix, followed by a table's name. A table shared by many writers uses it to declare that it
- * holds raw rows of the named table.
+ * Prefix of a table property whose name ends with another table's name. A table shared by many writers sets
+ * it to declare that it holds raw rows of that other table.
  */
 export const rawRowsProperty = 'lastro.raw-rows-of.';
 
 const sourceLayoutSchema = z.object({
-  /** The stream whose events are the records. */
+  /** The stream that the table's records come from, one per event. */
   stream: z.string().optional(),
   /** The path of the list of records in a response. */
   records: z.string().optional(),
-  /** By column in lower case: its path in a record, or its name in the request's slice. */
+  /**
+   * Keyed by lower-case column name: the column's path in a record (`fields`), or the request parameter that
+   * it comes from (`slices`).
+   */
   fields: z.record(z.string(), z.string()).optional(),
   slices: z.record(z.string(), z.string()).optional(),
-  /** By name in the slice: its path in a record of the parent's response. */
+  /**
+   * For requests made once per record of a parent API response: each request parameter's path in the parent
+   * record, keyed by parameter name.
+   */
   parent: z.record(z.string(), z.string()).optional(),
 });
 
-/** Where a silver table's columns are in bronze, so that an erasure finds them without the pipeline's definition. */
+/**
+ * Where a silver table's columns are found in the bronze table's raw data, so that an erasure can locate them
+ * without the pipeline's definition.
+ */
 export type SourceLayout = z.output<typeof sourceLayoutSchema>;
 
 /** Table property that holds the `SourceLayout` as JSON. */

@@ -22,7 +22,10 @@ export const liveFile = (entry: ManifestEntry): LiveFile => ({
 export const hasLiveFiles = (manifest: ManifestFile): boolean =>
   manifest.addedFiles + manifest.existingFiles > 0;
 
-/** The data and delete files of a snapshot, from the manifests that `wanted` lets through. */
+/**
+ * Returns the data and delete files of a snapshot, reading only the manifests for which `wanted` returns
+ * true.
+ */
 export const liveFiles = async (
   store: Store,
   metadata: TableMetadata,

@@ -243,8 +243,8 @@ export const ancestry = (metadata: TableMetadata, id: string | null | undefined)
 };
 
 /**
- * Table property that lists the snapshots abandoned by rollbacks. Once expired, they would be
- * indistinguishable from expired ancestors.
+ * Table property that lists the snapshots abandoned by rollbacks. Without it, such snapshots could not be
+ * told from the current snapshot's ancestors once they expire.
  */
 export const rolledBackProperty = 'lastro.rolled-back-snapshots';
 

@@ -35,8 +35,8 @@ export const tableAt = (table: Table, name: string | undefined): Table =>
   name === undefined ? table : { ...table, metadata: metadataAt(table.metadata, name) };
 
 /**
- * Applies `next`, which was built on a branch's view of `base`, to that branch only. The table's own current
- * snapshot, schema and history are unchanged.
+ * Applies `next`, metadata that was built from `base` as seen from a branch, to that branch only. The table's
+ * own current snapshot, schema and history are unchanged.
  */
 export const withBranchHead = (
   base: TableMetadata,
@@ -56,7 +56,10 @@ export const withBranchHead = (
   };
 };
 
-/** Builds a change on a branch; without one, on the table itself. @throws Error for a tag, or no such branch */
+/**
+ * Builds a change on the given branch, or on main if no branch is given.
+ * @throws Error if the name is a tag or does not exist
+ */
 export const buildOnBranch = async (
   metadata: TableMetadata,
   branch: string | undefined,

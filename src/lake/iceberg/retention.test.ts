@@ -29,7 +29,8 @@ it('keeps the newest 250 snapshots and the tagged ones once a table has more tha
     7,
     ...Array.from({ length: 250 }, (_, at) => 252 + at),
   ]);
-  // The snapshot log is cut at the last gap, so that time travel stays correct.
+  // The snapshot log keeps only the entries after the last removed snapshot, so that time travel stays
+  // correct.
   expect(kept['snapshot-log'][0]?.['snapshot-id']).toBe('252');
 });
 
@@ -39,7 +40,7 @@ it('keeps up to 25 recently superseded metadata files for readers that may still
     ages.map((seconds) => ({ 'metadata-file': '', 'timestamp-ms': now.getTime() - seconds * 1_000 }));
   const second = Array.from({ length: 20 }, (_, at) => 20 - at);
   expect(countRetirable(log(...second), 20, now)).toBe(0);
-  // The second one was current until half a minute ago.
+  // The second metadata file was current until 20 seconds ago, so it is kept.
   expect(countRetirable(log(9_000, 8_000, ...second), 20, now)).toBe(1);
   expect(countRetirable(log(9_000, 8_000, 7_000), 20, now)).toBe(0);
   expect(countRetirable(log(9_000, 8_000, 7_000), 1, now)).toBe(2);

@@ -38,7 +38,7 @@ export const withoutOldest = (metadata: TableMetadata, now: Date): TableMetadata
   );
 };
 
-/** The metadata with only these snapshots, and their entries in the log and the statistics. */
+/** Returns the metadata with only these snapshots, and only their snapshot log entries and statistics. */
 export const withSnapshots = (metadata: TableMetadata, kept: ReadonlySet<string>): TableMetadata =>
   withoutStaleStatistics({
     ...metadata,
@@ -66,14 +66,19 @@ export const withoutStaleStatistics = (metadata: WithStatistics): TableMetadata 
   return next;
 };
 
-/** Snapshots that a superseded metadata file keeps, besides those that branches and tags name. */
+/**
+ * How many snapshots a superseded metadata file keeps when it is shortened, besides those that branches and
+ * tags refer to.
+ */
 const retiredSnapshots = 20;
 
 /**
- * Handles a metadata file that no reader uses any more. Without a recovery window it is deleted. With one it stays, since
- * a restored catalog may point to it. Each file lists the table's whole history, which for a stream would add up to
- * gigabytes a day, so a long one is replaced by the same state with a short history.
- * @param current the table's present metadata, which shows without a read whether its files are long
+ * Deletes or shortens a metadata file that no reader uses any more. If the lake has no recovery window, the
+ * file is deleted. Otherwise it stays, since a restored catalog may point to it. Each file lists the table's
+ * whole history, which for a streaming table would add up to gigabytes a day, so a long file is rewritten
+ * with the same state and a short history.
+ * @param current the table's present metadata, whose snapshot count shows whether the old file is long
+ * without reading it
  */
 export const retireMetadata = async (
   { store, recovery, clock }: { store: Store; recovery?: RecoveryWindow; clock: () => Date },
@@ -83,7 +88,7 @@ export const retireMetadata = async (
   const key = keyOf(store, location);
   if (key === null) return;
   if (!recovery) return store.remove(key);
-  // Other engines would expect gzip under such a name.
+  // A `.gz` file is not rewritten: the new content would be plain JSON, and other engines would expect gzip.
   if (current.snapshots.length <= 3 * retiredSnapshots || key.includes('.gz')) return;
   const old = await readMetadata(store, location);
   const olderThan = new Date(old['last-updated-ms'] + 1);
@@ -92,8 +97,8 @@ export const retireMetadata = async (
 };
 
 /**
- * Returns the snapshot log after the last removed snapshot, because a log with a gap would give wrong
- * time-travel results.
+ * Returns the snapshot log's entries that follow the last removed snapshot, because a log with a gap would
+ * give wrong time-travel results.
  */
 const keptLog = (metadata: TableMetadata, kept: ReadonlySet<string>): TableMetadata['snapshot-log'] => {
   const log = metadata['snapshot-log'];
@@ -112,7 +117,7 @@ const readable = { ms: 300_000, files: 25 };
  */
 export const countRetirable = (log: TableMetadata['metadata-log'], minKept: number, now: Date): number => {
   const since = now.getTime() - readable.ms;
-  // Each was current until the next one was written.
+  // Each metadata file was current until the next one was written.
   const recent = log.findIndex((_, at) => (log[at + 1]?.['timestamp-ms'] ?? now.getTime()) > since);
   return Math.max(0, Math.min(log.length - minKept, Math.max(recent, log.length - readable.files)));
 };

@@ -18,8 +18,8 @@ import { currentSnapshot, newSnapshotId, type Snapshot, type TableMetadata } fro
 
 export type FileToAdd = DataFile & {
   /**
-   * Set for rows that are older than the commit (compaction, revert), so that later deletes still apply to
-   * them.
+   * Set if the file's rows predate this commit (compaction, revert), so that deletes committed since the rows
+   * were first written still apply to them.
    */
   readonly dataSequenceNumber?: number;
 };
@@ -41,7 +41,7 @@ export type SnapshotChange = {
   readonly remove: ReadonlySet<string>;
   readonly commitId: string;
   readonly summary: Readonly<Record<string, string>>;
-  /** See `CommitOptions`. */
+  /** See `CommitOptions.forgetBounds`. */
   readonly forgetBounds?: boolean;
 };
 
@@ -72,7 +72,7 @@ const writeManifest = async (
     specId,
     content,
     sequenceNumber,
-    // Entries with inherited sequence numbers are accounted for later, by `commitAs`.
+    // Entries that inherit their sequence number are included in this minimum later, by `commitAs`.
     minSequenceNumber: explicit.length === 0 ? sequenceNumber : Math.min(...explicit),
     addedSnapshotId: snapshotId,
     addedFiles: countOf(entries, 'added'),
@@ -143,8 +143,8 @@ export class TableConflictError extends ExpectedError {
 }
 
 /**
- * The metadata of the table with one more snapshot. Writes the manifests and the manifest list that it needs;
- * the base is not changed and nothing is visible yet.
+ * Returns the table's metadata with one more snapshot, and writes that snapshot's manifests and manifest
+ * list. `base` is not modified, and readers see nothing until the commit.
  * @throws TableConflictError when a file to remove is no longer in the table
  */
 export const withSnapshot = async (
@@ -193,7 +193,10 @@ export const withSnapshot = async (
   };
 };
 
-/** Rewrites the manifests that name files to remove: these become deleted entries, the others existing ones. */
+/**
+ * Rewrites the manifests that list files to remove. Those files' entries get the status `deleted`, and the
+ * other entries `existing`.
+ */
 const withoutFiles = async (
   store: Store,
   base: TableMetadata,

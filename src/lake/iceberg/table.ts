@@ -33,8 +33,9 @@ export type Lake = {
    */
   readonly recovery?: RecoveryWindow;
   /**
-   * Keeps earlier releases from starting, before a table gets protection that they would ignore. With `sources`, it does
-   * so only if one of those tables has protection to inherit.
+   * Stops earlier Lastro releases from starting. Call it before a table gets masks or row filters that those
+   * releases would ignore. With `sources`, it acts only if one of those tables has protection for a derived
+   * table to inherit.
    */
   readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
 };
@@ -69,8 +70,8 @@ export type TableDefinition = {
   readonly sortBy?: readonly SortBy[];
   readonly properties?: Readonly<Record<string, string>>;
   /**
-   * The only writer of a table that a user names, such as `pipeline bcb_sgs`: `ensureTable` refuses any other. Omit it for
-   * Lastro's own tables, whose names are fixed.
+   * For a table whose name a user chooses: the only writer allowed, such as `pipeline bcb_sgs`. `ensureTable`
+   * refuses any other writer. Omit it for Lastro's own tables, whose names are fixed.
    */
   readonly owner?: string;
   /** Who may read the table over the API. Default: administrators, unless a policy names the table. */
@@ -91,8 +92,9 @@ export type CommitOptions = {
    */
   readonly branch?: string;
   /**
-   * Drops the column bounds from the entries of removed files, for an erasure, because bounds contain row
-   * values. The change can still be reverted while the files exist, but they can no longer be pruned.
+   * Drops the column bounds from the manifest entries of removed files. Erasures need this, because bounds
+   * contain row values. The change can still be reverted while the files exist, but scans can then no longer
+   * prune those files.
    */
   readonly forgetBounds?: boolean;
   /** Further keys of the snapshot summary, for example `lastro.run`. */
@@ -111,7 +113,7 @@ export type Committed = {
 };
 
 export type Replacement = {
-  /** The table that the files to remove were read from. */
+  /** The table as it was when the files to remove were read. */
   readonly basis: Table;
   readonly remove: readonly LiveFile[];
   readonly add: readonly DataFile[];

@@ -99,7 +99,8 @@ export const createTable = async (
   const metadata = newTableMetadata(definition, `${lake.warehouse}/${folder}`, lake.clock());
   const metadataLocation = await writeMetadata(lake.store, 0, metadata);
   if ((await lake.catalog.swap(parsed, { from: null, to: metadataLocation }, options.tx)) === 'conflict') {
-    // A retried request conflicts with its own entry, which counts as success.
+    // A retried catalog request conflicts with the entry that its first attempt created, which counts as
+    // success.
     const now = await lake.catalog.load(parsed, options.tx);
     if (now?.metadataLocation !== metadataLocation) throw new TableExistsError(parsed);
   }
@@ -295,7 +296,10 @@ export const changeSchema = (
   options: PlainCommit = {},
 ): Promise<Table> => commitMetadata(lake, name, options, (metadata) => evolveSchema(metadata, changes));
 
-/** The table as it will be after these changes, for writing the files of a commit that has them as its `schema`. */
+/**
+ * Returns the table as it will be after these schema changes. Use it to write the data files for a commit
+ * that passes the same changes as its `schema`.
+ */
 export const withSchemaChanges = (table: Table, changes: readonly SchemaChange[]): Table =>
   changes.length === 0 ? table : { ...table, metadata: evolveSchema(table.metadata, changes) };
 

@@ -29,13 +29,13 @@ export type Field = Flow & { readonly alias: string; readonly isShadowed?: boole
  */
 export type Scope = {
   readonly fields: readonly Field[];
-  /** The columns selected so far, which later expressions may name. */
+  /** The select list's columns so far, which later expressions may refer to by name. */
   readonly selected: readonly Flow[];
   readonly outer: Scope | undefined;
   readonly subquery: (node: Node, scope: Scope) => Relation;
-  /** Receives the tables of subqueries. */
+  /** Collects the tables that subqueries read. */
   readonly otherTables: Set<string>;
-  /** Collects the `pins` of each window function's PARTITION BY columns. */
+  /** For each window function, the source columns that equal its PARTITION BY columns (their `pins`). */
   readonly windows: Origin[][];
 };
 
@@ -55,7 +55,10 @@ export const plainField = (expression: unknown, { fields }: Pick<Scope, 'fields'
 /** SQL keywords that DuckDB parses as column references. */
 const keywords = /^(current_(date|time|timestamp)|localtime|localtimestamp)$/;
 
-/** Everything that a name can mean: a column, a member of one, an alias of the select list, or a whole row. */
+/**
+ * Returns everything that a name may refer to: a column, a struct member of a column, an alias in the select
+ * list, or a whole row.
+ */
 const candidates = (path: readonly string[], scope: Scope | undefined): Flow[] => {
   if (!scope) return [];
   const qualified = scope.fields.filter(({ alias, name }) =>
@@ -70,14 +73,17 @@ const candidates = (path: readonly string[], scope: Scope | undefined): Flow[] =
 const lambdaParameters = (left: unknown): string[] =>
   isNode(left) ? [left, ...nodes(left.children)].flatMap((node) => names(node.column_names)) : [];
 
-/** Whether an expression reveals only that values are present or equal, which masks do not conceal anyway. */
+/**
+ * Whether an expression reveals only whether values are null (`IS NULL`, `count`), which masks do not conceal
+ * anyway.
+ */
 const revealsNoValue = (node: Node, scope: Scope): boolean =>
   (node.type === 'OPERATOR_IS_NULL' ||
     node.type === 'OPERATOR_IS_NOT_NULL' ||
     (node.class === 'FUNCTION' && lower(node.function_name) === 'count' && !isNode(node.filter))) &&
   nodes(node.children).every((child) => plainField(child, scope));
 
-/** The schemas of built-in functions. */
+/** The SQL schemas that contain DuckDB's built-in functions. */
 const schemas = /^(system|(system\.)?(main|pg_catalog))$/;
 
 /** The columns that a call such as `cpf.trim()` takes as its first argument. @throws UntraceableError */

@@ -40,13 +40,15 @@ const lineageSchema = z.object({
    * determined after they are dropped.
    */
   guarded: z.array(z.string()).readonly().optional(),
-  /** For an earlier definition: the sequence number of the last snapshot that it produced. */
+  /**
+   * For an earlier definition of the SQL model: the sequence number of the last snapshot that it produced.
+   */
   through: z.number().optional(),
 });
 
 /**
- * Describes which source data a model's rows reveal. It is independent of the policies, which may change
- * after the build.
+ * Describes which source data a SQL model's rows reveal. It is independent of the access policies, which may
+ * change after the model is built.
  */
 export type Lineage = z.output<typeof lineageSchema>;
 
@@ -58,9 +60,15 @@ export const unknownLineage = (tables: readonly string[], unknown: string): Line
   unknown,
 });
 
-/** A JSON list: the lineage of the current definition, then those of earlier ones that still have snapshots. */
+/**
+ * Table property with a JSON list: the lineage of the SQL model's current definition, then the lineages of
+ * earlier definitions that still have snapshots.
+ */
 export const lineageProperty = 'lastro.lineage';
-/** The reason why a model does not inherit from its sources. */
+/**
+ * Table property with the reason why a SQL model does not inherit the masks and row filters of its source
+ * tables.
+ */
 export const declassifiedProperty = 'lastro.declassified';
 
 /**

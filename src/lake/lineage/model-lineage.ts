@@ -73,8 +73,8 @@ const traceModel = async (
 };
 
 /**
- * The lineage of a model that has just run.
- * @param result the names of its columns, and the tables behind everything that it reads
+ * Returns the lineage of a SQL model that has just run.
+ * @param result the model's column names, and the tables that it reads directly or through views
  */
 export const modelLineage = async (
   deps: Deps,
@@ -97,8 +97,8 @@ export const modelLineage = async (
 };
 
 /**
- * The properties that record a lineage, or undefined if the table has it already.
- * @param through the sequence number of the last snapshot that the previous definition produced
+ * Returns the table properties that record a lineage, or undefined if the table already records it.
+ * @param through the sequence number of the last snapshot that the model's previous definition produced
  */
 export const lineageProperties = (
   { metadata }: Table,

@@ -46,13 +46,19 @@ const addConditions = ({ trace }: Place, origins: readonly Origin[]): void => {
   for (const origin of origins) trace.conditions.add(origin);
 };
 
-/** The pins that survive the windows and subqueries of a scope, which read other rows. */
+/**
+ * Filters a column's `pins` (source columns equal to it in every contributing row) to those that still hold
+ * after the scope's window functions and subqueries, which read other rows.
+ */
 const survivingPins = (pins: readonly Origin[], { otherTables, windows }: Scope): Origin[] =>
   pins.filter(
     (pin) => !otherTables.has(parseOrigin(pin).table) && windows.every((window) => window.includes(pin)),
   );
 
-/** The pins of a column whose value is in both relations. A table that both read must be pinned in both. */
+/**
+ * Merges the `pins` (source columns equal to it in every contributing row) of a column whose value is in both
+ * relations. If both relations read a table, a column of that table is kept only if both list it.
+ */
 const sharedPins = (
   [a, aTables]: readonly [readonly Origin[], ReadonlySet<string>],
   [b, bTables]: readonly [readonly Origin[], ReadonlySet<string>],
@@ -227,7 +233,10 @@ const finish = (node: Node, scope: Scope, tables: Iterable<string>, place: Place
   };
 };
 
-/** Aggregation needs no rule: a plain column of an aggregate query is a group key, and so keeps its pins. */
+/**
+ * Aggregation needs no special handling: a plain column of an aggregate query is a group key, so it still
+ * equals the same source columns (`pins`) in every contributing row.
+ */
 const selectRelation = (node: Node, place: Place): Relation => {
   const { fields, tables, mayShift = false } = fromOf(node.from_table, place);
   const selected: Flow[] = [];

@@ -79,7 +79,7 @@ describe('branches', () => {
     const first = await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)", options);
     const again = await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)", options);
     expect([first.already, again.already]).toEqual([false, true]);
-    // Main can reuse the commit id, because the branch is not part of its history.
+    // Main can reuse the commit id, because the branch's commits are not in main's history.
     expect(
       (await desk.write(name, "(SELECT 11::BIGINT AS id, 'B' AS area)", { commitId: 'c1' })).already,
     ).toBe(false);

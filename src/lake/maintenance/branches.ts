@@ -70,7 +70,8 @@ export const createBranch = async (
     );
   });
   const table = tableAt(toTable(parsed, done), branch);
-  // The table's sort order may name a field that the branch has replaced.
+  // Return the table as unsorted if the branch replaces its columns, because the sort order may refer to a
+  // replaced field.
   return schema.some((change) => 'columns' in change)
     ? { ...table, metadata: { ...table.metadata, 'default-sort-order-id': 0 } }
     : table;

@@ -21,7 +21,10 @@ import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } f
 
 export type RewriteDeps = WriterDeps & { readonly lake: Lake; readonly files: FileCache };
 
-/** For a writer that holds a lease: its commits are refused once the lease has passed to someone else. */
+/**
+ * Dependencies of a writer that holds a lease. Its commits are refused once another process has taken the
+ * lease over.
+ */
 export type FencedDeps = RewriteDeps & { readonly pool: Pool; readonly fence: Fence | 'none' };
 
 export type Deleted = { readonly rows: number; readonly files: number; readonly committed: Committed | null };
@@ -49,7 +52,7 @@ export const deleteRows = (
     const remove: ScanFile[] = [];
     const add: DataFile[] = [];
     let rows = 0;
-    // File by file, so that one large delete needs the space of one file.
+    // Rewrite one file at a time, so that even a large delete needs working space for only one file.
     for (const file of plan.files) {
       const stored = await countMatches(deps, plan, { ...file, deletes: [] }, condition);
       if (stored.hit === 0) continue;
@@ -93,7 +96,7 @@ export type CompactOptions = WriteOptions &
     /** Called before the commit with the removed and added files. If it throws, nothing is committed. */
     readonly check?: (remove: readonly DataFile[], add: readonly DataFile[]) => Promise<void>;
     readonly signal?: AbortSignal | undefined;
-    /** Called after each partition, for a progress line. */
+    /** Called after each partition, to report progress. */
     readonly onProgress?: (done: { partitions: number; files: number }) => void;
   };
 
@@ -121,7 +124,8 @@ export const compactTable = (
     const plan = await planFiles(deps.lake, basis);
     const groups = compactionGroups(plan, options);
     const { cluster } = deps.lake;
-    // The cluster controls its own file layout, so explicit file or row group sizes require DuckDB.
+    // The remote engine (Trino or Athena) chooses its own file layout, so explicit file or row group sizes
+    // require DuckDB.
     const isRemote =
       cluster &&
       options.targetFileBytes === undefined &&
@@ -131,7 +135,8 @@ export const compactTable = (
     const add: DataFile[] = [];
     for (const [at, group] of groups.entries()) {
       options.signal?.throwIfAborted();
-      // Files of an older partitioning may fill more buckets than one statement of the cluster can write.
+      // Files of an older partition spec are rewritten locally if their rows could fill more bucket
+      // partitions than one Trino or Athena statement can write.
       const remote = hasPartitionKeys(basis) || !group.some(isOfOlderSpec(basis)) ? work : undefined;
       for (const files of batchesOf(group, remote ? Number.POSITIVE_INFINITY : maxBatchBytes)) {
         const written = remote
@@ -203,7 +208,10 @@ const compactionGroups = (
   );
 };
 
-/** Compressed bytes that are rewritten at once: this bounds the spill and the local copies of a large partition. */
+/**
+ * Maximum compressed bytes to rewrite in one batch. This limits the disk space that a large partition needs
+ * for spilling and for local file copies.
+ */
 const maxBatchBytes = 512 * 1024 * 1024;
 
 const maxBatchFiles = 1_000;

@@ -102,7 +102,7 @@ describe('expiring snapshots', () => {
       olderThan: new Date(Date.now() + 1000),
       keepLast: 2,
     });
-    // Two data files, the lists and manifests of the first two snapshots.
+    // Expiry deletes two data files, and the manifest lists and manifests of the first two snapshots.
     expect(done.snapshots).toBe(2);
     const after = await keys();
     expect(before.length - after.length).toBeGreaterThanOrEqual(done.files - 1);

@@ -24,15 +24,21 @@ import {
   requireCurrentCatalog,
 } from './expired-files.ts';
 
-/** `files` were deleted. `retained` more stay for the recovery window; the field is absent if the lake has none. */
+/**
+ * `files`: how many files were deleted. `retained`: how many unreferenced files are kept for the recovery
+ * window; absent if the lake has no such window.
+ */
 export type Expired = { readonly snapshots: number; readonly files: number; readonly retained?: number };
 
 /**
- * Expires old snapshots, and deletes or releases the files that no kept one reaches. The current snapshot, branches and
- * tags stay with their own retention, except those older than their `max-ref-age-ms`.
+ * Expires old snapshots, and deletes the files that no remaining snapshot refers to, at once or after the
+ * recovery window. The current snapshot stays. Branches and tags follow their own retention settings, and are
+ * removed once older than their `max-ref-age-ms`.
  *
- * Commit ids are found only in kept snapshots, so keep them for longer than any job may take to retry.
- * @throws DatabaseBehindError @throws Error as `removeSnapshots`
+ * A repeated commit id is recognised only while its snapshot exists, so keep snapshots for longer than any
+ * job may take to retry.
+ * @throws DatabaseBehindError
+ * @throws Error as `removeSnapshots`
  */
 export const expireSnapshots = async (lake: Lake, name: string, options: ExpireOptions): Promise<Expired> => {
   await requireCurrentCatalog(lake);
@@ -46,9 +52,9 @@ export const expireSnapshots = async (lake: Lake, name: string, options: ExpireO
 };
 
 /**
- * Commits metadata with fewer snapshots. The files that only the others reach are deleted or, if the lake has a recovery
- * window, released for `removeOrphans` to delete later. The metadata comes first: a crash in between leaves orphan files,
- * never a table without its files.
+ * Commits metadata with fewer snapshots. Files that only the removed snapshots refer to are deleted or, if
+ * the lake has a recovery window, recorded for `removeOrphans` to delete later. The metadata is committed
+ * first: a crash in between leaves orphan files, never a table without its files.
  * @param build returns the metadata without the snapshots, or null if there are none to remove
  * @throws Error if another table shares this one's folder, and perhaps its files; nothing is changed then
  */
@@ -81,13 +87,15 @@ export const removeSnapshots = async (
     await deleteFiles(lake, folder, keys);
     return { snapshots: gone.length, files: keys.length };
   }
-  await releaseFiles(lake, folder, keys);
-  return { snapshots: gone.length, files: 0, retained: keys.length };
+  // Files outside the table's folder, which another engine may have added, are not Lastro's to delete.
+  const own = keys.filter((key) => key.startsWith(folder));
+  await releaseFiles(lake, folder, own);
+  return { snapshots: gone.length, files: 0, retained: own.length };
 };
 
 /**
- * Every file that the snapshots need, deleted entries left out: lists, manifests, data and delete files. A manifest that
- * many of them share is read once.
+ * Returns every file that the snapshots need: manifest lists, manifests, data files and delete files, except
+ * those marked as deleted. A manifest shared by several snapshots is read once.
  */
 const reachable = async (
   lake: Lake,
@@ -135,9 +143,11 @@ export type Orphans = {
 const hour = 3_600_000;
 
 /**
- * Removes the files in the table's folder that nothing refers to: those of expired snapshots, failed commits and killed
- * processes. If the lake has a recovery window, a file is first released, and deleted only after that window.
- * @throws DatabaseBehindError @throws Error as `listUnreferenced`
+ * Removes the files in the table's folder that nothing refers to: those of expired snapshots, failed commits
+ * and killed processes. If the lake has a recovery window, a file is first recorded as unreferenced, and
+ * deleted only after that window.
+ * @throws DatabaseBehindError
+ * @throws Error as `listUnreferenced`
  */
 export const removeOrphans = async (
   lake: Lake,
@@ -171,15 +181,18 @@ export const removeOrphans = async (
   };
 };
 
-/** `new`: it may belong to a commit in progress. `released`: within the recovery window. `due`: past it. */
+/**
+ * An unreferenced file. `new`: not yet recorded as unreferenced, so it may belong to a commit in progress.
+ * `released`: recorded, and within the recovery window. `due`: past that window.
+ */
 export type UnreferencedFile = StoredObject & { readonly state: 'new' | 'released' | 'due' };
 
 /**
- * Lists the files in the table's folder that no kept snapshot, metadata history or statistics entry reaches. `stale` are
- * released files that are gone or in use again.
+ * Lists the files in the table's folder that no remaining snapshot, metadata log entry or statistics entry
+ * refers to. `stale` lists files that are recorded as unreferenced but are gone or in use again.
  *
- * The folder is listed before the metadata is loaded, so a file committed in between counts as live, and one written in
- * between is not listed.
+ * The folder is listed before the metadata is loaded, so a file committed in between counts as live, and a
+ * file written in between is not listed.
  * @throws DatabaseBehindError
  * @throws Error if any of the table's metadata cannot be read, or another table lies in the folder
  */
@@ -243,8 +256,9 @@ const requireOwnFolder = async (lake: Lake, metadata: TableMetadata, own: string
 };
 
 /**
- * Deletes the files of a table that `dropTable` returned or, if the lake has a recovery window, releases them.
- * @throws Error if a table of the catalog lies in the folder, for example this one, registered again
+ * Deletes the files of a table that `dropTable` returned or, if the lake has a recovery window, records them
+ * for deletion after that window.
+ * @throws Error if a table of the catalog lies in the folder, for example the same table registered again
  */
 export const purgeDroppedTable = async (lake: Lake, dropped: Table): Promise<{ files: number }> => {
   await requireOwnFolder(lake, dropped.metadata, '');

@@ -4,8 +4,9 @@ import { keyOf } from '../iceberg/io.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
 
-// A file that no table refers to any more is released: recorded with the time, and deleted when the recovery window has
-// passed. The records are in the catalog's database, so a restore takes them back together with the catalog.
+// A file that no table refers to any more is "released": it is recorded with the current time, and deleted
+// once the recovery window has passed. The records are in the catalog's database, so a restore rolls them
+// back together with the catalog.
 
 const keysAtOnce = 10_000;
 
@@ -24,7 +25,10 @@ export const releaseFiles = async (lake: Lake, folder: string, keys: readonly st
   );
 };
 
-/** The released files in a folder, each with whether its recovery window has passed. */
+/**
+ * Returns the files in a folder that are recorded as unreferenced, each with whether its recovery window has
+ * passed.
+ */
 export const releasedFiles = async (lake: Lake, folder: string): Promise<Map<string, { isDue: boolean }>> => {
   if (!lake.recovery) return new Map();
   const { rows } = await lake.recovery.db.query<{ name: string; isDue: boolean }>(
@@ -65,7 +69,10 @@ const metadataKeys = async (lake: Lake): Promise<string[]> => {
   return entries.flatMap((entry) => (entry && keyOf(lake.store, entry.metadataLocation)) ?? []);
 };
 
-/** The folders with released files that no table of the catalog lies in, each with the end of its recovery window. */
+/**
+ * Returns the folders that contain files recorded as unreferenced but no table of the catalog, each with the
+ * end of its recovery window.
+ */
 export const droppedFolders = async (lake: Lake): Promise<{ folder: string; until: Date }[]> => {
   if (!lake.recovery) return [];
   const { db, windowMs } = lake.recovery;
@@ -78,7 +85,9 @@ export const droppedFolders = async (lake: Lake): Promise<{ folder: string; unti
     .map(({ folder, since }) => ({ folder, until: new Date(since.getTime() + windowMs) }));
 };
 
-/** Deletes the released files of dropped tables whose recovery window has passed; returns how many. */
+/**
+ * Deletes the files of dropped tables whose recovery window has passed, and returns how many were deleted.
+ */
 export const removeDroppedFiles = async (lake: Lake): Promise<number> => {
   let removed = 0;
   for (const { folder } of await droppedFolders(lake)) {
@@ -89,12 +98,13 @@ export const removeDroppedFiles = async (lake: Lake): Promise<number> => {
   return removed;
 };
 
-/** A folder as `createTable` names it. */
+/** Matches a table folder's name as `createTable` generates it. */
 const tableFolder = /^warehouse\/[^/]+\/[^/]+-[0-9a-f]{8}\//;
 
 /**
- * After a restore: releases the files of tables that were created after `since` and that the catalog does not have, and
- * returns their folders. They are deleted after the recovery window, like the files of all other commits that were undone.
+ * After a database restore, records as unreferenced the files of tables that were created after `since` and
+ * are missing from the catalog, and returns their folders. The files are deleted after the recovery window,
+ * like those of all other commits that the restore undid.
  */
 export const releaseUndoneTables = async (
   lake: Lake,
@@ -115,7 +125,10 @@ export const releaseUndoneTables = async (
   return undone.map(([folder]) => folder);
 };
 
-/** After a restore: starts the recovery window of every released file again, because the abandoned history may need it. */
+/**
+ * After a database restore, restarts the recovery window of every unreferenced file, because the commits that
+ * the restore undid may refer to it and could be restored in turn.
+ */
 export const restartRecoveryWindow = async (lake: Lake): Promise<void> => {
   await lake.recovery?.db.query('UPDATE lake_unreferenced_files SET since = $1 WHERE since < $1', [
     lake.clock(),

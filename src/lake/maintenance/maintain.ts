@@ -29,8 +29,8 @@ const minFilesToCompact = 8;
 const maxDeletedShare = 0.05;
 
 /**
- * The table property that marks tables whose small files may be compacted at any time. Other tables have an owner that
- * tracks their files (the archive's receipts) and compacts them itself.
+ * The table property that marks tables whose small files may be compacted at any time. Other tables have a
+ * writer, such as the order archive, that keeps track of their files and compacts them itself.
  */
 export const autoCompactionProperty = 'lastro.join-small-files';
 

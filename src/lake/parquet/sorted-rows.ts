@@ -9,7 +9,7 @@ export type StagedRows = {
   readonly rows: number;
   /** Estimated in-memory size of the rows, in bytes. */
   readonly bytes: number;
-  /** SQL for one row's share of `bytes`. */
+  /** A SQL expression for one row's estimated in-memory size, in bytes. */
   readonly width: string;
 };
 
@@ -31,8 +31,8 @@ const widthSql = (fields: readonly Field[]): string => {
 const tableName = (purpose: string): string => `${purpose}_${randomUUID().replaceAll('-', '')}`;
 
 /**
- * Runs a query into a table, which can spill. That separates the query's own joins and sorts from those of the writer:
- * together they would compete for the same memory.
+ * Runs a query into a temporary table, which can spill to disk. The query's joins and sorts then finish
+ * before the Parquet writer's sort starts, so they do not compete for memory.
  */
 export const stageRows = async (
   connection: DuckDBConnection,
@@ -50,8 +50,9 @@ export const stageRows = async (
 export type SortKey = { readonly sql: string; readonly direction: string };
 
 /**
- * Returns the rows in a table whose `rowid` follows `order`. DuckDB 1.5 runs out of memory when it sorts wide rows on disk,
- * so only the sort keys are sorted as a whole. They cut the rows into ranges of `pieceBytes`, each sorted in memory.
+ * Copies the rows into a new table whose `rowid` follows `order`. DuckDB 1.5 runs out of memory when it sorts
+ * wide rows on disk, so only the sort keys are sorted as a whole. The sorted keys divide the rows into pieces
+ * of about `pieceBytes`, and each piece is sorted in memory.
  */
 export const sortRows = async (
   connection: DuckDBConnection,
@@ -77,7 +78,8 @@ export const sortRows = async (
       `SELECT piece, min(id) AS first, max(id) AS last FROM ${places} GROUP BY piece ORDER BY piece`,
     );
     for (const { piece, first, last } of pieces) {
-      // Rows that arrive nearly in order are read about once: the range skips the row groups of other pieces.
+      // The `rowid` range lets DuckDB skip row groups that hold only other pieces of the sort, so nearly
+      // sorted input is read only about once.
       await connection.run(
         `INSERT INTO ${table} SELECT * FROM ${staged.table}
          WHERE rowid BETWEEN ${first} AND ${last} AND rowid IN (SELECT id FROM ${places} WHERE piece = ${piece}) ${orderBy}`,

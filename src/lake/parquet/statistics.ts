@@ -83,7 +83,7 @@ export const footerStats = (schema: Schema, bytes: Uint8Array, path: string): Fi
     nanCounts: new Map(),
     lowerBounds: new Map(),
     upperBounds: new Map(),
-    // A row group begins with its first column.
+    // A row group's offset is that of its first column's first page.
     splitOffsets: groups.map(([first]) => Number(first?.field_11 ?? first?.field_9)),
   };
   for (const [at, field] of leafFields(footer.field_2, schema, path).entries())

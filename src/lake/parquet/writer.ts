@@ -127,7 +127,8 @@ export const writeDataFiles = async (
       ...columns.map((_, at) => ({ sql: quoteName(keyName(at)), direction: 'asc' })),
       ...sortSql(table),
     ];
-    // A sort needs about three times its input, and the staged rows stay in memory as far as they fit.
+    // Sort a sixth of the memory limit at a time: a sort needs about three times its input, and DuckDB also
+    // keeps as many of the staged rows in memory as fit.
     const sorted = await sortRows(connection, staged, order, session.memoryBytes / 6);
     const fileDeps = { lake: deps.lake, session: { ...session, connection, folder: temporary.path } };
     const files: DataFile[] = [];
@@ -219,7 +220,7 @@ const requireSafeCast = (field: Field, given: string): void => {
   }
 };
 
-/** A partition's rows among the sorted ones: `rows` of them, from `rowid` `first` on. */
+/** A partition's range in the table of sorted rows: `rows` consecutive rows, starting at `rowid` `first`. */
 type Partition = { values: PartitionValue[]; first: number; rows: number; bytes: number };
 
 const partitionRanges = async (
@@ -288,7 +289,7 @@ const writePartition = async (
   };
   let pieces = 1;
   if (bytes > target) {
-    // One row group shows how well the rows compress.
+    // Write one row group as a sample, to estimate how well the rows compress.
     const sampleRows = Math.min(rows, rowGroupSize);
     const { size } = await stat(await copy(0, sampleRows));
     pieces = Math.min(rows, Math.max(1, Math.round((size * rows) / sampleRows / target)));

@@ -125,8 +125,8 @@ const onlyRow = (rows: readonly AccessRow[]): AccessRow => {
 };
 
 /**
- * Lists access requests, newest first: everyone's for an administrator of all areas, otherwise the caller's
- * own.
+ * Lists access requests, newest first: everyone's for an administrator of all bank departments (areas),
+ * otherwise the caller's own.
  */
 export const listAccess = async (
   { db, clock }: Pick<AccessDeps, 'db' | 'clock'>,
@@ -148,8 +148,9 @@ const decisions = {
 export type AccessDecision = keyof typeof decisions;
 
 /**
- * Grants, denies or revokes an access request. Requesters cannot grant their own. A grant applies in all the
- * holder's present and future areas, so only an administrator of all areas may decide.
+ * Grants, denies or revokes an access request. Requesters cannot grant their own. A grant applies in every
+ * bank department (area) that its holder belongs to, now or later, so only an administrator of all
+ * departments may decide.
  * @throws Problem `not-found`, `second-person-required`, or `conflict` if it was already decided
  */
 export const decideAccess = async (

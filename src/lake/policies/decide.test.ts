@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 type Entries = Record<string, Partial<PolicyEntry>>;
 
-/** Decides a table's policy under an operator's file with these entries. */
+/** Returns a table's effective policy, given an operator's policy file with these entries. */
 const policyOf = (name: string, entries: Entries, tables: Record<string, TableFacts>) => {
   const listed = Object.entries<Partial<PolicyEntry>>({
     'silver.*': {},
@@ -111,7 +111,10 @@ describe('a history, quarantine or bronze table', () => {
 });
 
 describe('a model whose source has changed since it was built', () => {
-  /** Decides a model whose column `x` copies a column of `source`. */
+  /**
+   * Returns the readers of a SQL model, and the protection of its column `x`, which copies the source column
+   * `origin`.
+   */
   const copyOf = (
     origin: string,
     entries: Entries,

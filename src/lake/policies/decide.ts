@@ -25,7 +25,10 @@ import {
   type TablePolicy,
 } from './table-policy.ts';
 
-/** Table facts by name. Must include every existing table that the table being decided is derived from. */
+/**
+ * Each table's schema and properties, by name. Must include every existing table from which the table whose
+ * policy is being decided is derived.
+ */
 export type KnownTables = ReadonlyMap<string, TableFacts>;
 
 /** `all`: the reader can reach older snapshots, which an earlier definition of a model may have produced. */
@@ -40,7 +43,9 @@ export const factsOf = ({ metadata }: Table, versions: Versions = 'current'): Ta
       : (currentSnapshot(metadata)?.['sequence-number'] ?? Infinity),
 });
 
-/** The lineages of the definitions that produced the readable rows of a model. */
+/**
+ * Returns the lineage of each definition of a SQL model that produced a snapshot that the reader can reach.
+ */
 export const lineagesOf = (
   policies: Policies,
   name: string,
@@ -63,7 +68,10 @@ export const sourcesOf = (policies: Policies, name: string, facts: TableFacts): 
 type Source = { readonly policy: TablePolicy; readonly facts: TableFacts | undefined };
 type Sources = ReadonlyMap<string, Source>;
 
-/** An entry such as `silver.*` may name columns that a table does not have. */
+/**
+ * Whether a source table has a masked or hidden column. Its schema is checked, because a wildcard policy
+ * entry such as `silver.*` may name columns that the table lacks.
+ */
 const isMaskedSource = ({ policy, facts }: Source): boolean =>
   facts ? facts.schema.fields.some(({ name }) => protectionOf(policy, name)) : hasMasks(policy);
 
@@ -150,11 +158,13 @@ const shownOf = (sources: Sources, origin: Origin): Shown | undefined => {
 const named = (origin: Origin): string => origin.replace(':', '.');
 
 /**
- * Returns the reason why the sources' masks cannot be inherited column by column, or undefined if they can.
+ * Returns the reason why a SQL model cannot inherit its source tables' masks column by column, or undefined
+ * if it can.
  */
 const whyNotMaskable = (lineage: Lineage, sources: Sources): string | undefined => {
   for (const [table, { policy, facts }] of sources) {
-    // Without the table's columns and properties, the protection that it inherited cannot be worked out.
+    // A dropped source table's columns and properties are gone, so the protection that it had cannot be
+    // determined.
     if (!facts && (lineage.guarded?.includes(table) || hasMasks(policy) || sideTableOf(table, {})))
       return `its source ${table} no longer exists`;
     if (policy.isRaw) return `it reads the raw rows in ${table}`;
@@ -179,7 +189,8 @@ const inheritMasks = (
 ): TablePolicy => {
   const why = whyNotMaskable(lineage, sources);
   const hidden = { shown: 'hidden' } as const;
-  // All columns are hidden, because even administrators need a grant to see them in the source.
+  // If the masks cannot be inherited, hide all columns: even administrators need an access grant to see
+  // personal columns in the source table.
   if (why)
     return close(
       withPersonal(
@@ -203,7 +214,7 @@ const inheritMasks = (
     const { table, column } = parseOrigin(origin);
     return sources.get(table)?.policy.personal.has(column) === true;
   };
-  // A personal column that is shown in clear stays personal, so that its reads are audited.
+  // A copy of an unmasked personal column still counts as personal, so that reads of it are audited.
   const clear = lineage.columns.filter(({ copies, uses }) => [...copies, ...uses].some(isPersonal));
   const columns = [...clear.map(({ name }) => ({ name, shown: 'clear' as const })), ...inherited].map(
     ({ name, shown }) => [name, { shown }] as const,
@@ -236,7 +247,10 @@ const inheritFilter = (policy: TablePolicy, lineage: Lineage, sources: Sources):
   return close(policy, `rows are filtered by ${listed}, and ${why}`);
 };
 
-/** A grant on a model must be for a purpose that all of its masked sources allow. */
+/**
+ * Access to a SQL model's personal columns may be granted only for a purpose that all of its masked source
+ * tables allow.
+ */
 const inheritPurposes = (policy: TablePolicy, sources: Sources): TablePolicy => {
   const allowed = [...sources.values()].flatMap((each) =>
     isMaskedSource(each) ? [each.policy.purposes] : [],
@@ -289,7 +303,7 @@ export const loadPolicy = async (
   find: (name: string) => Promise<TableFacts | null>,
 ): Promise<TablePolicy> => {
   const known = new Map([[table, facts]]);
-  // A Map's iterator also visits what is added meanwhile.
+  // A Map's iterator also visits entries added during the loop, so this reaches indirect source tables too.
   for (const [name, each] of known) {
     for (const source of sourcesOf(policies, name, each).filter((other) => !known.has(other))) {
       const found = await find(source);

@@ -36,7 +36,10 @@ const withPolicies = (policies: Policies, tables: readonly GovernedTable[]) => {
   });
 };
 
-/** User groups that the Trino rules refer to. Readers of an area's rows are in the group `area-<id>`. */
+/**
+ * User groups that the Trino rules refer to. Users who may read the rows of a bank department (area) are in
+ * the group `area-<id>`.
+ */
 const groups = { administrators: 'lastro-admin', readers: 'lastro-lake', allAreas: 'areas-all' };
 
 /**
@@ -87,7 +90,10 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 const areaFilter = (column: string): string =>
   `contains(current_groups(), '${groups.allAreas}') OR contains(current_groups(), 'area-' || ${quoted(column)})`;
 
-/** Other areas see no rows. A rule can require only one group, and that is the readers' group. */
+/**
+ * Returns a row filter that hides all rows from users outside these bank departments (areas). A filter is
+ * needed because a Trino rule can require only one group, which is already the group of all lake readers.
+ */
 const memberFilter = (areas: readonly string[]): string =>
   [groups.allAreas, ...areas.map((id) => `area-${id}`)]
     .map((group) => `contains(current_groups(), ${textLiteral(group)})`)
@@ -99,7 +105,8 @@ const memberFilter = (areas: readonly string[]): string =>
  */
 const trinoMasks = (policy: TablePolicy, current: Schema, snapshotSchemas: readonly Schema[]) => {
   const masks = new Map<string, string>();
-  // A load widens a column by replacing it with one of the same name, whose protection then applies.
+  // A file load widens a column by replacing it with a new column of the same name. The new column's
+  // protection then applies to that name.
   const isReplaced = ({ id, name }: Field): boolean =>
     !current.fields.some((field) => field.id === id) && current.fields.some((field) => field.name === name);
   for (const schema of [current, ...snapshotSchemas]) {
@@ -130,8 +137,9 @@ const maskedText = (value: string): string => {
 };
 
 /**
- * The policies as data cells filters of AWS Lake Formation, one for each table and area, in the form of
- * `aws lakeformation create-data-cells-filter --cli-input-json`. Lake Formation can't mask: personal columns are left out.
+ * Converts the policies to AWS Lake Formation data cells filters, one for each table and bank department
+ * (area), as input for `aws lakeformation create-data-cells-filter --cli-input-json`. Lake Formation cannot
+ * mask, so personal columns are left out.
  * Source: https://docs.aws.amazon.com/lake-formation/latest/APIReference/API_CreateDataCellsFilter.html
  */
 export const lakeFormationFilters = (

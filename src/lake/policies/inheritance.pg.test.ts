@@ -262,7 +262,10 @@ it('personal columns read through a PIVOT are audited', async () => {
   expect(reads).toMatchObject([{ columns: ['requisitante_id'] }]);
 });
 
-/** Fills `silver.NAME` by a load, or by two runs of a pipeline that leave history, changes and a rejected row. */
+/**
+ * Fills `silver.<name>` with a file load, or with two pipeline runs that leave rows in its history, change
+ * and quarantine tables.
+ */
 const fill = async (writer: 'load' | 'pipeline', name: string, personal: Record<string, PersonalColumn>) => {
   const { lake, folder, database } = fixture;
   const rows = Object.entries(cpfs).map(([area, cpf], at) => ({ id: `ord_${at + 1}`, area, cpf }));
@@ -292,7 +295,9 @@ const fill = async (writer: 'load' | 'pipeline', name: string, personal: Record<
 };
 
 describe('random chains of loads, pipelines, models, views and policy files', () => {
-  /** Each step reads `$t`, and has the columns id, area and cpf again. */
+  /**
+   * Each query reads the previous table in the chain (`$t`), and returns the columns id, area and cpf again.
+   */
   const steps = [
     'SELECT * FROM $t',
     'SELECT id, area, reverse(cpf) AS cpf FROM $t',
@@ -345,7 +350,7 @@ describe('random chains of loads, pipelines, models, views and policy files', ()
           names.push(name);
           source = name;
         }
-        // The file is written last: it applies to models that were built before it.
+        // The policy file is written last, to check that it also applies to models that were built before it.
         const entry = {
           about: '',
           ...(declaredIn === 'file' && { personal }),
@@ -358,7 +363,8 @@ describe('random chains of loads, pipelines, models, views and policy files', ()
           if (rows !== 'refused' && rows.length > 0) open++;
           for (const secret of [...secrets, ...(isFiltered ? ['ord_1', '982.247'] : [])])
             expect(JSON.stringify(rows), name).not.toContain(secret);
-          // The REST catalog serves whole files of the tables without masks and filters.
+          // The REST catalog exposes the raw files of tables that have no masks or row filter, so those files
+          // must hold no more rows than the query returned.
           const table = await loadTable(fixture.lake, name).catch(() => null);
           const policy = table && (await policyOfTable(fixture.lake, policies, table, 'all'));
           if (policy && mayRead(policy, token('CRD02')) && !hasMasks(policy) && policy.area === undefined)

@@ -10,13 +10,13 @@ import type { Schema } from '../iceberg/schema/schema.ts';
 
 const entrySchema = z.strictObject({
   about: z.string(),
-  /** Where the rows come from. */
+  /** A description of where the table's rows come from. */
   source: z.string().default(''),
   /** Who may read the table. If absent, the table keeps its declared or built-in readers. */
   readers: z.enum(['lake', 'admin']).optional(),
   /**
-   * The column with each row's area id. A reader sees only the rows of their own areas; if absent, everyone
-   * sees all rows.
+   * The column with the id of each row's bank department (area). If set, a reader sees only the rows of their
+   * own departments; otherwise everyone sees all rows.
    */
   area: z.string().optional(),
   personal: personalSchema.default({}),
@@ -44,7 +44,7 @@ export type PolicyEntry = z.output<typeof entrySchema>;
 type PolicyFile = z.output<typeof policiesSchema>;
 
 export type Policies = PolicyFile & {
-  /** The readers of a table that declares none. */
+  /** Who may read a table whose definition declares no readers. */
   readonly defaultReaders: 'admin' | 'lake';
   /** The built-in policies. Set only if these policies come from an operator's file. */
   readonly builtIn?: PolicyFile;
@@ -88,28 +88,32 @@ export const configuredPolicies = async (
 /** The tables that Lastro writes itself. No pipeline, model or load may use their names. */
 export const builtInTables = openOnce(async () => new Set(Object.keys((await readPolicies()).tables)));
 
-/** The names of the entries that can apply to a table, most specific first. */
+/** Returns the names of the policy entries that can apply to a table, most specific first. */
 const entryNames = (table: string): string[] => {
   const parts = table.split('.');
   return [table, ...parts.slice(1).map((_, at) => `${parts.slice(0, -1 - at).join('.')}.*`), '*'];
 };
 
-/** The entries of a file that match a table, most specific first. The last one is `*`. */
+/** Returns the entries of a policy file that match a table, most specific first. The last one is `*`. */
 export const entriesOf = ({ tables }: PolicyFile, table: string): [name: string, PolicyEntry][] =>
   entryNames(table).flatMap((name) => {
     const entry = tables[name];
     return entry ? [[name, entry]] : [];
   });
 
-/** The entries of an operator's file that match none of these tables. Lastro's own tables may not exist yet. */
+/**
+ * Returns the entries of an operator's policy file that match none of these tables. Entries for Lastro's
+ * built-in tables are left out, because those tables may not exist yet.
+ */
 export const unmatchedEntries = ({ tables, builtIn }: Policies, existing: readonly string[]): string[] => {
   const matched = new Set(existing.flatMap(entryNames));
   return Object.keys(tables).filter((name) => builtIn && !(name in builtIn.tables) && !matched.has(name));
 };
 
 /**
- * The error message for a table that lacks personal columns of its own entry. The columns that were meant would be
- * unprotected, so callers must refuse the table. A table of an older release may lack those of the built-in policies.
+ * Returns an error message if a table lacks a personal column that its own policy entry names. The intended
+ * column would be unprotected, so callers must refuse access to the table. Columns named by the built-in
+ * policies are exempt, because a table of an older release may lack them.
  */
 export const missingColumnsMessage = (
   { tables, builtIn }: Policies,

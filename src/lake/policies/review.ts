@@ -7,7 +7,10 @@ import { configuredPolicies, type Policies, unmatchedEntries } from './policies.
 
 /** The findings of a policy review that need an operator's attention. */
 export type PolicyReview = {
-  /** Tables that every area can read although neither their definition nor a policy file says so. */
+  /**
+   * Tables that every bank department (area) can read, although neither their definition nor a policy file
+   * says so.
+   */
   readonly open: readonly string[];
   /** Models that cannot inherit the protection of their sources. */
   readonly closed: readonly string[];

@@ -19,7 +19,10 @@ export const isAnyProtected = async (
   return false;
 };
 
-/** Release 0.3.0 applies only a table's most specific entry, and reads one without `readers` as open. */
+/**
+ * Whether release 0.3.0 would expose the table. That release applies only a table's most specific policy
+ * entry, and treats an entry without `readers` as readable by everyone.
+ */
 const isExposed = (policies: Policies, { name, table, policy }: GovernedTable): boolean => {
   const { properties } = table.metadata;
   const [entryName, entry] = entriesOf(policies, name)[0] ?? [];
@@ -36,7 +39,9 @@ const isExposed = (policies: Policies, { name, table, policy }: GovernedTable): 
   return losesMask || policy.area !== entry?.area || policy.closed !== undefined;
 };
 
-/** The tables that release 0.3.0 would show to others than administrators without their masks or row filter. */
+/**
+ * Returns the tables that release 0.3.0 would show to non-administrators without their masks or row filter.
+ */
 export const exposedByRollback = async (lake: Lake, policies: Policies): Promise<string[]> =>
   (await governedTables(lake, policies, 'all'))
     .filter((table) => isExposed(policies, table))

@@ -6,7 +6,8 @@ import { ownerProperty, rawRowsProperty, type TableProperties } from '../iceberg
  */
 export type SideTable = { readonly of: string; readonly kind: 'history' | 'raw' | 'responses' };
 
-// Side tables are recognised by name, which also works for tables created by earlier releases.
+// History, quarantine, change and bronze tables are recognised by name, which also works for tables created
+// by earlier releases.
 const patterns: readonly (readonly [RegExp, string, SideTable['kind']])[] = [
   [/^silver\.(.+)_historico$/, 'silver.$1', 'history'],
   [/^silver\.(.+)_quarentena$/, 'silver.$1', 'raw'],
@@ -16,13 +17,16 @@ const patterns: readonly (readonly [RegExp, string, SideTable['kind']])[] = [
   [/^(.+)_quarantine$/, '$1', 'raw'],
 ];
 
-/** The table whose history, changes, rejected rows or responses this one keeps, if it is such a table. */
+/**
+ * If this table keeps another table's history, changes, rejected rows or API responses, returns that other
+ * table and the kind of copy.
+ */
 export const sideTableOf = (name: string, properties: TableProperties): SideTable | undefined => {
   const [pattern, replacement = '', kind = 'raw'] = patterns.find(([each]) => each.test(name)) ?? [];
   if (!pattern) return undefined;
   const of = name.replace(pattern, replacement);
   const owner = properties[ownerProperty];
-  // A user's own table may have such a name.
+  // A user's unrelated table may match one of the name patterns, so check the owner too.
   const owners = [undefined, `pipeline ${of.slice('silver.'.length)}`, 'load quarantine', 'consolidation'];
   return owners.includes(owner) ? { of, kind } : undefined;
 };

@@ -18,13 +18,19 @@ export type TablePolicy = {
   readonly about: string;
   readonly source: string;
   readonly readers: Readers;
-  /** The column by which a token sees only the rows of its areas. */
+  /**
+   * The row filter's column: it holds each row's bank department (area), and a token sees only the rows of
+   * its own departments.
+   */
   readonly area: string | undefined;
   /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
   /** The purposes for which access to the personal columns may be granted. */
   readonly purposes: readonly string[];
-  /** Whether all areas can read the table only because of the default. */
+  /**
+   * Whether all bank departments (areas) can read the table only by default, without any definition or policy
+   * entry saying so.
+   */
   readonly isOpenByDefault: boolean;
   /**
    * If set, the reason why the table cannot inherit its sources' protection. Only administrators can then
@@ -33,7 +39,7 @@ export type TablePolicy = {
   readonly closed?: string;
   /** Whether the table stores raw rows of a protected table, which cannot be masked. */
   readonly isRaw?: boolean;
-  /** How each part of the decision came about, for `lastro access explain`. */
+  /** Why the table has these readers, masks and row filter, for `lastro access explain`. */
   readonly reasons: readonly string[];
 };
 
@@ -117,7 +123,10 @@ export const ownPolicy = (
   };
 };
 
-/** Whether the policy lets a token read the table at all. `admin` applies only in the token's areas, like every scope. */
+/**
+ * Whether the policy lets a token read the table at all. Like every scope, `admin` applies only in the
+ * token's bank departments (areas), so an admin-only table needs an administrator of all of them.
+ */
 export const mayRead = (
   { readers }: Pick<TablePolicy, 'readers'>,
   token: { readonly scopes: ReadonlySet<string>; readonly areas: ReadonlySet<string> },
@@ -155,7 +164,7 @@ export const personalColumns = (policy: TablePolicy, schema: Schema, current: Sc
   );
 };
 
-/** The columns of a read that the audit trail must record. */
+/** Returns the columns whose reads the audit trail must record. */
 export const auditedColumns = (policy: TablePolicy, schema: Schema, current: Schema): string[] => {
   const masked = personalColumns(policy, schema, current);
   return schema.fields
@@ -163,6 +172,6 @@ export const auditedColumns = (policy: TablePolicy, schema: Schema, current: Sch
     .filter((name) => policy.isRaw || masked.has(name) || policy.personal.has(name.toLowerCase()));
 };
 
-/** The columns that a policy finds by name, for masks, erasure and row filters. */
+/** Returns the columns that a policy refers to by name, for masks, erasure and row filters. */
 export const namedColumns = ({ area, personal }: TablePolicy): Set<string | undefined> =>
   new Set([area, ...personal.keys(), ...personal.values().map(({ retain }) => retain?.from)]);

@@ -29,14 +29,17 @@ import { type Groups, ModelError, type SqlModel, subquery } from './model.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 import { builtHashes, markModel } from './staleness.ts';
 
-/** A model's new rows, in the store but in no table yet. Commit `changes`, with `recordBuild` in the same transaction. */
+/**
+ * A SQL model's new rows, written to the object store but not yet committed. Commit `changes`, and call
+ * `recordBuild` in the same transaction.
+ */
 export type Build = {
   /** Empty if the table has exactly these rows already. */
   readonly changes: readonly Change[];
   readonly rows: number;
 };
 
-/** The new rows and the old ones of the same groups, as relations of the session. */
+/** A build's new rows and the rows that they replace, as relations in the DuckDB session. */
 export type Comparison = {
   readonly columns: readonly ModelColumn[];
   readonly after: string;
@@ -44,9 +47,11 @@ export type Comparison = {
 };
 
 /**
- * Computes the given groups of a model, checks its key and tests, creates its table or adapts its columns, and writes the files.
- * `onChange` sees the rows if they differ from the table's.
- * @throws ModelError @throws TableOwnerError
+ * Builds a SQL model: computes the partitions named by `groups` (all if null), checks the key and tests,
+ * creates the table or adapts its columns, and writes the files. `onChange` receives the old and new rows if
+ * they differ.
+ * @throws ModelError
+ * @throws TableOwnerError
  */
 export const buildModel = async (
   deps: ModelDeps,
@@ -60,8 +65,8 @@ export const buildModel = async (
   const rows = await checkResult(model, result, part);
   const columns = found && !model.isRedefined ? await keptColumns(result, found) : result.columns;
   const schema = found ? changedColumns(columns, found) : [];
-  // After a schema change, rebuild the whole table, because the other groups have no values for the new
-  // columns.
+  // After a schema change, rebuild the whole table, because the partitions that were not recomputed have no
+  // values for the new columns.
   if (part && schema.length > 0) {
     await result[Symbol.asyncDispose]();
     return await buildModel(deps, model, null, onChange);
@@ -71,7 +76,8 @@ export const buildModel = async (
     columns: result.columns.map(({ name }) => name),
     sources: (await sourceTables(deps, model)) ?? model.reads,
   });
-  // The first build of an earlier release's model only records its lineage.
+  // A model that an earlier release built without lineage does not count as new: this build only adds the
+  // lineage, so a rollback to that release stays allowed.
   const isNew = !found || (model.isRedefined && lineageProperty in found.metadata.properties);
   if (isNew && model.declassify === undefined) await deps.lake.forbidRollback?.(lineage.tables);
   if (
@@ -80,7 +86,7 @@ export const buildModel = async (
     isPartitioned(model, found) &&
     (await isSame(result, found, where, rows))
   ) {
-    // The current snapshot is also what the new definition produces.
+    // The rows are unchanged, so the current snapshot is attributed to the model's new definition.
     const through = (currentSnapshot(found.metadata)?.['sequence-number'] ?? 0) - 1;
     const properties = lineageProperties(found, lineage, through);
     if (properties) await setProperties(deps.lake, model.table, properties);
@@ -111,7 +117,11 @@ export const buildModel = async (
   };
 };
 
-/** The model's table with its owner, readers and protection up to date; null if it does not exist yet. @throws TableOwnerError */
+/**
+ * Updates the owner, readers and personal columns of the model's table, and returns the table; null if it
+ * does not exist yet.
+ * @throws TableOwnerError
+ */
 export const claimModelTable = async (
   { lake, pool }: Pick<ModelDeps, 'lake' | 'pool'>,
   model: Pick<SqlModel, 'table' | 'owner' | 'readers' | 'personal' | 'declassify'>,
@@ -141,7 +151,7 @@ export const sourceTables = async (
   const views = (await lake.catalog.views?.()) ?? [];
   const sources = new Set<string>();
   const names = new Set(reads);
-  // A Set's iterator also visits what is added meanwhile.
+  // A Set's iterator also visits names added during the loop, so this follows nested views too.
   for (const name of names) {
     const table =
       tables.find((each) => each === name) ??
@@ -164,8 +174,8 @@ const isPartitioned = ({ incremental }: SqlModel, { metadata }: Table): boolean 
 };
 
 /**
- * Describes the partitions of the stale groups. Returns undefined if the table is not partitioned by group
- * and must be rebuilt in full.
+ * Describes the partitions to recompute, given their values of the incremental column (`groups`). Returns
+ * undefined if the table is not partitioned by that column and must be rebuilt in full.
  */
 const partOf = (model: SqlModel, table: Table, groups: readonly string[]): Part | undefined => {
   if (!model.incremental || !isPartitioned(model, table)) return undefined;
@@ -275,7 +285,7 @@ const prepareTable = async (
     ));
   const declared = await declareProtection({ lake, pool }, table, model);
   if (isPartitioned(model, table)) return declared;
-  // A new partition field needs its column first, in its final type.
+  // The column must exist, with its final type, before the table can be partitioned by it.
   const column = columns.find((each) => each.name === incremental?.column);
   const field = currentSchema(table.metadata).fields.find((each) => each.name === column?.name);
   if (column && !field) await changeSchema(lake, name, [{ add: column }]);

@@ -21,7 +21,8 @@ export const runModel = async (
   part: Part | undefined,
 ): Promise<ModelResult> => {
   const { cluster } = deps.lake;
-  // A query engine cannot be given the model's input.
+  // A model that reads a named `input` relation cannot use the SQL_ENGINE query engine, because that relation
+  // cannot be passed to it.
   const queryEngine = model.input ? undefined : deps.queryEngine;
   const { dialect } = model;
   const engine = cluster?.engine ?? queryEngine;
@@ -71,7 +72,7 @@ const refusedByDuckDb = (error: unknown): undefined => {
   throw error;
 };
 
-/** Why a model without a dialect cannot run on the other engine; undefined if it can. */
+/** Returns why a model without a declared dialect cannot run on Trino or Athena, or undefined if it can. */
 const obstacleOf = async (
   { session, signal }: ModelDeps,
   engine: Pick<LakeEngine, 'query'>,
@@ -95,8 +96,9 @@ const obstacleOf = async (
 };
 
 /**
- * Runs a model on DuckDB and on the cluster, and passes both results to `compare` as relations of the
- * session. Returns undefined if the lake has no cluster or the model's dialect is tied to one engine.
+ * Runs a model on DuckDB and on the Trino or Athena cluster, and passes both results to `compare` as
+ * relations in the DuckDB session. Returns undefined if the lake has no cluster or the model's dialect is
+ * tied to one engine.
  * @throws ModelError if either engine rejects the SQL
  */
 export const onBothEngines = async <T>(

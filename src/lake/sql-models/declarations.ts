@@ -7,7 +7,10 @@ import { declassifiedProperty } from '../lineage/lineage.ts';
 import { declarePersonal } from '../ownership.ts';
 import type { SqlModel } from './model.ts';
 
-/** Records a model's personal columns and its declassification. A change of the latter is audited before it applies. */
+/**
+ * Records a model's personal columns and its declassification (its exemption from the source tables' masks
+ * and row filters). A change to the declassification is audited before it applies.
+ */
 export const declareProtection = async (
   { lake, pool }: CommitDeps,
   table: Table,

@@ -9,7 +9,10 @@ import type { Predicate } from '../iceberg/scan/predicate.ts';
 export const dialects = ['duckdb', 'trino', 'portable'] as const;
 export type Dialect = (typeof dialects)[number];
 
-/** The groups of an incremental model that are recomputed, as text; null: the whole table. */
+/**
+ * The partitions (groups) of an incremental model to recompute, as text values of its incremental column.
+ * Null means the whole table.
+ */
 export type Groups = readonly string[] | null;
 
 /**
@@ -50,25 +53,34 @@ export type SqlModel = {
     | {
         /** The result's column that partitions the table. A partition is always replaced as a whole. */
         readonly column: string;
-        /** The key of `Change.groups` under which a commit names the changed values of that column. */
+        /**
+         * The key in `Change.groups` under which a commit to a source table lists the values of `column` that
+         * it affects.
+         */
         readonly grouping: string;
       }
     | undefined;
   /**
    * A named relation that the SQL reads instead of a table. If set, an incremental build filters this input
-   * to the stale groups; otherwise it filters the result.
+   * to the stale partitions; otherwise it filters the result.
    */
   readonly input?: {
     readonly name: string;
     readonly table: string;
-    /** Returns a predicate for the rows of `table` that can belong to these groups, used to prune files. */
+    /**
+     * Returns a predicate for the rows of `table` that can contribute to these partitions of the model, used
+     * to prune files.
+     */
     readonly filter: (groups: Groups) => Predicate;
-    /** The relation, as a SELECT over `rows`. */
+    /** Returns the SELECT that defines the input relation. `rows` is the SQL for reading `table`. */
     readonly select: (rows: string, dialect: Dialect, groups: Groups) => string;
   };
 };
 
-/** A model's SQL failed, or its result breaks its key or a test. The table stays as it was. */
+/**
+ * Thrown if a model's SQL fails, or its result violates its unique key or fails a test. The table stays as it
+ * was.
+ */
 export class ModelError extends ExpectedError {
   constructor({ label }: Pick<SqlModel, 'label'>, message: string) {
     super(`${label}: ${message}`, 1);

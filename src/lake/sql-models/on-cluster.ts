@@ -22,7 +22,7 @@ const inputsOf = ({ input, dialect }: SqlModel, groups: Groups): string[] =>
 const withInputs = (inputs: readonly string[], select: string): string =>
   inputs.length === 0 ? select : `WITH ${inputs.join(', ')} ${select}`;
 
-/** The model's rows, converted to these columns' types. */
+/** Returns a SELECT of the model's rows, cast to the types of `columns` if given. */
 export const modelSql = (
   model: SqlModel,
   columns: readonly ModelColumn[] | undefined,
@@ -46,9 +46,9 @@ const describe = async (work: Work, model: SqlModel): Promise<ModelColumn[]> => 
 };
 
 /**
- * Runs a model into a work table on the cluster, so no rows pass through this process. `columns` are the
- * result's types on DuckDB, which keeps the table the same on both engines; if absent, the cluster's types
- * are used.
+ * Runs a model into a temporary table on the Trino or Athena cluster, so no rows pass through this process.
+ * `columns` are the result's types on DuckDB, so that the table gets the same types on both engines; if
+ * absent, the cluster's types are used.
  * @throws ModelError; QueryError if the cluster fails
  */
 export const runOnCluster = async (

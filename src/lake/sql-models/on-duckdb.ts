@@ -17,7 +17,10 @@ import { scan } from '../scan.ts';
 import { type Groups, ModelError, type SqlModel, subquery } from './model.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 
-/** Creates the views that a model's SQL reads, until `held` is disposed of, and returns that SQL. */
+/**
+ * Creates the views that a model's SQL reads, and returns that SQL. The views last until `held` is disposed
+ * of.
+ */
 const showInputs = async (
   deps: ModelDeps,
   model: SqlModel,
@@ -63,7 +66,10 @@ const storedAs: Readonly<Record<string, ModelColumn['type']>> = {
   TIMESTAMP_S: 'timestamp',
 };
 
-/** A SELECT of the query's rows in types that the lake has, and these types. */
+/**
+ * Returns a SELECT that casts the query's columns to types that Iceberg supports, and the columns with those
+ * types.
+ */
 export const inLakeTypes = async (
   { session: { connection } }: Pick<ModelDeps, 'session'>,
   model: SqlModel,
@@ -85,7 +91,10 @@ export const inLakeTypes = async (
   return { columns, select: `SELECT ${casts.join(', ')} FROM (${select})` };
 };
 
-/** `result` with the types of its table, which may keep an earlier type (see `keptColumns`). */
+/**
+ * Returns the `result` relation cast to the column types of the model's table, which may keep an earlier type
+ * (see `keptColumns`).
+ */
 const inTableTypes = (columns: readonly ModelColumn[], { metadata }: Table): string => {
   const casts = currentSchema(metadata).fields.flatMap(({ name, type }) =>
     type === 'double' && columns.some((column) => column.name === name && column.type !== type)

@@ -9,7 +9,10 @@ import type { RewriteDeps } from '../maintenance/compact.ts';
 export type ModelDeps = RewriteDeps & {
   readonly pool: Pool;
   readonly signal?: AbortSignal | undefined;
-  /** Trino or Athena for queries (SQL_ENGINE). Models use it only if the lake has no cluster. */
+  /**
+   * The Trino or Athena engine for queries (SQL_ENGINE). Models use it only if no engine is configured for
+   * transformations (TRANSFORM_ENGINE).
+   */
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Receives the reason why a model does not run on the configured engine. */
   readonly notice?: ((message: string) => void) | undefined;
@@ -17,10 +20,13 @@ export type ModelDeps = RewriteDeps & {
 
 export type ModelColumn = { readonly name: string; readonly type: PrimitiveType };
 
-/** The stale groups of an incremental model, in each form that is needed. */
+/**
+ * The stale partitions of an incremental model: as text values, a SQL condition, a scan filter and Iceberg
+ * partition values.
+ */
 export type Part = {
   readonly groups: readonly string[];
-  /** A SQL condition that selects the stale groups, valid on both DuckDB and Trino. */
+  /** A SQL condition that selects the rows of the stale partitions, valid on both DuckDB and Trino. */
   readonly condition: string;
   readonly filter: Predicate;
   readonly partitions: readonly (readonly PartitionValue[])[];
@@ -35,7 +41,7 @@ export type ModelResult = AsyncDisposable & {
   readonly rows: (sql: string) => Promise<Record<string, unknown>[]>;
   /**
    * Returns a relation with a table's current rows, for queries passed to `rows`. Rows outside the stale
-   * groups may be missing.
+   * partitions may be missing.
    */
   readonly previous: (table: Table) => Promise<string>;
   /** The rows as a relation of this process's DuckDB. */

@@ -2,10 +2,13 @@ import type { Pool } from 'pg';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Groups, SqlModel } from './model.ts';
 
-/** With more stale groups than this, a model is rebuilt as a whole. */
+/** A model with more stale partitions (groups) than this is rebuilt in full. */
 export const maxGroups = 200;
 
-/** The groups that a change touches, by `SqlModel.incremental.grouping`. A model without an entry is stale as a whole. */
+/**
+ * The model partitions (groups) that a change affects, keyed by `SqlModel.incremental.grouping`. A model
+ * whose key is missing here becomes entirely stale.
+ */
 export type ChangedGroups = Readonly<Record<string, readonly string[]>>;
 
 /** Marks the models that read a table as stale, in the transaction that changes it. */
@@ -21,12 +24,15 @@ export const markStale = async (tx: Tx, table: string, groups: ChangedGroups = {
   );
 };
 
-/** What a model has to recompute, and the marks that its build will clear. */
+/**
+ * The partitions that a model must recompute, and the versions of the `sql_model_stale` rows that its build
+ * will delete.
+ */
 export type Staleness = { readonly groups: Groups; readonly versions: readonly string[] };
 
 type State = Pick<SqlModel, 'table' | 'hash' | 'incremental'>;
 
-/** Returns the groups that a model must recompute, or undefined if it is up to date. */
+/** Returns the partitions that a model must recompute, or undefined if it is up to date. */
 export const readStaleness = async (db: Db, model: State): Promise<Staleness | undefined> => {
   const { rows } = await db.query<{
     hash: string | null;
@@ -56,7 +62,10 @@ export const builtHashes = async (db: Db, tables: readonly string[]): Promise<Ma
   return new Map(rows.map((row) => [row.table_name, row.hash]));
 };
 
-/** The models that a commit has marked stale, each with the version of its newest mark. */
+/**
+ * Returns the models that a commit has marked as stale, each with the version of its newest row in
+ * `sql_model_stale`.
+ */
 export const staleModels = async (db: Db): Promise<Map<string, string>> => {
   const { rows } = await db.query<{ table_name: string; version: string }>(
     `SELECT table_name, coalesce(max(version), 0) AS version FROM sql_models LEFT JOIN sql_model_stale USING (table_name)
@@ -74,7 +83,10 @@ export const modelsReading = async (db: Db, table: string): Promise<string[]> =>
   return rows.map((row) => row.table_name);
 };
 
-/** Records which tables a model reads. Call it before reading them, so that no commit falls between the two. */
+/**
+ * Records which tables a model reads. Call it before reading them, so that every later commit to those tables
+ * marks the model as stale.
+ */
 export const registerModel = async (pool: Pool, model: State, tables: readonly string[]): Promise<void> => {
   const values = [model.table, tables.toSorted(), model.incremental?.grouping ?? null];
   const known = await pool.query(
@@ -94,13 +106,17 @@ export const registerModel = async (pool: Pool, model: State, tables: readonly s
   });
 };
 
-/** Records a build and clears the marks that it has read, in the transaction of its commit. Newer marks stay. */
+/**
+ * Records a build, in the transaction that commits it, and deletes the `sql_model_stale` rows that were read
+ * before the build. Newer rows stay.
+ */
 export const recordBuild = async (
   tx: Tx,
   model: State,
   { versions }: Pick<Staleness, 'versions'>,
 ): Promise<void> => {
-  // Skip locked marks: they are being given a new version and would stay anyway, and waiting could deadlock.
+  // Skip locked rows: another commit is giving them a new version, so they would stay anyway, and waiting
+  // could deadlock.
   await tx.query(
     `DELETE FROM sql_model_stale WHERE (table_name, group_key) IN (
        SELECT table_name, group_key FROM sql_model_stale WHERE table_name = $1 AND version = ANY ($2) FOR UPDATE SKIP LOCKED)`,
@@ -112,7 +128,10 @@ export const recordBuild = async (
   ]);
 };
 
-/** Clears the marks that the current transaction has set on these groups: it has recomputed them itself. */
+/**
+ * Deletes the `sql_model_stale` rows that the current transaction created for these partitions, because it
+ * has already recomputed them.
+ */
 export const clearGroups = async (tx: Tx, { table }: State, groups: readonly string[]): Promise<void> => {
   await tx.query('DELETE FROM sql_model_stale WHERE table_name = $1 AND group_key = ANY ($2)', [
     table,
@@ -120,7 +139,7 @@ export const clearGroups = async (tx: Tx, { table }: State, groups: readonly str
   ]);
 };
 
-/** Marks a registered model as stale as a whole. */
+/** Marks a registered model as entirely stale, so that it is rebuilt in full. */
 export const markModel = async (db: Db, table: string): Promise<void> => {
   await db.query('SELECT mark_sql_model(table_name, NULL) FROM sql_models WHERE table_name = $1', [table]);
 };

@@ -24,11 +24,12 @@ export const keyFilters = async (
       `SELECT min(${name})::VARCHAR AS min, max(${name})::VARCHAR AS max, approx_count_distinct(${name}) AS about FROM ${keys}`,
     );
     const ends = [found?.['min'], found?.['max']].filter((end) => typeof end === 'string');
-    // A column that is being widened may have values that its old type lacks; SQL text cannot hold NUL.
+    // Skip the column if a bound cannot be used in a filter: it overflows an `int` column that is being
+    // widened, or contains NUL, which SQL text cannot hold.
     if (ends.some((end) => end.includes('\0') || (type === 'int' && Math.abs(Number(end)) >= 2 ** 31)))
       continue;
     ranges.push(...ends.map((value, at): Condition => ({ column, op: at === 0 ? '>=' : '<=', value })));
-    // The estimate saves an exact DISTINCT over millions of keys.
+    // Checking the approximate count first avoids an exact DISTINCT over millions of keys.
     if (Number(found?.['about']) > 2 * maxListedValues) continue;
     const listed = await allRows(
       connection,

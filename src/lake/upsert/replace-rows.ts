@@ -15,13 +15,13 @@ import { streamDataFiles } from '../parquet/stream-writer.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { scanPlan } from '../scan.ts';
 
-/** The files of a `replace` change. */
+/** The files that a `replace` change removes from a table, and those that it adds. */
 export type RowReplacement = { readonly replace: readonly LiveFile[]; readonly with: readonly DataFile[] };
 
 export type ReplaceRequest = {
-  /** The table to write to: the scanned one, perhaps with more columns. */
+  /** The table to write to. It is the table that `plan` scanned, perhaps with added columns. */
   readonly table: Table;
-  /** The scan that found the old rows, opened with `positions`. */
+  /** The scan that found the rows to remove. It must have been opened with the `positions` option. */
   readonly plan: ScanPlan;
   /** A relation with `fileColumn` and `rowColumn` of each row to remove. */
   readonly remove: string;
@@ -33,10 +33,16 @@ export type ReplaceRequest = {
   readonly streaming?: boolean;
 };
 
-/** Budget for rewriting files in any change, however small, so that small tables never get delete files. */
+/**
+ * Every change may rewrite data files up to this many rows and bytes in total, so that small tables never get
+ * delete files.
+ */
 const rewriteAllowance = { rows: 20_000, bytes: 2 * 1024 * 1024 };
 
-/** Whether a table's readers may not understand delete files. */
+/**
+ * Whether a table must be changed by rewriting data files, because the engines that read it may not support
+ * delete files.
+ */
 export const isCopyOnWrite = (table: Table): boolean =>
   hasHiveManifests(table) || table.metadata.properties['write.merge.mode'] === 'copy-on-write';
 
@@ -81,7 +87,10 @@ export const replaceRows = async (deps: RewriteDeps, request: ReplaceRequest): P
   return { replace, with: [...deletes, ...written] };
 };
 
-/** A file with its index in the plan (-1 if it loses no row) and the number of rows that it loses. */
+/**
+ * A data file with its index in the scan plan (-1 if none of its rows is removed) and the number of rows to
+ * remove from it.
+ */
 type Hit = ScanFile & { readonly at: number; readonly rows: number };
 
 const chooseRewrites = (hits: readonly Hit[]): Hit[] => {
@@ -97,7 +106,10 @@ const chooseRewrites = (hits: readonly Hit[]): Hit[] => {
     });
 };
 
-/** A position delete file for one data file: the new `positions` (a SELECT of `pos`) and those of its earlier ones. */
+/**
+ * Writes the position delete file for one data file. It combines the new `positions` (a SELECT of `pos`) with
+ * those in the data file's earlier delete files.
+ */
 const writeDeleteFile = async (
   { lake, session, files }: RewriteDeps,
   table: Table,

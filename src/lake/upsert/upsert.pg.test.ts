@@ -37,7 +37,10 @@ const updatedTable = async (name: string, properties: Record<string, string> = {
   await upsert(name, row('new'));
 };
 
-/** The names of row 7 in the table's data files, whether or not a delete file hides them. */
+/**
+ * Returns every `name` value stored for row 7 in the table's data files, including those that a delete file
+ * hides.
+ */
 const storedNames = async (name: string): Promise<unknown[]> => {
   const plan = await planFiles(deps.lake, await loadTable(deps.lake, name));
   using all = await scanPlan(deps, { ...plan, files: plan.files.map(({ file }) => ({ file, deletes: [] })) });

@@ -12,9 +12,12 @@ import { type ReplaceRequest, type RowReplacement, replaceRows } from './replace
 export type UpsertKeys = {
   /** The columns that identify a row. Null matches nothing. */
   readonly key: readonly string[];
-  /** A relation with these columns. It is read several times. `'all'` matches every row of the table. */
+  /**
+   * A relation with the key values to match, in the `key` columns. It is read several times. `'all'` matches
+   * every row of the table.
+   */
   readonly keys: string;
-  /** The columns that `matched` needs beside the key. Default: all. */
+  /** The columns to include in the `matched` relation, besides the key. Default: all. */
   readonly columns?: readonly string[];
 };
 
@@ -35,7 +38,10 @@ export type UpsertRows = Pick<ReplaceRequest, 'add' | 'streaming'> & {
 export type Upsert = AsyncDisposable & {
   /** A relation with the table's rows that have one of the keys, and their `fileColumn` and `rowColumn`. */
   readonly matched: string;
-  /** Writes the files of the change. Nothing is visible before `commit`, which fails if those files have changed. */
+  /**
+   * Writes the new data and delete files. Nothing is visible before `commit`, which fails if the affected
+   * files have changed in the meantime.
+   */
   readonly write: (rows: UpsertRows) => Promise<RowReplacement & { readonly table: Table }>;
 };
 

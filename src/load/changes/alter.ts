@@ -37,8 +37,8 @@ import { withLoadedTable } from './owned-table.ts';
 export type AlterRequest = {
   readonly table: string;
   /**
-   * The new type of each column. The conventions replace those of the recipe, and apply to text that changes
-   * its type.
+   * The new column types, and the conventions (decimal mark, date order, time zone) for parsing text columns
+   * whose type changes. The conventions also replace those in the table's recipe.
    */
   readonly reader: Pick<InspectOptions, 'types' | 'decimal' | 'dateOrder' | 'timeZone'>;
   /** New names, by old name. */
@@ -132,7 +132,8 @@ const rewrite = async (
 ): Promise<DataFile[]> => {
   await using session = await openSession(deps.lake, { temporaryParent: deps.workFolder });
   using existing = await scan(deps, basis);
-  // Whole numbers such as 20260305 and 46086 become dates as they would in a file.
+  // Whole numbers such as 20260305 and 46086 (a spreadsheet serial number) are parsed as dates, as they would
+  // be in a loaded file.
   const texts = retyped.filter(({ from, to }) => from === 'string' || (from === 'long' && to === 'date'));
   let rows = await retypedRows(
     session,

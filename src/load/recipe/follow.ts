@@ -1,4 +1,4 @@
-// Turns a recipe into the reader's options.
+// Converts a table's recipe (its stored settings for reading files) into options for the file reader.
 
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { columnName, columnNames, distinctNames, titleKey } from '../../platform/columns/names.ts';
@@ -26,8 +26,8 @@ const fileColumns = ({ columns }: Recipe): [string, RecipeColumn][] =>
   Object.entries(columns).filter(([, { from }]) => !from);
 
 /**
- * Returns a function that maps a file's titles to column names. A file without a header gets the table's
- * columns, in order.
+ * Returns a function that maps a file's column headers to table column names. A file without a header row
+ * gets the table's columns, in order.
  */
 export const namerOf = (
   recipe: Recipe,
@@ -49,7 +49,8 @@ export const namerOf = (
       const isAlone = candidates?.length === 1 && !titles.includes(candidates[0]?.[0] ?? '');
       return exact.get(title) ?? (isAlone ? candidates[0]?.[1] : undefined);
     });
-    // A known title keeps its column, even after a new title that is spelled like the column's name.
+    // Name the headers that the recipe knows first, so that a new header spelled like a column's name cannot
+    // take that column from them.
     const order = [...titles.keys()].sort((a, b) => Number(!names[a]) - Number(!names[b]));
     const distinct = distinctNames(order.map((at) => names[at] ?? own[at] ?? ''));
     return titles.map((_, at) => distinct[order.indexOf(at)] ?? '');
@@ -62,8 +63,8 @@ const onlyOne = <Value>(values: readonly (Value | undefined)[]): Value | undefin
 };
 
 /**
- * Returns a lookup of each column's recipe settings. A column without its own convention inherits the one
- * that the others share.
+ * Returns a lookup of each column's recipe settings. A column without its own decimal mark or date order
+ * inherits the one that the other columns share.
  */
 export const knownColumns = (recipe: Recipe, keepsTypes: boolean): ((name: string) => KnownColumn) => {
   const all = Object.values(recipe.columns);

@@ -45,7 +45,10 @@ export const completed = <Known extends Conventions>(known: Known, found: Conven
 const differences = (known: Conventions, found: Conventions) =>
   keys.filter((key) => known[key] && found[key] && known[key] !== found[key]);
 
-/** The reader accepts such a file only with `--type`. The recipe then follows it, so a feed that changed asks once. */
+/**
+ * Builds the notice for a column that gained or lost its % sign. Such a file loads only with `--type`. The
+ * recipe then records the new format, so later files need no option.
+ */
 const scaleNotice = (name: string, percent: boolean | undefined): string =>
   `${name} has ${percent ? 'a' : 'no'} % sign, unlike earlier files, and was loaded because of --type: 12% is stored as 0.12, and 12 as 12`;
 

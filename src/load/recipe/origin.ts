@@ -22,8 +22,8 @@ const placeholder = /\{([^{}:]+)(?::([^{}]+))?\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*');
 
 /**
- * Returns the column for a placeholder of the file name pattern. A renamed column keeps the placeholder's
- * name as a title.
+ * Returns the column for a placeholder of the file name pattern. A renamed column is found by the
+ * placeholder's name, which stays in its `titles`.
  */
 const partColumn = ({ columns }: Recipe, title: string): string =>
   Object.entries(columns).find(

@@ -47,7 +47,7 @@ const columnSchema = z.strictObject({
 const recipeSchema = z.strictObject({
   /** False for a table created before recipes existed, whose types change only with `--evolve`. */
   evolve: z.boolean().optional(),
-  /** The separator of the files in which the conventions were found. */
+  /** The field separator of the files from which the decimal mark and date order were learned. */
   separator: z.string().max(1).optional(),
   header: z.literal(false).optional(),
   ...conventions,

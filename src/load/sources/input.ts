@@ -44,8 +44,8 @@ const withOriginColumns = (
 ];
 
 /**
- * Finds a file's columns. A column known from the options is read as its known type, or a wider one.
- * @throws FileError
+ * Detects a file's columns and their types. A column whose type the options give keeps that type, or gets a
+ * wider one. @throws FileError
  */
 export const describeInput = async (
   session: DuckSession,

@@ -18,7 +18,10 @@ import { problemOf, writtenValues } from './written-values.ts';
 export type FileColumn = NamedColumn & {
   readonly title: string;
   readonly empty?: boolean;
-  /** The wider type that some values need, if the table's column may not change. */
+  /**
+   * The wider type that some of the file's values need. Set only if the table's column is not allowed to
+   * widen.
+   */
   readonly needs?: PrimitiveType;
 };
 
@@ -51,7 +54,10 @@ const widerFor = async (
   return `decimal(38,${Math.max(exact.scale, Number(found?.['scale']))})`;
 };
 
-/** The positions of the columns without values whose type may be only the default of the program that wrote the file. */
+/**
+ * Returns the positions of all-null columns whose declared type may only be the default of the program that
+ * wrote the file.
+ */
 const untypedColumns = async (session: DuckSession, typed: TypedFile): Promise<Set<number>> => {
   const candidates = typed.columns.flatMap(({ type }, at) =>
     !typed.asText[at] && ['string', 'int', 'double'].includes(type) ? [at] : [],
@@ -69,14 +75,19 @@ const untypedColumns = async (session: DuckSession, typed: TypedFile): Promise<S
   return empty;
 };
 
-/** Whether the values are read like CSV cells, because a cast would misread them: `1.250`, 20260305, the code 123.0. */
+/**
+ * Whether a column must be parsed like CSV cells, because a SQL cast would misread values such as the text
+ * `1.250`, the date 20260305 or the code 123.0.
+ */
 const isWritten = (name: string, own: PrimitiveType, to: ColumnType): boolean => {
   if (own === 'string') return to !== 'string';
   if (!['int', 'long', 'double'].includes(own)) return false;
   return to === 'date' || (to === 'string' && (own === 'double' || documentOfTitle(name) !== undefined));
 };
 
-/** The file with one column converted by the reader. Rows whose value does not fit move to `rejects`. */
+/**
+ * Returns the file with one column parsed like CSV cells. Rows whose value does not fit move to `rejects`.
+ */
 const withWritten = async (
   session: DuckSession,
   file: { readonly name: string },

@@ -20,7 +20,10 @@ export type TypedFile = {
   readonly relation: string;
   /** For each column, whether the relation holds its values as text. */
   readonly asText: readonly boolean[];
-  /** Relations with the rows that such a conversion took out of `relation`. */
+  /**
+   * Relations with the rows that were removed from `relation` because a value could not be converted to its
+   * column's type.
+   */
   readonly rejects?: readonly string[];
 };
 

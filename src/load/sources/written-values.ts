@@ -9,17 +9,18 @@ import type { Column, ColumnType } from '../../platform/files/tables/columns.ts'
 export type WrittenColumn = {
   readonly title: string;
   readonly name: string;
-  /** SQL for the column's text in the relation. */
+  /** SQL expression that gives the column's values as text. */
   readonly text: string;
-  /** If absent, the known type or a wider one. */
+  /** The type to parse the values as. If absent, the table's type for the column is used, or a wider one. */
   readonly type?: ColumnType;
 };
 
 /**
- * Reads the distinct texts of a relation's column as the cells of a CSV file, so that `1.250,50` and `05/03/2026` mean
- * what they would in one. `separator` is that of this file: a comma suggests a decimal point, and a tab nothing.
- * @returns how the column was read, and a relation with the `text` and `value` of those that fit
- * @throws FileError if the values are ambiguous, or with `strict` if one does not fit
+ * Parses the distinct text values of a relation's column through a temporary CSV file, so that `1.250,50` and
+ * `05/03/2026` are read as in any CSV load. `separator` is the temporary file's delimiter: a comma suggests a
+ * decimal point, and a tab suggests no decimal mark. @returns how the column was read, and a relation with
+ * the `text` and `value` of each value that fits @throws FileError if the values are ambiguous, or with
+ * `strict` if a value does not fit
  */
 export const writtenValues = async (
   { connection, folder }: DuckSession,

@@ -15,13 +15,13 @@ import { upsertChange } from './upsert.ts';
 export type LoadedRows = {
   readonly schema: Schema;
   readonly parts: readonly Part[];
-  /** The files of a load without a key. */
+  /** The data files already written, if the load has no key. */
   readonly data: readonly DataFile[];
 };
 
 export type TableChanges = {
   readonly changes: Change[];
-  /** The files that have the load's rows. */
+  /** The data files that contain the load's rows. */
   readonly written: readonly DataFile[];
   /** The number of rows written, for a load with a key. */
   readonly rows?: number;

@@ -6,8 +6,8 @@ export type CheckedKeys = {
   /** A relation with the key columns of the rows to load. */
   readonly keys: string;
   /**
-   * A table with the `line` of each excluded row, or undefined if there are none. A duplicate key also has
-   * its `last_line`.
+   * A DuckDB table with the `line` of each excluded row, or undefined if there are none. A row whose key is
+   * repeated also has `last_line`, the last line with that key.
    */
   readonly setAside: string | undefined;
 };
@@ -20,8 +20,9 @@ const keysPerPass = 500_000;
 const maxPasses = 32;
 
 /**
- * Finds the rows that a keyed load excludes: those with a `problem`, and those whose key a later line
- * repeats. It reads `checked` once, and then only a file of keys and line numbers.
+ * Finds the rows that a load with a key excludes: those whose `problem` column is set, and those whose key a
+ * later line repeats. Reads the relation `checked` once, and after that only a temporary file of keys and
+ * line numbers.
  */
 export const checkKeys = async (
   { connection, folder }: DuckSession,

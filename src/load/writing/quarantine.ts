@@ -74,7 +74,10 @@ export const checkRejects = (
   );
 };
 
-/** Writes the rejected rows of these parts, for the load's commit. */
+/**
+ * Writes the files' rejected rows for the quarantine table, and returns the change to include in the load's
+ * commit.
+ */
 export const quarantineChange = async (
   { lake }: LoadDeps,
   session: DuckSession,

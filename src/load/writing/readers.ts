@@ -35,8 +35,8 @@ const changeReaders = async (
   const current = readersOf(table);
   const readers = choose(current);
   if (isDeepStrictEqual(readers, current)) return false;
-  // The empty commit checks the fence, so that a run that lost its lease cannot overwrite the readers set by
-  // a later one.
+  // The empty commit checks the fencing token, so that a run that lost its lease cannot overwrite the readers
+  // set by a later run.
   await commit(deps, { fence }, [], () =>
     claimTable(deps.lake, table, { owner: loadKind, readers, adopts: () => false }),
   );

@@ -21,11 +21,14 @@ export type Part = {
   readonly rows: string;
   /** Relations with the rejected rows, with the columns `line`, `reason`, `message` and `cells`. */
   readonly rejects: readonly string[];
-  /** In a load with a key: the key columns of `rows`, which are distinct, in a form that is cheap to read again. */
+  /**
+   * Set in a load with a key: a relation with only the key columns of `rows`, which is cheap to read again.
+   * Its keys are distinct.
+   */
   readonly keys?: string;
 };
 
-/** A column of a relation, with its type there and in the table. */
+/** A column of a relation, with its type in the relation and its type in the table. */
 type Converted = Conversion & { readonly name: string; readonly isAdded: boolean };
 
 /** Splits a relation into the rows that fit the table and the rest. */
@@ -78,7 +81,7 @@ const splitRows = async (
   };
 };
 
-/** A file's own columns as a relation with `c0`, `c1`…, and their types there. */
+/** A relation with the file's own columns, named `c0`, `c1`…, and their types in that relation. */
 type Read = Pick<Part, 'assumptions' | 'rejects'> & {
   readonly relation: string;
   readonly types: readonly PrimitiveType[];
@@ -100,7 +103,8 @@ const readColumns = async (
     type: readableType(targets[at] ?? 'string'),
     timeZone: column.timeZone ?? zones[at],
   }));
-  // Another file of the load may have given a column a type that SQL must check.
+  // Another file of the load may have given a column a type that only SQL can validate, which needs line
+  // numbers.
   const lacksLines = !options.stage.withLines && targets.some((type) => readableType(type) !== type);
   const { relation, rejects, assumptions } = await stageRows(
     file,

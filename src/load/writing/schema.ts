@@ -70,7 +70,10 @@ const statedType = ({ reader }: LoadRequest, { recipe }: Target, name: string): 
   return optionFor(reader?.types, name) ?? (known?.widens ? undefined : known?.type);
 };
 
-/** The table's columns, in the types that options or the recipe state. @throws ExpectedError unless that is a widening */
+/**
+ * Returns the table's existing columns, with any types that the options or the recipe set. @throws
+ * ExpectedError if such a type is not an allowed widening of the current type
+ */
 const existingColumns = (request: LoadRequest, target: Target): Planned[] =>
   target.columns.map(({ name, type }) => {
     const empty = columnIn(target.stored, name)?.type === undefined;

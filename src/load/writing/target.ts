@@ -21,7 +21,7 @@ export type Target = {
    */
   readonly columns: readonly NamedColumn[];
   readonly loaded: readonly LoadedFile[];
-  /** The recipe that the table has. */
+  /** The recipe stored in the table's properties. */
   readonly stored: Recipe;
   /** The recipe that this load starts from. */
   readonly recipe: Recipe;

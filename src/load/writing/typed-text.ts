@@ -6,8 +6,8 @@ import type { ColumnType } from '../../platform/files/tables/columns.ts';
 import { problemOf, writtenValues } from '../sources/written-values.ts';
 
 /**
- * The rows of `relation` with a column of text in another type, converted as in a load.
- * @throws ExpectedError for a value that is ambiguous or does not fit
+ * Returns the rows of `relation` with one text column parsed into `type`, as a load would parse it. @throws
+ * ExpectedError for a value that is ambiguous or does not fit
  */
 export const typedText = async (
   session: DuckSession,

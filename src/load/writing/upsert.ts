@@ -8,7 +8,10 @@ export type KeyedLoad = {
   readonly schema: Schema;
   readonly parts: readonly Part[];
   readonly replace: boolean;
-  /** The table's rows in its new types, if all of them must be written again. */
+  /**
+   * A relation with the table's existing rows converted to the new column types. Set only if all rows must be
+   * rewritten.
+   */
   readonly rewritten?: string;
 };
 
@@ -16,8 +19,8 @@ const union = (relations: readonly string[]): string =>
   `(${relations.map((relation) => `FROM ${relation}`).join(' UNION ALL BY NAME ')})`;
 
 /**
- * Returns SQL that gives, for each key, each column's value from the last source that has both the key and
- * the column. Values are wrapped in lists because `arg_max` skips nulls.
+ * Returns SQL that gives, for each key, each column's value from the last relation in `sources` that has both
+ * the key and the column. Values are wrapped in lists because `arg_max` skips nulls.
  */
 const lastValues = (
   sources: readonly Pick<Part, 'rows' | 'names'>[],

@@ -2,8 +2,8 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import { actClassesOf, namesIn } from '../../quorum/quorum.ts';
 
 /**
- * A class of acts that a mandate treats alike. A null power, channel or product stands for all that the
- * mandate does not name.
+ * A class of legal acts that a mandate treats alike. A null power, channel or product stands for every one
+ * that the mandate does not name.
  */
 export type ActKind = {
   power: string | null;
@@ -31,15 +31,15 @@ export const openBudget = (milliseconds: number) => {
 
 export type Budget = ReturnType<typeof openBudget>;
 
-/** The powers that rules or reservations single out. */
+/** Returns the powers that are named explicitly in signing rules or in restrictions on signers. */
 export const namedPowers = (cases: readonly object[]): string[] =>
   namesIn(cases, ['power', 'powers', 'exceptPowers'])
     .filter((power) => power !== '*')
     .sort();
 
 /**
- * Yields each kind of act that any of the cases distinguishes, with a sample act. Ordered by power, channel
- * and product, then amount.
+ * Yields each kind of act that any of the quorum inputs treats differently, with a sample act. Ordered by
+ * power, channel and product, then amount.
  */
 export function* actsOf(
   cases: readonly QuorumInput[],
@@ -77,7 +77,7 @@ export function* actsOf(
 
 const scopeOf = ({ power, channel, product }: ActKind): string => JSON.stringify([power, channel, product]);
 
-/** Merges adjacent amount ranges of one scope that have the same outcome. */
+/** Merges adjacent amount ranges that have the same power, channel, product and outcome. */
 export const mergeAmountRanges = <Outcome>(
   rows: readonly { kind: ActKind; outcome: Outcome }[],
 ): (ActKind & Outcome)[] => {
@@ -98,7 +98,10 @@ export const mergeAmountRanges = <Outcome>(
   return joined.map(({ kind, outcome }) => ({ ...kind, ...outcome }));
 };
 
-/** Returns a copy of the case in which every fact holds. */
+/**
+ * Returns a copy of the quorum input in which every fact that a rule may require, such as a board approval,
+ * is true.
+ */
 export const withAllFacts = (input: QuorumInput): QuorumInput => ({
   ...input,
   facts: input.facts?.map((fact) => ({ ...fact, holds: true })),

@@ -12,7 +12,10 @@ const inlineMs = 50;
 const threadMs = 8_000;
 const timeoutMs = 20_000;
 
-/** Up to twelve people, a decision takes well under a millisecond. */
+/**
+ * Whether a company is small enough to analyse inline. With up to twelve people, a quorum decision takes well
+ * under a millisecond.
+ */
 const isSmall = (input: QuorumInput): boolean =>
   input.people.length <= 12 &&
   input.rules.length <= 12 &&
@@ -24,7 +27,9 @@ const kept = { results: 100, ms: 600_000 };
 /** Cache of finished and running analyses, keyed by input hash, oldest first. */
 const results = new Map<string, { readonly until: number; readonly result: Promise<unknown> }>();
 
-/** An analysis holds for the rest of the day, or until a revocation takes effect. */
+/**
+ * Returns an analysis's cache key. It changes at the end of the day, or earlier if a revocation takes effect.
+ */
 const keyOf = (task: Task, given: { input: QuorumInput }): string => {
   const now = Date.parse(given.input.at);
   const passed = namesIn(given, ['from', 'to']).filter((bound) => Date.parse(bound) <= now).length;

@@ -3,7 +3,7 @@ import { namesIn, replayCase } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
 
-/** The combinations that a change adds and removes for one kind of act. */
+/** The signer combinations that a mandate change adds and removes for one kind of act. */
 export type ImpactRow = ActKind & {
   /** When the difference first takes effect, or null if immediately. */
   from: string | null;
@@ -29,8 +29,8 @@ const maxInstants = 40;
 const listed = 20;
 
 /**
- * Returns now and each later instant at which a validity period of either case starts or ends, since a change
- * may take effect later.
+ * Returns `now` and each later instant at which a validity period starts or ends in either quorum input,
+ * since a change may take effect later.
  */
 const instantsOf = (cases: readonly QuorumInput[], now: string): string[] => [
   now,
@@ -39,7 +39,9 @@ const instantsOf = (cases: readonly QuorumInput[], now: string): string[] => [
     .sort(),
 ];
 
-/** Returns the size of the smallest set that has a person; infinite if none has. */
+/**
+ * Returns a lookup of the size of the smallest signer set that includes a person; infinite if no set does.
+ */
 const smallestWith = (sets: readonly string[][]): ((person: string) => number) => {
   const sizes = new Map<string, number>();
   const sizeOf = (person: string): number => sizes.get(person) ?? Number.POSITIVE_INFINITY;
@@ -48,7 +50,7 @@ const smallestWith = (sets: readonly string[][]): ((person: string) => number) =
   return sizeOf;
 };
 
-/** Whether a person's restrictions or memberships differ between two cases. */
+/** Whether a person's restrictions or group memberships differ between two quorum inputs. */
 const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolean) => {
   const [before, after] = cases.map(({ people, groups }) => {
     const held = Map.groupBy(
@@ -61,8 +63,8 @@ const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolea
 };
 
 /**
- * Replays every kind of act under the mandate before and after a change.
- * @param powers all powers that orders can have, if `before` describes only those
+ * Compares who can sign each kind of act before and after a mandate change. @param powers every power that an
+ * order can request; give it if `before` covers only these powers
  */
 export const impactOf = (
   before: QuorumInput,

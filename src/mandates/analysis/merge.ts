@@ -4,21 +4,27 @@ import type { ActKind } from './acts.ts';
 const dimensions = ['power', 'channel', 'product'] as const;
 
 /**
- * The keys that a row covers in each dimension. null covers every key that no other row of the same scope
- * names.
+ * The powers, channels and products that a row of the signing table covers. null stands for every value that
+ * the otherwise matching rows do not name.
  */
 type Scope = { powers: string[] | null; channels: string[] | null; products: string[] | null };
 
 export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope & { orWithoutAmount?: true };
 
-/** Leaves out a row for acts without an amount if it only repeats the row of the highest amounts. */
+/**
+ * Drops the signing table's row for acts without an amount if it has the same outcome as the row for the
+ * highest amounts.
+ */
 export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[] =>
   rows.filter((row, index) => {
     const before = rows[index - 1];
     return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
   });
 
-/** Merges a scope's row for acts without an amount into an amount range that is otherwise identical. */
+/**
+ * Within one power, channel and product, merges the row for acts without an amount into an amount range that
+ * is otherwise identical.
+ */
 const joinWithoutAmount = (rows: readonly Record<string, unknown>[]): readonly object[] => {
   const without = rows.find(({ amount }) => amount === null);
   const same = rows.find((row) => row !== without && isDeepStrictEqual({ ...row, amount: null }, without));

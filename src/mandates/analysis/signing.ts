@@ -3,12 +3,12 @@ import { decideUnhashed, namesIn, ruleApplies } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
 
-/** Who may sign one kind of act. People are named by the ids of the case. */
+/** Who may sign one kind of act. People are identified by their ids in the quorum input. */
 export type SigningRow = ActKind & {
   outcome: 'quorum' | 'needs_approval' | 'needs_review' | 'forbidden' | 'nobody';
   combinations: string[][];
   total: number;
-  /** Further combinations, once the facts in `needs` are on record. */
+  /** Further signer combinations that become valid once the approvals in `needs` are recorded. */
   conditional: string[][];
   needs: string[];
 };
@@ -46,7 +46,7 @@ const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
   return { outcome, combinations, total, conditional, needs: needs.map(({ id, text }) => text ?? id) };
 };
 
-/** Who may sign what, up to how much and with whom, at the instant of the case. */
+/** Returns who may sign what, up to how much and with whom, at the instant `input.at`. */
 export const signingTable = (input: QuorumInput, budget: Budget): SigningRow[] => {
   const rows = [];
   for (const { kind, act } of actsOf([input])) {
@@ -58,7 +58,10 @@ export const signingTable = (input: QuorumInput, budget: Budget): SigningRow[] =
 
 const prospects = { no_quorum: 0, undetermined: 1, quorum: 2 };
 
-/** The instants among `ends` at which some act loses its quorum, or the one that a reviewer could have given it. */
+/**
+ * Returns the instants among `ends` at which some act loses its quorum, or loses the chance of a quorum
+ * through a review.
+ */
 export const quorumLosses = (input: QuorumInput, ends: readonly string[], budget: Budget): string[] => {
   const approved = withAllFacts(input);
   return ends.filter((at) => {

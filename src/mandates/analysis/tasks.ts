@@ -7,7 +7,10 @@ import { quorumLosses, signingTable } from './signing.ts';
 /** How many days ahead the company page and the linter look for upcoming expiries. */
 export const lookAheadDays = 90;
 
-/** Overlapping bands are the usual way to write "up to", and a delegator or mandatory person needs no rule of their role. */
+/**
+ * Lint findings to ignore. Overlapping amount ranges are the usual way to write "up to", and a delegator or
+ * mandatory signer needs no rule that names their role.
+ */
 const harmless = ['band_overlap', 'person_in_no_group'];
 
 /** The analyses, as functions of plain data, so that they can run in a thread. */

@@ -4,7 +4,10 @@ import { parametersOf, withBuiltIn } from '../model/reference-data.ts';
 import { requireOutsider } from './access.ts';
 import { changedParameters } from './area-parameters.ts';
 
-/** An approver for all areas, who also has a reader's role in `area`. */
+/**
+ * Builds a principal who can approve changes for every bank department (area), and who also has a read-only
+ * role in `area`.
+ */
 const approver = (area: string): Principal => ({
   clientId: 'portal',
   subject: 'ana',

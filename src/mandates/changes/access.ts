@@ -1,7 +1,10 @@
 import { hasScope, isLimitedToCustomers, mayUseArea, type Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 
-/** The bank's own people and systems have an area, and are not limited to certain clients. */
+/**
+ * Whether a principal is one of the bank's own people or systems: it has a bank department (area), and is not
+ * limited to certain clients.
+ */
 export const isStaff = ({ areas, clients }: Principal): boolean =>
   areas.size > 0 && !isLimitedToCustomers({ clients });
 
@@ -10,14 +13,20 @@ export const requireStaff = (principal: Principal): void => {
   if (!isStaff(principal)) throw new Problem('forbidden', "This needs a token of one of the bank's areas.");
 };
 
-/** Staff reach every company, because a mandate holds in all areas. A client reaches only its own. @throws Problem `not-found` */
+/**
+ * Staff may access every company, because a mandate applies in every bank department (area). A client may
+ * access only its own company. @throws Problem `not-found`
+ */
 export const requireCompany = (principal: Principal, cnpj: string): void => {
   if (!isStaff(principal) && !principal.clients.has(cnpj)) throw noCompany();
 };
 
 export const noCompany = (): Problem => new Problem('not-found', 'No mandate is stored for this company.');
 
-/** An area is changed by its own people, and powers and platforms by those of all areas. `record` is `kind key`. */
+/**
+ * Whether the principal may change a record, given as `kind key`. A bank department (area) is changed by its
+ * own staff; powers and platforms need access to all areas.
+ */
 export const mayChange = (principal: Principal, record: string): boolean => {
   const [kind, key = ''] = record.split(' ');
   if (kind === 'companies' || kind === 'people') return isStaff(principal);
@@ -31,11 +40,17 @@ export const mayChange = (principal: Principal, record: string): boolean => {
 const belongsTo = ({ areas, grants = [] }: Principal, areaId: string): boolean =>
   areas.has(areaId) || grants.some((grant) => grant.areas.includes(areaId));
 
-/** Approvers of other areas may see and decide the change of an area if it loosens that area. */
+/**
+ * Whether the principal may see and decide a change that loosens the restrictions of another bank department
+ * (area).
+ */
 export const mayApproveFromOutside = (principal: Principal): boolean =>
   isStaff(principal) && hasScope(principal, 'mandates:approve');
 
-/** Nobody loosens their own area, unless they are an administrator. @throws Problem `second-person-required` */
+/**
+ * Only an administrator may approve a change that loosens the restrictions of their own bank department
+ * (area). @throws Problem `second-person-required`
+ */
 export const requireOutsider = (principal: Principal, loosened: readonly string[]): void => {
   const own = principal.scopes.has('admin') ? undefined : loosened.find((area) => belongsTo(principal, area));
   if (own !== undefined)

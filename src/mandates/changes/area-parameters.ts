@@ -12,8 +12,8 @@ const days = (seconds: number | undefined): number | null =>
   seconds === undefined ? null : seconds / 86_400;
 
 /**
- * Returns area parameters with the names and units of the mandates file. Parameters that the file lacks keep their
- * own names.
+ * Returns the parameters of a bank department (area) with the names and units of the mandates file.
+ * Parameters that the file format lacks keep their own names.
  */
 const valuesOf = (parameters: AreaParameters): Values => {
   const {

@@ -45,8 +45,9 @@ const summaryOf = ({ chaves: _, proposedAt, decidedAt, ...row }: Row): ChangeSum
 });
 
 /**
- * The SQL condition that a reader may see a change. `areas` lists `areas ID` for each of their areas, or is NULL for
- * all; `approvesOutside` is `mayApproveFromOutside`.
+ * Returns the SQL condition under which a caller may see a change. Both arguments are SQL expressions:
+ * `areas` is an array with the text `areas ID` for each of the caller's areas, or NULL for all;
+ * `approvesOutside` is the result of `mayApproveFromOutside`.
  */
 export const visibleChangeSql = (areas: string, approvesOutside: string): string =>
   `(${areas}::text[] IS NULL OR NOT EXISTS (
@@ -104,7 +105,7 @@ const findDocument = async (
   return rows[0] ?? null;
 };
 
-/** The open orders that storing these records would decide again. */
+/** Returns the open orders whose quorum would be decided again if these records were stored. */
 export const affectedOrders = (
   { db, openOrders }: ChangeDeps,
   principal: Principal,
@@ -245,7 +246,8 @@ export const approveChange = async (
   const { principal, requestId } = caller;
   requirePerson(principal, 'approve a change to mandates');
   const { db, clock } = deps;
-  // Outside the transaction, because it may wait for a partner. The proposed records never change.
+  // Compare outside the transaction, because it may wait for a partner system. That is safe, since a change's
+  // proposed records are immutable.
   const loosened = await loosenedAreas(deps, (await loadChange(db, principal, id)).records);
   return transaction(db, async (tx) => {
     const { summary, records, document, ...change } = await loadPending(tx, principal, id);

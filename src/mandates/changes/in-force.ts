@@ -15,7 +15,10 @@ import { catalogInForce } from '../source/stored-partners.ts';
 import type { Preview } from '../view/schema.ts';
 import { changedParameters, changedValues } from './area-parameters.ts';
 
-/** The sources that orders query. A first stored record replaces the partner's data or the head office's mandate. */
+/**
+ * The data sources that orders query. A change is compared with them, because a first stored record replaces
+ * a partner system's data or the head office's mandate.
+ */
 export type InForceDeps = {
   db: Pool;
   partners: Pick<Partners, 'parameters' | 'domains' | 'powers' | 'civilRecords'>;
@@ -28,8 +31,9 @@ export type Compared = Pick<Preview, 'comparedWith' | 'parameters' | 'needsOutsi
 const call = { requestId: 'mandate-preview' };
 
 /**
- * Compares an area with its `stored` version or, if `asksSource`, with the partner's parameters. A new area is compared
- * with the defaults. If the partner does not answer, the change counts as loosening.
+ * Compares a bank department (area) with its `stored` version or, if `asksSource`, with its parameters in the
+ * partner system. A new area is compared with the defaults. If the partner system does not answer, the change
+ * counts as loosening a restriction.
  */
 export const compareArea = async (
   { db, partners }: InForceDeps,
@@ -67,8 +71,8 @@ export const compareKey = (kind: keyof Catalog, stored: object | null, after: { 
 };
 
 /**
- * Classifies a source lookup. `found` is null if the source did not respond, and undefined if it was not
- * queried.
+ * Returns what a record was compared with, given the result of looking it up in the partner system. `found`
+ * is null if that system did not respond, and undefined if it was not queried.
  */
 const sourceOf = (found: boolean | null | undefined): Preview['comparedWith'] =>
   found === null ? 'unavailable' : found ? 'source' : 'nothing';
@@ -114,11 +118,14 @@ export const compareNewPerson = async ({ partners }: InForceDeps, after: Person)
 
 export type ServedPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'rules'> & {
   facts: NonNullable<CompanyPowers['facts']>;
-  /** The powers that the source was asked about. */
+  /** The keys of the powers that were queried. */
   asked: string[];
 };
 
-/** Returns the powers that orders currently get for a company without a stored record, merged across all powers. */
+/**
+ * Returns the representatives, groups and rules that orders currently get for a company without a stored
+ * record, merged across all powers.
+ */
 export const readServedPowers = async (
   { partners }: InForceDeps,
   company: string,

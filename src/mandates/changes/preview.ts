@@ -36,7 +36,11 @@ type Difference = Preview['differences'][number];
 
 const listSections = ['instruments', 'people', 'rules', 'approvals'] as const;
 
-/** Lists are compared item by item, so that an edited person shows as one difference. Section null is everything else. */
+/**
+ * Returns the differences between two versions of a record. Lists are compared item by item, so that an
+ * edited person shows as one difference. Fields outside those lists are reported together, with `section:
+ * null`.
+ */
 const differencesOf = (before: Item | null, after: Item, isCompany: boolean): Difference[] => {
   const lists: readonly string[] = isCompany ? listSections : [];
   const fields = [...new Set([...Object.keys(before ?? {}), ...Object.keys(after)])].filter(
@@ -92,7 +96,8 @@ const noImpact: CompanyImpact = {
 
 /**
  * Previews each record of a change: its differences, who gains and loses signing power, and lint findings. A
- * record with no stored version is compared with the source's current data, unless `isDecided` is set.
+ * record with no stored version is compared with the partner system's current data, unless `isDecided` is
+ * set.
  */
 export const previewRecords = async (
   deps: InForceDeps & { caller?: string },
@@ -171,7 +176,7 @@ const compareRecord = async (
   return { comparedWith: before ? 'stored' : 'nothing', parameters: [], needsOutsideApprover: false };
 };
 
-/** The areas that a change loosens. */
+/** Returns the bank departments (areas) whose restrictions a change loosens. */
 export const loosenedAreas = async (deps: InForceDeps, records: readonly Proposed[]): Promise<string[]> => {
   const areas: string[] = [];
   for (const record of records.filter(({ kind }) => kind === 'areas')) {
@@ -219,7 +224,7 @@ const sourceFindings = (
 
 /**
  * Converts `access: false` into a suspension on the platforms that require access, because a preview does not
- * query the registry.
+ * query the partner system that knows who has access.
  */
 const withAccess = (mandate: Mandate, { people = [] }: Company, channels: string[]): Mandate => ({
   ...mandate,
@@ -256,7 +261,7 @@ const companyImpact = async (
     };
     return withAccess(mandateOf(own, await readHoldings(own, read)), own.content, channels);
   };
-  // A branch's first record replaces its head office's.
+  // A branch without a record uses its head office's mandate, so compare its first record with that mandate.
   const inForce =
     before ?? (served ? null : ((await readOwnOrHeadOffice(after.cnpj, stored))?.content ?? null));
   const old = { ...(await compiled(inForce, stored)), ...served };

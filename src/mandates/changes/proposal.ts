@@ -53,7 +53,8 @@ export const checkProposal = async (
       throw new Problem('forbidden', `The token does not allow changes to these ${kind}.`);
     if (entries.has(recordName(entry))) refuse([], 'expected each record once');
     entries.set(recordName(entry), entry);
-    // Catalog kinds come first in `kinds`, so later records can use keys defined in the same change.
+    // Powers, platforms and signature methods come first in `kinds`, so later records can use keys defined in
+    // the same change.
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')
       catalog[entry.kind].push(entry.content);
     for (const use of checksKeys ? keysUsed(entry.content) : []) {

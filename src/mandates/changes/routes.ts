@@ -41,7 +41,10 @@ const change = changeSchema.meta({ examples: [changeExample] });
 const summary = changeSummarySchema.meta({ examples: [changeSummaryExample] });
 const records = { companies: [companyExample] };
 
-/** The routes document `recordsSchema`, but `checkEntry` reads each record, because it gives better messages. */
+/**
+ * Accepts any record. The API documentation shows `recordsSchema`, but `checkEntry` does the validation,
+ * because it gives better messages.
+ */
 const unread = z.partialRecord(z.enum(kinds), z.array(z.unknown()));
 const ownCheck = { validatorCompiler: checkedByRoute, bodyLimit: 1_048_576 };
 

@@ -85,7 +85,10 @@ const previewStaged = async (context: CliContext, db: Db): Promise<Preview[]> =>
 type Input = {
   name: string;
   entries: Parameters<typeof applyEntries>[1];
-  /** How a spreadsheet was read. Its messages name a column, so they are printed without the path in the record. */
+  /**
+   * Set if the input is a spreadsheet: how it was read. Errors then name a column, so they are printed
+   * without the field's path in the record.
+   */
   sheet?: Pick<Sheet, 'ignoredColumns' | 'notices'> & { assumed: string[] };
 } & Pick<ApplyOptions<never>, 'folder' | 'beforeCommit'>;
 

@@ -5,7 +5,7 @@ import { openMetrics } from '../../platform/metrics.ts';
 import type { InForceDeps } from '../changes/in-force.ts';
 import { usesStoredRecords, withMandates } from '../source/sources.ts';
 
-/** Opens the sources that orders query, for a read-only command. */
+/** Opens the stored mandates and partner systems that orders query, for a read-only command. */
 export const openSources = async (
   context: CliContext,
 ): Promise<InForceDeps & { close: () => Promise<void> }> => {

@@ -15,7 +15,10 @@ const amountText = (amount: ActKind['amount']): string => {
   );
 };
 
-/** `rest` describes the powers that have no row of their own. */
+/**
+ * Formats a kind of act. `rest` is the label for a null power, which stands for all powers without their own
+ * row.
+ */
 const actText = (act: ActKind, rest: string): string =>
   [
     act.power ?? rest,

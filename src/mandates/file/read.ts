@@ -14,7 +14,7 @@ export type RawEntry = {
   value: unknown;
   line: number;
   lineOf: (path: Path) => number;
-  /** Rewords an issue for a source in another format, such as a spreadsheet. */
+  /** Rewords a validation error for an entry that came from another format, such as a spreadsheet. */
   explain?: (issue: Issue) => string;
 };
 

@@ -38,7 +38,10 @@ export const sharedScope = (one: Rule, other: Rule): Scope | null => {
   };
 };
 
-/** `count` interchangeable seats. `weight` is set for a requirement by weight, which is one seat. */
+/**
+ * A number (`count`) of interchangeable seats, where a seat is one required signer. A requirement by capital
+ * share is a single seat with `weight` set.
+ */
 type Seats = { role: string | null; holders: string[]; count: number; isAll: boolean; weight?: number };
 
 /** A company's groups: the members in office in each group, and the roles that each group represents. */
@@ -64,7 +67,8 @@ const seatsOf = (rule: Rule, alternative: Alternative, roles: Roles, time: numbe
         count: 1,
         weight: weightNeeded(required, capitalOf(roles, rule, required, alternative), time),
       };
-    // A mandatory member who also counts towards the requirement already fills one seat.
+    // A mandatory signer who also counts towards the requirement reduces the number of further signers by
+    // one.
     const others = holders.filter((person) => !alternative.mandatory?.includes(person));
     const seated = holders.length - others.length;
     if (seats.isAll && holders.length > 0)
@@ -79,7 +83,10 @@ const implies = (own: Seats, other: Seats): boolean => {
   return isSameRole || (own.holders.length > 0 && own.holders.every((one) => other.holders.includes(one)));
 };
 
-/** Whether each of the `wanted` seats can be paired with a different seat that implies it (bipartite matching). */
+/**
+ * Whether signers who fill the `own` seats (required signers) also fill the `wanted` seats. Each wanted seat
+ * must be paired with a different own seat (bipartite matching).
+ */
 const admits = (own: readonly Seats[], wanted: readonly Seats[]): boolean => {
   const paired = new Map(own.map((seats): [Seats, Seats[]] => [seats, []]));
   const place = (seat: Seats, tried: Set<Seats>): boolean =>
@@ -90,19 +97,19 @@ const admits = (own: readonly Seats[], wanted: readonly Seats[]): boolean => {
       if (free >= 0) taken[free] = seat;
       return free >= 0;
     });
-  // A company has at most 500 entries, so a larger seat count can never be filled.
+  // A company has at most 500 representatives, so a requirement for more signers can never be met.
   return wanted.every(
     (seats) => seats.count <= 500 && Array.from({ length: seats.count }).every(() => place(seats, new Set())),
   );
 };
 
-/** The facts that every alternative of a rule needs. */
+/** Returns the facts, such as a board approval, that every signer alternative of a rule requires. */
 const needsOf = ({ alternatives = [] }: Rule): string[] =>
   (alternatives[0]?.needs ?? []).filter((fact) => alternatives.every(({ needs }) => needs?.includes(fact)));
 
 /**
- * Returns the facts that `rule` requires and that its signers could bypass through `other` at the given
- * instant.
+ * Returns the approvals (`needs`) that `rule` requires, but that its signers could avoid by signing under the
+ * rule `other` at the given instant.
  */
 const bypassed = (rule: Rule, other: Rule, roles: Roles, time: number): string[] => {
   const own = (rule.alternatives ?? []).map((one) => seatsOf(rule, one, roles, time));

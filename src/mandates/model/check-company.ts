@@ -112,8 +112,8 @@ const checkRepresentative = (
     refuse(length === 0, ['delegatedBy'], 'expected a person and a role from this list of people');
     refuse(length > 1, ['delegatedBy'], 'the delegator has several roles: add "role"');
   }
-  // The engine ignores the memberships of a mandatory person, so restrictions on a membership would have no
-  // effect.
+  // The quorum engine ignores a mandatory signer's group memberships, so restrictions on a membership would
+  // have no effect.
   const isRestricted = () =>
     entry.from ||
     until ||
@@ -202,7 +202,8 @@ const compiledIssues = (company: Company): Issue[] => {
     return { path: (origin && mandate.origins.get(origin)) ?? [], message };
   });
   const facts = namesIn(mandate.rules, ['needs', 'unless']);
-  // A company without rules may only add approvals to a partner's rules.
+  // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
+  // system.
   const unused = (company.rules?.length ? (company.approvals ?? []) : []).flatMap(
     ({ fact }, index): Issue[] =>
       facts.includes(fact)

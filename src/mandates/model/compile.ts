@@ -24,11 +24,14 @@ export type Compiled = {
   rules: Rule[];
   /** The rules as the record states them, before any is split or added. */
   stated: Rule[];
-  /** The prohibitions among `rules` that stand for another rule's `needs`. */
+  /**
+   * The prohibitions among `rules` that were generated to enforce another rule's required approvals
+   * (`needs`).
+   */
   binding: Rule[];
   /** Shareholders whose role is not counted by weight in any rule. */
   otherHolders: Office[];
-  /** The groups of the roles that a group is made of. */
+  /** Returns the ids of the single-role groups that a group combines. */
   rolesOf: (group: string) => string[];
   precedence: Precedence;
   facts: Fact[];
@@ -41,7 +44,9 @@ export type CompileOptions = {
   version: number;
   /** Prefix for every id, to keep the mandates of several companies apart. */
   prefix: string;
-  /** Whether an entry's limits are on the person rather than on the membership. */
+  /**
+   * Whether a representative's limits apply to the person in every role, rather than to one group membership.
+   */
   limitsPerson: (entry: Representative) => boolean;
 };
 
@@ -191,7 +196,10 @@ export const compile = (company: Company, options: CompileOptions): Compiled => 
   };
 };
 
-/** The engine has no empty terms. A rule that ends before it begins keeps its place, at a time that no order has. */
+/**
+ * The validity period for a rule that ends before it begins. The quorum engine rejects empty periods, so the
+ * rule gets one second in 1900, which matches no order.
+ */
 const neverInForce = { from: '1900-01-01T00:00:00Z', to: '1900-01-01T00:00:01Z' };
 
 const scopeOf = (company: Company, rule: MandateRule): Partial<Rule> => {

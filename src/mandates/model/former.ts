@@ -22,7 +22,7 @@ export const withoutFormerPeople = (powers: CompanyPowers, now: Date): CompanyPo
     ...representatives.filter(({ company }) => company).map(({ document }) => document),
     ...namesIn(rules, ['mandatory']),
   ]);
-  // The engine requires the source of every membership.
+  // Keep the delegator of every remaining sub-delegate, because the quorum engine requires it.
   for (const person of kept)
     for (const { member } of offices)
       if (member.person === person && member.source) kept.add(member.source.person);

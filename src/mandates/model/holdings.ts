@@ -9,7 +9,10 @@ export const listedCompanies = ({ people = [] }: Company): string[] => [
   ...new Set(people.flatMap(({ cnpj }) => cnpj ?? [])),
 ];
 
-/** Returns each representative company, with this company's rules that are `for` it. */
+/**
+ * Returns each company that represents this company, with the rules of this company whose `for` field names
+ * it.
+ */
 const seatsOf = (company: Company): { cnpj: string; rules: Rule[] }[] => {
   const listed = listedCompanies(company);
   if (listed.length === 0) return [];
@@ -19,17 +22,24 @@ const seatsOf = (company: Company): { cnpj: string; rules: Rule[] }[] => {
 
 const saysWhoSigns = (rules: readonly Rule[]): boolean => rules.some(({ alternatives }) => alternatives);
 
-/** The companies that represent this one under their own stored mandate, because it names no signers `for` them. */
+/**
+ * Returns the companies that represent this company and sign under their own stored mandate, because no rule
+ * here says who signs for them.
+ */
 export const holdingsOf = (company: Company): string[] =>
   seatsOf(company).flatMap(({ cnpj, rules }) => (saysWhoSigns(rules) ? [] : [cnpj]));
 
-/** A company record that contributes to a mandate: the party's own, or a holding's. */
+/**
+ * A company record that contributes to a mandate: that of the order's company, or of a holding company that
+ * represents it.
+ */
 export type Part = Versioned & {
   /**
-   * The id of the representative company that this record's rules apply to; null for the party's own record.
+   * The id of the representative company that this record's rules apply to; null for the record of the
+   * order's own company.
    */
   id: string | null;
-  /** The ids of the companies that it lists, where they differ from the CNPJ. */
+  /** Maps the CNPJ of a company listed in this record to its id in the quorum input, if the two differ. */
   aliases: Map<string, string>;
 };
 
@@ -41,9 +51,9 @@ const prohibitionsOf = ({ people: _, rules = [], ...company }: Company): Company
 const closed = ({ cnpj, name }: Company): Company => ({ cnpj, name, rules: [{ power: '*', forbid: true }] });
 
 /**
- * Returns the records that make up a mandate, the company's own first, and the reason for each holding that cannot be
- * used. The engine allows one set of rules per company, so a holding that signs differently in two places appears
- * twice, under an alias.
+ * Returns the records that make up a mandate, the company's own first, and the reason for each holding
+ * company that cannot be used. The quorum engine allows one set of rules per company, so a holding company
+ * that signs under different rules for two companies appears twice, the second time under an alias.
  */
 export const partsOf = (
   own: Versioned,

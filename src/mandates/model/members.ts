@@ -8,7 +8,10 @@ import { endingBy, isEmpty, spanOf } from './terms.ts';
 
 type Validity = { from: string | null; to: string | null };
 
-/** Inclusive calendar days as the contract's `[from, to)`, ending at a revocation. The result may be empty. */
+/**
+ * Converts inclusive calendar days to the quorum engine's `[from, to)` interval, cut short by any revocation.
+ * The result may be empty.
+ */
 export const validityOf = ({ from, until, revokedAt }: Term): Validity => {
   const to = until === undefined ? null : endOfDay(until);
   return {
@@ -23,7 +26,7 @@ export const overlap = (one: Term, other: Term): boolean =>
 export const isSameGrant = (one: Representative, other: Representative): boolean =>
   documentOf(one) === documentOf(other) && roleId(one.role) === roleId(other.role);
 
-/** Returns the reservations (limits and suspensions) of one entry of `people`, excluding its term. */
+/** Returns the restrictions (limits and suspensions) of one entry of `people`, excluding its dates. */
 export const reservationsOf = ({
   upTo,
   limits = [],
@@ -63,7 +66,10 @@ export const grantsOf = (company: Company, { delegatedBy }: Representative): Rep
     .sort((one, other) => (orderOf(one) < orderOf(other) ? -1 : 1));
 };
 
-/** The terms that a sub-delegation could belong to. Those of the instruments that its own is delegated from prevail. */
+/**
+ * Returns the delegator's terms of office that a sub-delegation could belong to. If the sub-delegation's
+ * instrument derives from other instruments, terms that cite those take precedence.
+ */
 export const candidateGrantsOf = (company: Company, entry: Representative): Representative[] => {
   const grants = grantsOf(company, entry);
   const above = chainOf(company, entry.instrument).slice(1);
@@ -102,11 +108,14 @@ export const grantTermOf = (company: Company, entry: Representative): Term => ({
   revokedAt: earliest(...delegationOf(company, entry).map((one) => termOf(company, one).revokedAt)),
 });
 
-/** The days of a grant that another term of the same person and role may not share. */
+/** Returns the days that a grant occupies. Another term of the same person and role must not overlap them. */
 export const grantDaysOf = (company: Company, entry: Representative): Pick<Term, 'from' | 'until'> =>
   daysOf(grantTermOf(company, entry));
 
-/** When a grant's regular term runs. If it begins on the day that its predecessor is revoked, it begins at that instant. */
+/**
+ * Returns a grant's validity period, without any extension. A grant that begins on the day that its
+ * predecessor is revoked begins at the instant of that revocation.
+ */
 const grantValidityOf = (company: Company, entry: Representative): Validity => {
   const term = grantTermOf(company, entry);
   const validity = validityOf(term);
@@ -122,7 +131,10 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
   return { ...validity, from: handovers.sort().at(-1) ?? validity.from };
 };
 
-/** When the delegator's next term begins. The engine accepts any current term of the delegator, so it must be told. */
+/**
+ * Returns when the delegator's next term begins. The sub-delegation must end then explicitly, because the
+ * quorum engine would accept any current term of the delegator.
+ */
 const renewalOf = (company: Company, entry: Representative): string | null => {
   const { next } = grantOf(company, entry);
   return next ? grantValidityOf(company, next).from : null;
@@ -140,8 +152,9 @@ export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
   new Set(rules.flatMap(({ signers = [] }) => signers.flatMap((one) => signersOf(one).mandatory ?? [])));
 
 /**
- * The engine ignores the memberships of a mandatory person, so the term must limit the person too. Several entries of
- * such a person begin together, and the one that ends last counts.
+ * Returns a mandatory signer's term of office as a restriction on the person, because the quorum engine
+ * ignores their group memberships. If they have several entries, all start on the same day, and the latest
+ * end applies.
  */
 export const termAsReservation = (company: Company, entry: Representative): Reservation[] => {
   const own = (company.people ?? []).filter((other) => documentOf(other) === documentOf(entry));
@@ -154,7 +167,10 @@ export const termAsReservation = (company: Company, entry: Representative): Rese
   return validity.from === null && validity.to === null ? [] : [{ kind: 'validity', ...validity }];
 };
 
-/** One entry of `people`, which is in force at some time, as a membership. `prefix` is that of the company's group ids. */
+/**
+ * Converts an entry of `people` to a group membership. The entry must be in force at some time. `prefix` is
+ * the prefix of the company's group ids.
+ */
 export const membershipOf = (
   company: Company,
   entry: Representative,

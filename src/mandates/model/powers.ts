@@ -14,7 +14,7 @@ import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
 
-/** One of a mandate's records as it was compiled. `prefix` is that of its ids. */
+/** One company record of a mandate, with its compiled rules and groups. Their ids start with `prefix`. */
 export type CompiledPart = Versioned & { prefix: string; compiled: Compiled };
 
 /** A company's mandate for every power, together with those of the companies that represent it. */
@@ -59,8 +59,8 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       return (content.people ?? []).filter((entry) => named.has(documentOf(entry)));
     }),
   );
-  // If a person has one role, limits go on the person. Delegators are excluded, because a sub-delegate
-  // inherits only membership limits.
+  // If a person has one role, their limits attach to the person instead of the group membership. Not so for
+  // delegators, because a sub-delegate inherits only the limits of a membership.
   const isSingle = (entry: Representative): boolean =>
     entries.get(documentOf(entry))?.length === 1 && !(entry.cpf !== undefined && delegators.has(entry.cpf));
   const records = parts.map((part, index) => {
@@ -78,7 +78,8 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       ([document, own]): Signer => ({
         document,
         name: own[0]?.entry.name ?? '',
-        // A person whose grants are never in force has no membership that could block them.
+        // Suspend a person whose grants are never in force: they have no group membership whose dates could
+        // stop them from signing.
         reservations: own.every(({ entry, content }) => isNeverInForce(content, entry))
           ? [{ kind: 'suspended' }]
           : own.flatMap(({ entry, content }) => [
@@ -122,8 +123,8 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
     rules: rules.map((rule) => ({
       for: id,
       ...rule,
-      // The contract does not support cumulative counting for a representative company. Distinct counting is
-      // safe: it never requires fewer people.
+      // The quorum contract does not let one signer count for several requirements of a representative
+      // company. Requiring distinct signers is safe: it never needs fewer people.
       ...(rule.alternatives && { alternatives: rule.alternatives.map(({ counting: _, ...rest }) => rest) }),
     })),
   };

@@ -3,7 +3,10 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Mandate } from './powers.ts';
 import { withPrecedence } from './precedence.ts';
 
-/** Short opaque ids for CPFs and CNPJs, shared by the cases that are compared with each other. */
+/**
+ * Returns a function that assigns short opaque ids to CPFs and CNPJs. Quorum inputs that are compared with
+ * each other must share it.
+ */
 export const openIds = () => {
   const ids = new Map<string, string>();
   return (document: string): string => {
@@ -46,7 +49,7 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
   };
 };
 
-/** Specialises a `caseOf` input for one act, as an order for that act would. */
+/** Returns a quorum input from `caseOf`, adapted to one act in the same way as for a real order. */
 export const caseFor = (input: QuorumInput, act: QuorumInput['act'], at: string = input.at): QuorumInput => {
   const isOpen = act.amountCents === null && hasAmount({ key: act.power });
   return withPrecedence(

@@ -30,7 +30,10 @@ const builtIn: Catalog = {
   ],
 };
 
-/** Later items override the given members of earlier ones with the same key. */
+/**
+ * Merges two lists by key. The fields that an item of `more` sets override those of the `base` item with the
+ * same key.
+ */
 export const overlaid = <Item extends { key: string }>(
   base: readonly Item[],
   more: readonly Item[],
@@ -62,7 +65,10 @@ export const referenceDataOf = ({ platforms, signatureMethods, powers }: Catalog
 const daySeconds = 86_400;
 const keysOf = (items: readonly { key: string }[]): string[] => items.map(({ key }) => key);
 
-/** An area as the parameters partner would return it. Without a list, it accepts every key of the catalog. */
+/**
+ * Returns a bank department (area) as the parameters partner system would return it. An area that lists no
+ * powers, platforms or signature methods accepts all those in the catalog.
+ */
 export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
   areaId: area.id,
   sigla: area.acronym ?? area.id,

@@ -269,11 +269,14 @@ export const keyOf = ({ kind, content }: Entry): string => {
 /** A representative's CPF or CNPJ. */
 export const documentOf = ({ cpf, cnpj }: Representative): string => cpf ?? cnpj ?? '';
 
-/** An alternative in its long form. The short form, `{ diretor: 2 }`, has only counts as values. */
+/**
+ * Converts one alternative of a rule's `signers` to the long syntax. The short syntax, such as `{ diretor: 2
+ * }`, only maps roles to counts.
+ */
 export const signersOf = (given: NonNullable<MandateRule['signers']>[number]): Signers =>
   isLongForm(given) ? (given as Signers) : { roles: given as Signers['roles'] };
 
-/** Whether an alternative, parsed or not, is meant as the long form. */
+/** Whether an alternative of a rule's `signers` is written in the long syntax. It need not be valid. */
 export const isLongForm = (given: object): boolean =>
   Object.entries(given).some(
     ([member, value]) => Object.hasOwn(detailedSigners.shape, member) && !count.safeParse(value).success,

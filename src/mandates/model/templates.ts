@@ -20,7 +20,10 @@ const defaultRole = ({ people = [] }: Company, parameter: string): string | unde
   );
 };
 
-/** Reads a rule's `with`. A missing parameter is an issue: a template's example values never apply. */
+/**
+ * Reads the template parameters in a rule's `with` field. A missing parameter is a validation error: the
+ * template's example values are never used as defaults.
+ */
 export const bindTemplate = (company: Company, { template = '', with: given = {} }: MandateRule): Bound => {
   const bound: Bound = { values: {}, roles: new Map(), issues: [] };
   const parameters = templateParameters(template);
@@ -71,13 +74,19 @@ export type TemplateTarget = {
   company: Company;
   /** The id of a role's group. */
   groupOf: (role: string) => string;
-  /** Adds a group that only this rule uses, named after its first role, and returns its id. `isLimited`: the rule adds limits. */
+  /**
+   * Adds a group that only this rule uses, named after its first role, and returns its id. `isLimited` is
+   * true if the rule adds limits to the members.
+   */
   addGroup: (id: string, of: { roles: string[]; isLimited: boolean }, members: Membership[]) => string;
-  /** An entry's membership; none if it is never in force. */
+  /** Returns a representative's group membership, or an empty list if their grant is never in force. */
   membership: (entry: Representative) => Membership[];
 };
 
-/** The rules and facts of a template over a company's roles. Ids are the template's own. */
+/**
+ * Expands a rule's template into quorum rules and facts that use the company's roles. They keep the ids that
+ * the template gives them.
+ */
 export const templateRules = (
   { company, groupOf, addGroup, membership }: TemplateTarget,
   rule: MandateRule,

@@ -57,7 +57,10 @@ export const isRevoked = (
   return Number.isFinite(last) && offices.every(({ end }) => end <= last);
 };
 
-/** Cuts a span wherever an office begins or ends, and merges adjacent pieces that have the same value. */
+/**
+ * Splits a time span wherever a term of office begins or ends, and merges adjacent pieces for which `valueAt`
+ * returns the same value.
+ */
 export const timeline = <Value>(
   within: Span,
   offices: readonly Span[],

@@ -2,8 +2,8 @@ import type { Alternative, Requirement, Rule } from '../../quorum/contract.ts';
 import { contains, datesOf, type Office, spanOf, timeline } from './terms.ts';
 
 /**
- * Computes the pools that "all" and "majority" are measured against. A pool must not shrink because a role is
- * spelt differently, or because a partner's entry ended.
+ * Computes the sets of people (pools) that "all" and "majority" are measured against. A pool must not shrink
+ * because a role is spelt differently, or because a shareholder's term ended.
  */
 
 export type OfficesOf = (group: string) => readonly Office[];
@@ -42,8 +42,8 @@ export const withRoleVariants = (
     : rule;
 
 /**
- * Returns the offices that can fill a requirement's seats. Mandatory signers are excluded unless
- * `mandatoryCounts` is set.
+ * Returns the terms of office of the people who can satisfy a requirement. Mandatory signers are excluded
+ * unless `mandatoryCounts` is set.
  */
 export const poolOf = (
   officesOf: OfficesOf,
@@ -51,7 +51,10 @@ export const poolOf = (
   { mandatory = [], mandatoryCounts }: Alternative,
 ): Office[] => officesOf(group).filter(({ member }) => mandatoryCounts || !mandatory.includes(member.person));
 
-/** `otherHolders` have a weight in a role that no rule counts by weight. They are part of the capital, but fill no seat. */
+/**
+ * `otherHolders` own capital (`weight`) in a role that no rule counts by capital. They add to the total
+ * capital, but do not count as signers.
+ */
 export type Holders = { officesOf: OfficesOf; otherHolders: readonly Office[] };
 
 /** The groups that rules count by weight. */
@@ -61,8 +64,8 @@ export const weighedGroups = (rules: readonly Rule[]): string[] =>
 type Capital = { pool: readonly Office[]; others: readonly Office[] };
 
 /**
- * Returns the capital that a requirement is measured against. For a representative company, only its own role's
- * capital counts.
+ * Returns the capital that a requirement is measured against. In a rule for a representative company, only
+ * the capital held in the required role counts.
  */
 export const capitalOf = (
   { officesOf, otherHolders }: Holders,
@@ -123,17 +126,17 @@ export const lacksCapital = (rule: Rule, holders: Holders, time: number): boolea
   contains(spanOf(rule), time) && capitalsOf(rule, holders).some((capital) => isShortAt(capital, time));
 
 /**
- * Rewrites a rule so that its proportions refer to the whole capital, since the engine counts only current
- * members. If those hold less than the whole, the rule requires a fixed weight instead, with one copy for
- * each increase in capital.
+ * Rewrites a rule so that its proportions refer to the whole capital, since the quorum engine counts only
+ * current members. If they hold less than the whole, the rule requires a fixed weight instead, and is split
+ * into a separate period at each increase in capital.
  */
 export const ofWholeCapital = (rule: Rule, holders: Holders): Rule[] => {
   const capitals = capitalsOf(rule, holders);
   if (capitals.some(({ pool }) => pool.some(({ member }) => member.weight === undefined))) {
     const { alternatives: _, ...scope } = rule;
     const text = 'A regra conta o capital, mas faltam as quotas de parte dos sócios.';
-    // The text stays the same when the rule or the partners change, so the id includes the version to keep a
-    // reviewer's interpretation from carrying over.
+    // This text stays the same when the rule or the shareholders change. The id therefore includes the
+    // version, so that a reviewer's interpretation does not carry over to a later version.
     return [{ ...scope, id: `${rule.id}/v${rule.version}`, coverage: 'unknown', text }];
   }
   if (!capitals.some(isEverShort)) return [rule];

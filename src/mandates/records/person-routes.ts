@@ -33,8 +33,9 @@ const personSchema = z.object({
 });
 
 /**
- * Finds a person's document that a version or a pending change cites, or that the caller uploaded. The others were
- * uploaded for a review, and belong to the area of that order.
+ * Finds a person's document that a record version or a pending change cites, or that the caller uploaded.
+ * Their other documents were uploaded for an order's review, and belong to that order's bank department
+ * (area).
  */
 const findDocument = async (
   db: Pool,

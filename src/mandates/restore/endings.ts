@@ -60,8 +60,8 @@ const replayRejections = async (db: Db, backlog: Backlog): Promise<Undone[]> => 
 };
 
 /**
- * Deletes the subscriptions that were cancelled or moved to another address, unless they have been recreated
- * since.
+ * Deletes the work list subscriptions that were cancelled or moved to another address before the restore,
+ * unless they have been recreated since.
  */
 const replayUnsubscriptions = async (db: Db, backlog: Backlog): Promise<void> => {
   await db.query(

@@ -9,14 +9,20 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isAnyUnconfirmed } from './unconfirmed.ts';
 
-/** How long a process caches the fact that no record is unconfirmed, which saves a query per order. */
+/**
+ * How long a process caches the finding that no record awaits confirmation after a restore. The cache saves a
+ * query per order.
+ */
 export const guardDelayMs = 1_000;
 
 /** The CPFs and CNPJs in a JSON text. */
 const documentsIn = (json: string): string[] =>
   Array.from(json.matchAll(/"(\d{11}|[\dA-Z]{12}\d{2})"/g), ([, document = '']) => document);
 
-/** Closing a head office also closes a branch that has its own record. */
+/**
+ * Adds a branch's head office to the records to check, because closing a head office also closes a branch
+ * that has its own record.
+ */
 const withHeadOffice = (key: string): string[] => (isCnpj(key) ? [key, headOfficeOf(key)] : [key]);
 
 /**
@@ -41,7 +47,8 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     answering: Promise<PartnerResult<T>>,
   ): Promise<PartnerResult<T>> => {
     const answer = await answering;
-    // Recorded evidence is also read to display past decisions, and those reads must not be blocked.
+    // Recorded partner responses are also read to display past decisions, and those reads must not be
+    // blocked.
     if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
     const keys = [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice);
     if (!(await isAnyUnconfirmed(db, keys))) return answer;

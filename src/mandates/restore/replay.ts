@@ -57,7 +57,7 @@ const newestChanges = async (journal: Journal, backlog: Backlog): Promise<Change
     .sort((one, next) => one.at.localeCompare(next.at))
     .flatMap(({ records, at }) => records.map((record) => ({ ...record, at })));
   const people = changes.some(({ subject }) => subject) ? await findPeople(journal) : undefined;
-  // Key rotation changes a person's hash, so records are identified by their real keys if those are known.
+  // Rotating the hash key changes a person's hash, so identify a person by CPF if it is known.
   const newest = new Map<string, Change>();
   for (const { subject = '', key = people?.get(subject) ?? subject, ...change } of changes)
     newest.set(`${change.kind} ${key}`, { ...change, key });
@@ -90,8 +90,8 @@ const compareSql = `
   SELECT * FROM change WHERE "isLost"`;
 
 /**
- * Stores the hash keys, so that SQL can match a CPF to an unconfirmed person who is known only by a keyed
- * hash.
+ * Stores the HMAC keys in the database, so that SQL can match a CPF to an unconfirmed person who is known
+ * only by the keyed hash of their CPF.
  */
 const storeSubjectKeys = async (tx: Tx, journal: Journal): Promise<void> => {
   for (const { inner, outer } of await subjectPads(journal))
@@ -127,8 +127,8 @@ export const replayMandates = async (journal: Journal, backlog: Backlog): Promis
     return rows;
   });
   if (lost.length > 0) {
-    // Wait for the guard's cache to expire. Until then a worker may assume that nothing is unconfirmed, and leave the
-    // orders signable.
+    // Wait for the cache in `guardUnconfirmed` to expire. Until then a worker may assume that no record is
+    // unconfirmed, and leave the orders signable.
     await sleep(guardDelayMs);
     await recheckOrdersOf(journal.db, lost);
   }

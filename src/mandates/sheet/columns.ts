@@ -157,7 +157,8 @@ const valueSuggests = (cell: Cell | undefined): Suggestion | undefined => {
   const kind = typeof cell === 'string' ? undefined : cell?.kind;
   if (kind === 'date' || readDate(text) || partialDate.test(text))
     return /^\d\d\.?\d{3}\.?\d{3}\/\d{4}-\d\d$/.test(text) ? undefined : 'date';
-  // A whole number that is not round is more likely a branch, a staff number or a row's number.
+  // A whole number that is not a multiple of 100 is more likely a branch code, a staff number or a row number
+  // than an amount.
   const isAmount = readNumber(text) !== undefined && /[.,]|^[1-9]\d*00$/.test(text);
   if (isAmount || /R\$|\breais\b|\d ?(k|mil|mi|mm|milh\p{L}+)\b/iu.test(text)) return 'ceiling';
   const isMark = kind === 'boolean' || /^[xsn]$/i.test(text);

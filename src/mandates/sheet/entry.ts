@@ -40,7 +40,7 @@ export const entryOf = (
   // Moving the last day earlier also removes any extension of the term, as it does in the portal.
   if (until !== undefined && typeof given.until === 'string' && given.until < until)
     Object.assign(entry, { afterTerm: undefined, afterTermUntil: undefined });
-  // One cell cannot say which of several reservations it replaces.
+  // If several free-text restrictions are stored, one cell cannot say which it replaces, so add it to them.
   if (reservations.length > 1 && Array.isArray(given.reservations))
     entry.reservations = [...new Set([...reservations, ...given.reservations])];
   return Object.fromEntries(Object.entries(entry).filter(([, value]) => value !== undefined));

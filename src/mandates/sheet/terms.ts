@@ -12,8 +12,9 @@ export type TermRow = {
 };
 
 /**
- * The stored terms of a row's person and role. If there are none, those of a role that differs only by gender or number
- * and that no other row of the person names.
+ * Returns the stored terms of office for a row's person and role. If there are none, returns the person's
+ * terms in a role that differs only in grammatical gender or number, unless another of their rows names that
+ * role.
  */
 export const termsOf = (
   stored: readonly Representative[],
@@ -43,13 +44,14 @@ export const matchTerms = (
 ): Map<TermRow, Representative> => {
   const stored = company.people ?? [];
   const termOf = (entry: Representative): Term => grantTermOf(company, entry);
-  // A term that was revoked before it began has no days, and its row must not add it again.
+  // Also match by start date: a term that was revoked before it began overlaps no day, and its row must not
+  // add it again.
   const isAbout = (entry: Representative, row: Term): boolean =>
     overlap(daysOf(termOf(entry)), row) ||
     (row.from !== undefined && [entry.from, termOf(entry).from].includes(row.from));
   const matched = new Map<TermRow, Representative>();
   const taken = new Set<Representative>();
-  // The schema refuses an unreadable date, with a better message.
+  // Skip rows with an unreadable date: schema validation rejects them with a better message.
   const open = new Set(
     rows.filter(({ values: { from, until } }) =>
       [from, until].every((date) => date === undefined || isLocalDate(String(date))),
@@ -57,7 +59,7 @@ export const matchTerms = (
   );
   const candidates = ({ values }: TermRow): Representative[] =>
     termsOf(stored, rows, values).filter((entry) => !taken.has(entry) && isAbout(entry, values as Term));
-  /** Matches the first open row for which `choose` gives exactly one entry. */
+  /** Matches the first unmatched row for which `choose` returns exactly one entry. */
   const matchOne = (choose: (row: TermRow) => Representative[], among: readonly TermRow[]): boolean =>
     among.some((row) => {
       const [entry, another] = open.has(row) ? choose(row) : [];
@@ -94,7 +96,10 @@ export const matchTerms = (
 
 const covers = (term: Term, day: string): boolean => overlap(term, { from: day, until: day });
 
-/** The terms that include the day, or else those that `afterTerm` extends to it. */
+/**
+ * Returns the terms of office that include `day` or, if there are none, those that `afterTerm` extends to
+ * that day.
+ */
 const inForce = (
   entries: readonly Representative[],
   day: string,

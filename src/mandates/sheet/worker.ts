@@ -9,7 +9,7 @@ import { respondToSheet, type SheetQuery } from './response.ts';
  */
 export type SheetTask = { query: SheetQuery; bytes: Uint8Array; database: MessagePort };
 
-/** The response as JSON, and the companies that it discloses. */
+/** The HTTP response as JSON, and the companies whose data it discloses. */
 export type SheetResult = { json: string; companies: string[] };
 
 /** Reads and checks one uploaded sheet in a thread. */

@@ -43,7 +43,10 @@ export type CitedMandate = {
   approvals: (Citation & { id: string })[];
 };
 
-/** A cited record, with the approver of that version and its file names keyed by hash. */
+/**
+ * A cited company record, with the approver of the cited version and the names of the cited files, keyed by
+ * file hash.
+ */
 export type MandateProvenance = CitedMandate & {
   /** When the version took effect and who approved it; null if retention has removed the version. */
   stored: { at: string; approver: string | null } | null;
@@ -115,7 +118,7 @@ const citedMandate = (
 export const citationsOf = ({ parts }: Mandate, powers: CompanyPowers): CitedMandate[] =>
   parts.map((part) => citedMandate(part, powers));
 
-/** Adds the approver of its version and its file names to each cited record. */
+/** Adds to each cited company record the approver of the cited version and the names of the cited files. */
 export const readProvenance = async (
   db: Db,
   cited: readonly CitedMandate[],

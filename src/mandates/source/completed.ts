@@ -10,12 +10,15 @@ import { responseOf } from './responses.ts';
 type Asked<T> = { partner: PartnerName; at: Date; documents: readonly string[]; stored: T[] };
 type AskRest<T> = ((documents: readonly string[]) => Promise<PartnerResult<T[]>>) | undefined;
 
-/** Tells which stored items are incomplete (`isOpen`), and how to merge the fallback's item into one. */
+/**
+ * Defines which stored items are incomplete (`isOpen`), and how to merge the partner system's item into an
+ * incomplete one.
+ */
 type Completion<T> = { isOpen: (stored: T) => boolean; merge: (stored: T, theirs: T) => T };
 
 /**
- * Combines the stored items with the fallback's response for the remaining documents. The evidence keeps the two
- * apart.
+ * Combines the stored items with the partner system's response for the remaining CPFs and CNPJs. The recorded
+ * evidence keeps the stored data and the partner's response apart.
  */
 export const completed = async <T extends { document: string }>(
   { partner, at, documents, stored }: Asked<T>,

@@ -9,7 +9,10 @@ import { catalogInForce, storedPowers } from './stored-partners.ts';
 
 export type KnownPowers = {
   powers: CompanyPowers;
-  /** Death and incapacity of the representatives, as on record at that instant. */
+  /**
+   * The representatives' contact records, with their death and incapacity as recorded at the requested
+   * instant.
+   */
   contacts: PersonContact[];
   /**
    * True if the instant precedes a record's first version, in which case its undated entries are assumed to

@@ -4,8 +4,8 @@ import type { Call, PartnerName, PartnerResult } from '../../partners/partners.t
 const mark = '{"source":"mandates",';
 
 /**
- * Wraps a value as a partner response. Its evidence names the source and, in `about`, the versions that were read or
- * the partner response that it extends.
+ * Wraps stored data as a partner response. Its raw JSON, kept as evidence, names stored mandates as its
+ * origin. `about` adds the record versions that were read, or the partner response that the data extends.
  */
 export const responseOf = <T>(
   partner: PartnerName,
@@ -27,7 +27,7 @@ const isFromMandates = ({ raw }: { raw: string }): boolean => raw.startsWith(mar
 export const isOnlyFromMandates = (response: { raw: string }): boolean =>
   isFromMandates(response) && !response.raw.startsWith(`${mark}"partnerAnswer":`);
 
-/** The response in a call's evidence, if it came from stored mandates. */
+/** Returns the response that was recorded earlier for this call, if it came from stored mandates. */
 export const recordedResponse = <T>(
   partner: PartnerName,
   { recorded }: Call,

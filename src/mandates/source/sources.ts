@@ -52,7 +52,10 @@ const partnerNames: readonly PartnerName[] = [
  * (`theirs`).
  */
 type Question<T> = {
-  /** `fallback` is given under `MANDATES_FIRST`, for whatever is not stored. */
+  /**
+   * `fallback` is the partner system to query for data that is not stored. It is passed only if
+   * `MANDATES_FIRST` is set.
+   */
   own: (fallback: Partners | undefined) => Promise<PartnerResult<T>>;
   theirs: (partners: Partners) => Promise<PartnerResult<T>>;
 };
@@ -131,8 +134,8 @@ const standards = (
   route: Route,
   servesDomains: boolean,
 ): Pick<Partners, 'parameters' | 'domains'> => {
-  // Records are read on every call, so changes apply immediately. `fromCache` only keeps orders from storing
-  // the same names again.
+  // Records are read on every call, so changes apply immediately. `fromCache` marks a recently seen response,
+  // only so that orders skip writing the same reference data to the dimension tables again.
   const seen = new Map<string, number>();
   const marked = <T>(answer: PartnerResult<T>): PartnerResult<T> => {
     const fromCache = (seen.get(answer.sha256) ?? 0) > Date.now();
@@ -147,7 +150,8 @@ const standards = (
         if (!fallback) return marked(await storedReferenceData(deps));
         const [theirs, catalog] = await Promise.all([fallback.domains(call), readCatalog(deps.db)]);
         if (catalogKinds.every((kind) => catalog[kind].length === 0)) return theirs;
-        // The partner's own definition of a key prevails: a stored one must not lift its need for channel access.
+        // The partner system's definition of a key overrides the stored one, so that a stored platform cannot
+        // drop the requirement for channel access.
         const own = referenceDataOf(catalog);
         const value = {
           platforms: overlaid(own.platforms, theirs.value.platforms),
@@ -266,7 +270,8 @@ const notifications = (
         return responseOf('notifications', await sendNotification(deps, input), deps.clock());
       },
     }),
-  // Route by id prefix, because the settings may have changed since the notification was sent.
+  // Use the id's prefix to tell who sent each notification, because the settings may have changed since it
+  // was sent.
   arrivals: async (ids, call) => {
     const own = ids.filter(isOwnNotification);
     if (external && own.length === 0) return external.arrivals(ids, call);

@@ -18,7 +18,9 @@ import { responseOf } from './responses.ts';
 /** With `asOf`, companies and people are read as of that instant. */
 export type SourceDeps = { db: Pool; clock: () => Date; asOf?: Date | undefined };
 
-/** The stored catalog. Concurrent calls share a statement. */
+/**
+ * Reads the stored catalog of powers, platforms and signature methods. Concurrent calls share one SQL query.
+ */
 export const readCatalog = batched<Pool, void, Catalog>(async (db, asked) => {
   const catalog = await readStoredCatalog(db);
   return asked.map(() => catalog);
@@ -33,11 +35,17 @@ const withDomains = async (stored: Catalog, domains: Domains | undefined): Promi
   return theirs && powers ? { ...theirs, powers } : own;
 };
 
-/** The keys that a stored area without lists of its own accepts. */
+/**
+ * Returns the powers, platforms and signature methods that a stored bank department (area) accepts if it
+ * lists none itself.
+ */
 export const catalogInForce = async (db: Pool, domains?: Domains): Promise<Catalog> =>
   withDomains(await readCatalog(db), domains);
 
-/** An area's parameters; null if it is not stored. `domains` are a partner's, if one defines them. */
+/**
+ * Returns the parameters of a bank department (area), or null if it is not stored. `domains` fetches the
+ * catalog from a partner system, if one defines it.
+ */
 export const storedParameters = async (
   { db, clock }: SourceDeps,
   areaId: string,
@@ -70,8 +78,8 @@ export const storedPowers = async (
 };
 
 /**
- * Returns registry data from the company's mandate: a person has channel access unless the mandate denies it.
- * `isStored` is false if there is no mandate.
+ * Builds the registry partner's response from the company's stored mandate: a person has channel access
+ * unless the mandate denies it. `isStored` is false if there is no mandate.
  */
 export const storedOperators = async (
   { db, clock, asOf }: SourceDeps,

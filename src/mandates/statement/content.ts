@@ -43,7 +43,10 @@ export type CitedVersion = {
 };
 
 type Input = {
-  /** The company that was asked for. `records` are its head office's if it is a branch without a record. */
+  /**
+   * The CNPJ of the requested company. For a branch without its own record, `records` are those of its head
+   * office.
+   */
   cnpj: string;
   records: Records;
   moment: Moment;
@@ -73,8 +76,9 @@ const citationOf = (
 };
 
 /**
- * The state of each entry in words, or null if it had not begun. Before the first stored version, nothing shows that an
- * entry without a start held before its instrument was issued.
+ * Describes each entry's status in words, or gives null if its term had not begun. For a day before the first
+ * stored version, an entry without a start date is reported as unproven if its instrument was issued after
+ * that day.
  */
 const termsOf = (company: Company, { moment, records }: Input) => {
   const states = statesOf(company, moment.at);
@@ -96,7 +100,7 @@ const termsOf = (company: Company, { moment, records }: Input) => {
   };
 };
 
-/** One row for each entry that had begun. */
+/** Returns one table row for each entry whose term had begun by the statement's date. */
 const rowsOf = <Entry>(
   entries: readonly Entry[] = [],
   terms: readonly (string | null)[],

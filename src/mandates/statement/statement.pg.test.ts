@@ -219,8 +219,8 @@ describe('a statement of powers', () => {
     using zip = await openZip({ path, name: 'poderes.xlsx' });
     const [sheet] = zip.entries.filter(({ name }) => name.endsWith('sheet1.xml'));
     const xml = String(sheet && (await buffer(sheet.chunks())));
-    // Style 3 wraps text. Without it a reader might widen a column and save the file, which removes the
-    // signature.
+    // Cell style 3 wraps text. Without it a user might widen a column and save the file, which removes the
+    // digital signature.
     expect(xml).toContain('s="3" t="inlineStr"><is><t xml:space="preserve">=Bia Lins</t>');
     expect(xml).toContain('Contrato social de 01/03/2024, cláusula 7ª: “Um diretor assina.”');
   });

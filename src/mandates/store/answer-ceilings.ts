@@ -2,7 +2,8 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { awaitsSecondPersonSql, reviewedCentsSql } from './answers.ts';
 
 /**
- * The stored answers of one review whose requested ceiling exceeds the reviewed amount and awaits approval.
+ * The stored answers of one review, if the reviewer asked to reuse them up to a ceiling above the reviewed
+ * order's amount. That ceiling awaits a second person's approval.
  */
 export type OpenCeiling = {
   reviewId: string;
@@ -53,8 +54,9 @@ export const listOpenCeilings = async (
 };
 
 /**
- * Approves the ceiling of a review's kept answers. The caller rolls back if `by` is their reviewer. Undefined if the review has no valid
- * kept answer in `areas`. `changed` is false if there was nothing left to approve.
+ * Approves the amount ceiling up to which a review's stored answers may be reused. The caller must roll back
+ * if `by` is the reviewer. Returns undefined if the review has no valid stored answer in `areas`. `changed`
+ * is false if there was nothing left to approve.
  */
 export const approveCeiling = async (
   tx: Tx,

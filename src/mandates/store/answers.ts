@@ -25,7 +25,10 @@ type Row = {
   approver_aliases: string[];
 };
 
-/** The amount that the reviewer saw in the order `e`. A ceiling of 0 covers orders without an amount. */
+/**
+ * SQL for the amount of the reviewed order `e`, which is the ceiling for reusing an answer without a second
+ * person's approval. It is 0 for an order without an amount.
+ */
 export const reviewedCentsSql = 'coalesce(e.valor_centavos, 0)';
 
 /**
@@ -90,14 +93,17 @@ export type ReviewAnswers = {
   at: Date;
   document: Approval['document'];
   answers: readonly { party: string; power: string; settlement: object }[];
-  /** With terms the answers are approvals, which later orders reuse. Without, they are only offered to reviewers. */
+  /**
+   * The limits for reuse. If set, later orders reuse the answers as approvals. If null, the answers are only
+   * suggested to later reviewers.
+   */
   terms: { to: string; maxCents: number | null; contractId: string | null } | null;
 };
 
 /**
- * Stores a review's answers by party, in the review's transaction. They are deleted with its order. If a
- * reusable answer differs from an existing one to the same question, a change of the party is recorded,
- * because open orders may rely on the earlier answer.
+ * Stores a review's answers by party, in the review's transaction. They are deleted with the reviewed order.
+ * If a reusable answer differs from an existing answer to the same question, the party's open orders are
+ * queued for a recheck, because they may rely on the earlier answer.
  */
 export const storeAnswers = async (
   tx: Tx,
@@ -139,7 +145,10 @@ export type EarlierAnswer = {
   document: Approval['document'];
 };
 
-/** A party's answers in an area that are still valid, newest first. One without a term is offered for a year. */
+/**
+ * Returns the review answers about a party that are still valid in a bank department (area), newest first. An
+ * answer without an expiry date is suggested to reviewers for a year.
+ */
 export const readEarlierAnswers = async (
   db: Db,
   { party, areaId, at }: { party: string; areaId: string; at: Date },
@@ -156,7 +165,10 @@ export const readEarlierAnswers = async (
   return rows.map((row) => ({ ...row, reviewedAt: row.reviewedAt.toISOString() }));
 };
 
-/** Ends an approval at once. Returns whether it exists in one of the `areas`; revoking it again changes nothing. */
+/**
+ * Revokes a stored review answer immediately. Returns whether it exists in one of the `areas`; revoking it
+ * again changes nothing.
+ */
 export const revokeAnswer = async (
   db: Db,
   {

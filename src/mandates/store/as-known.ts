@@ -10,10 +10,10 @@ import { readVersionAt } from './records.ts';
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
 
 /**
- * Returns the entries of a company's first version that have no start date, as they apply to an earlier day.
- * Rules and refusals are assumed to have been in force; approvals are not. A representative is marked
- * uncertain unless their instrument was already issued, since omitting them would lower the count that `all`
- * and `majority` require.
+ * Returns the entries of a company's first stored version that have no start date, as they apply to a day
+ * before that version. Rules and refused approvals are assumed to have been in force; granted approvals are
+ * not. A representative is marked uncertain unless their instrument was already issued. Omitting them instead
+ * would lower the number of signers that `all` and `majority` require.
  */
 const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
   const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;

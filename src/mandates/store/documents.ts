@@ -63,8 +63,9 @@ export const downloadName = ({ name, mediaType }: Pick<DocumentFacts, 'name' | '
 export const objectKey = (sha256: string): string => `mandates/documents/${sha256}`;
 
 /**
- * Writes a document's content before any row names it. It is first marked for removal, so that it does not stay for
- * ever if the process dies before the row is committed. The mark has no effect while a row exists.
+ * Writes a document's content to the object store before its database row exists. The object is first queued
+ * for removal, so that it is not orphaned if the process dies before the row is committed. The queue entry
+ * has no effect while a row refers to the object.
  */
 export const putContent = async (
   { db, store }: { db: Db; store: Store },

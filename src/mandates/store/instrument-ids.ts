@@ -1,6 +1,9 @@
 import type { Company, Instrument } from '../model/schema.ts';
 
-/** Whether an instrument that returns after its removal is the same document, perhaps with an earlier end. */
+/**
+ * Whether an instrument that was removed and later added again is the same document. Its end date may have
+ * moved earlier.
+ */
 const isRestored = (removed: Instrument, added: Instrument): boolean =>
   (['kind', 'issued', 'from'] as const).every((field) => removed[field] === added[field]) &&
   (added.until ?? '9') <= (removed.until ?? '9');

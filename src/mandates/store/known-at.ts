@@ -7,13 +7,19 @@ import { withDistinctInstruments } from './instrument-ids.ts';
 /** A representative, rule or approval. */
 type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
 
-/** One entry list of a later version. `isDated` returns whether a newly added entry has a start date. */
+/**
+ * The representatives, rules or approvals of a later version. `isDated` returns whether a newly added entry
+ * has a start date.
+ */
 type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
 
 /** Predicates that match an entry to the same entry in a later version, most reliable first. */
 type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
 
-/** An entry as it applies to the past instant. `original` is absent if a later version added it. */
+/**
+ * An entry followed through the versions. `known` is the entry as it applies at the requested past instant.
+ * `original` is absent if a later version added it.
+ */
 type Tracked<T> = { known: T; latest: T; original?: T; removedIn?: Version<T> };
 
 const withoutDates = <T extends Item>({ from, until, afterTerm, afterTermUntil, ...rest }: T) => rest;
@@ -54,8 +60,8 @@ const sameClause: Matchers<Item> = [
 ];
 
 /**
- * Returns `known` with the dates of `later`. Removing only `afterTerm` counts as an undated dismissal, so it
- * is not applied retroactively.
+ * Returns `known` with the dates of `later`. If `later` only removes `afterTerm` (staying in office after the
+ * term), that is a dismissal without a date, so it is not applied retroactively.
  */
 const redated = <T extends Item>(known: T, later: T): T => {
   const { from, until, afterTerm, afterTermUntil } = later;
@@ -98,7 +104,8 @@ const advance = <T extends Item>(
 ): Tracked<T>[] => {
   const unmatched = new Set(version.items);
   const successors = new Map<Tracked<T>, T>();
-  // Match current entries first, so that a removed entry cannot claim the successor of a current one.
+  // Match the entries that are still listed first, so that a removed entry cannot take their counterparts in
+  // the next version.
   const rounds = [
     tracked.filter(({ removedIn }) => !removedIn),
     tracked.filter(({ removedIn }) => removedIn),
@@ -114,8 +121,8 @@ const advance = <T extends Item>(
     ...tracked.flatMap((entry) => {
       const later = successors.get(entry);
       if (later) return follow(entry, later, version);
-      // Removals are undated, so a removed original entry still applies to the past instant. An entry that
-      // was added and removed later does not.
+      // A removal has no effective date, so an entry of the original version still applies at the past
+      // instant after it is removed. An entry that was both added and removed later does not.
       return entry.original ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
@@ -159,7 +166,7 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
 const withRevocations = (company: Company): Representative[] =>
   (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
 
-/** The parts of a term that lie before and after another. */
+/** Returns the portions of a term of office that lie before and after the term `other`. */
 const outside = (
   company: Pick<Company, 'instruments'>,
   term: Representative,
@@ -202,7 +209,8 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
   if (since.length === 0) return base;
   const later = withDistinctInstruments(base, since);
   const instruments = instrumentsAsKnown(base, later);
-  // An entry that is added to an old instrument, without a date of its own, takes effect when it is stored.
+  // An entry without its own start date that is added to an existing instrument takes effect when it is
+  // stored, not from the instrument's date.
   const isDatedIn =
     (version: Company) =>
     (item: Item): boolean =>

@@ -163,7 +163,10 @@ export const readRecords = async (db: Db, asked: readonly Asked[]): Promise<(Sto
 
 const readBatched = batched<Pool, Asked, Stored<Kind> | null>(readRecords);
 
-/** The current version of one record, or the record as of a past instant. Concurrent calls for the former share a statement. */
+/**
+ * Reads the current version of one record, or the record as of a past instant. Concurrent reads of current
+ * versions share one SQL query.
+ */
 export const readRecord = <K extends Kind>(
   db: Pool,
   kind: K,
@@ -199,7 +202,10 @@ export const readOwnOrHeadOffice = async (cnpj: string, read: ReadCompany): Prom
   return headOffice?.content.active === false ? { ...own, content: { ...own.content, active: false } } : own;
 };
 
-/** A chain of holdings deeper or wider than this goes to a reviewer. */
+/**
+ * Maximum number of holding companies whose mandates are followed. An order that depends on further ones goes
+ * to a reviewer.
+ */
 const maxHoldings = 20;
 
 /** The mandates of the companies that represent this one, directly or through others. */
@@ -209,7 +215,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
   const signByOwnMandate = new Set<string>();
   for (const { content } of followed) {
     const byOwnMandate = holdingsOf(content);
-    // A company whose signers are named here is read too: it may be closed, or forbid the act.
+    // Also read a listed company for which this record says who signs: its own record may show that it is
+    // closed, or forbid the act.
     for (const cnpj of listedCompanies(content)) {
       if (byOwnMandate.includes(cnpj)) {
         signByOwnMandate.add(cnpj);
@@ -218,7 +225,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
       const holding = found.get(cnpj) ?? (await readOwnOrHeadOffice(cnpj, read));
       if (!holding) continue;
       found.set(cnpj, holding);
-      // The limit never leaves a record half read: the companies that it lists may be closed.
+      // Follow a record that was read even beyond `maxHoldings`, because the companies that it lists may be
+      // closed.
       if (signByOwnMandate.has(cnpj)) followed.add(holding);
     }
   }

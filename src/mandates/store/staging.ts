@@ -6,7 +6,10 @@ import { activate, lockMandates, type Provenance, type RecordRow, recordColumns 
 
 export type Counts = { created: number; changed: number; unchanged: number };
 
-/** A document that a staged record names. Without `file`, it must be stored already. */
+/**
+ * A document cited by a record that is being imported. If `file` is null, the document must already be
+ * stored.
+ */
 export type StagedDocument = {
   party: string;
   line: number;
@@ -17,8 +20,8 @@ export type StagedDocument = {
 const batchRows = 200;
 
 /**
- * Collects the records of a file in temporary tables, outside any transaction: a long transaction would hold back
- * `GET /v1/messages` and the audit seal for as long as the file is parsed.
+ * Collects the records of an imported file in temporary tables, outside any transaction. A transaction that
+ * stayed open while the file is parsed would delay `GET /v1/messages` and the sealing of the audit log.
  */
 export const openStaging = async (pool: Pool) => {
   const client = await pool.connect();
@@ -68,7 +71,10 @@ export const stagedDuplicates = async (db: Db): Promise<{ line: number; first: n
     )
   ).rows;
 
-/** Lines that name a document by a hash that neither the file nor the database has. */
+/**
+ * Returns the line numbers of imported records that cite a document hash found neither in the import nor in
+ * the database.
+ */
 export const stagedUnknownDocuments = async (db: Db): Promise<number[]> =>
   (
     await db.query<{ line: number }>(
@@ -79,7 +85,7 @@ export const stagedUnknownDocuments = async (db: Db): Promise<number[]> =>
     )
   ).rows.map(({ line }) => line);
 
-/** How many records of each kind are new, differ, or equal what is stored. */
+/** Counts the imported records that are new, changed or unchanged, by record type (companies, people, …). */
 export const stagedCounts = async (db: Db): Promise<Partial<Record<Kind, Counts>>> => {
   const { rows } = await db.query<Counts & { tipo: Kind }>(
     `SELECT tipo, count(*) FILTER (WHERE m.versao IS NULL)::int AS created,

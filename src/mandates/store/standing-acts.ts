@@ -1,9 +1,15 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** Ids of the pending changes and stored review answers that stay in effect after their author loses access. */
+/**
+ * Ids of the pending mandate changes and the reusable review answers that stay in effect after their author
+ * loses access.
+ */
 export type StandingActs = { pendingChanges: string[]; keptAnswers: string[] };
 
-/** The pending changes and the valid kept answers of these subjects. */
+/**
+ * Returns the pending changes that these users (token subjects) proposed, and the still valid review answers
+ * that they gave or approved.
+ */
 export const readStandingActs = async (
   db: Db,
   subjects: readonly string[],

@@ -3,8 +3,9 @@ import type { Store } from '../../platform/store/store.ts';
 import { objectKey } from './documents.ts';
 
 /**
- * After a restore: queues the documents that were uploaded after `since`, and that the database does not know, for
- * deletion at `after`. Otherwise no retention period and no erasure would ever reach them.
+ * After a database restore, schedules the deletion, at time `after`, of documents that were uploaded since
+ * `since` and that the database no longer lists. Otherwise neither data retention nor erasure would ever
+ * delete them.
  */
 export const releaseUndoneDocuments = async (
   db: Db,

@@ -19,8 +19,8 @@ import { momentOf, type Records, readRecordsAt } from './reading.ts';
 import type { CompanyView, Reading } from './schema.ts';
 
 /**
- * The viewer's permissions. `areas` lists the areas whose orders are visible: null means all, and an empty
- * list none. Clients do not see the bank's notes.
+ * The viewer's permissions. `areas` lists the bank departments whose orders are visible: null means all, and
+ * an empty list none. Clients do not see the bank's notes.
  */
 export type Viewer = { isClient: boolean; areas: readonly string[] | null };
 
@@ -32,7 +32,7 @@ export const readKeyNames = async (db: Db): Promise<Record<string, string>> => {
   );
 };
 
-/** Turns the ids of a case into names. */
+/** Returns functions that map the person ids used in a signing analysis to the representatives' names. */
 export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) => string) => {
   const names = new Map(
     mandates
@@ -43,7 +43,10 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
   return { nameOf, named: (sets: readonly string[][]): string[][] => sets.map((set) => set.map(nameOf)) };
 };
 
-/** The state of each entry. A reservation that the stored record lacks comes from the person's own record. */
+/**
+ * Returns the state (in force, expired, …) of each entry of a company's record. A representative also gets a
+ * `doubt` if their personal record shows death or incapacity.
+ */
 const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['states'] => {
   const states = statesOf(stored.content, at);
   const people = states.people.map((state, index) => {
@@ -54,7 +57,10 @@ const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['stat
   return { ...states, people };
 };
 
-/** A company's mandate now, or at the end of `day` in one of the two readings. Null if there is none. */
+/**
+ * Returns a company's mandate now or at the end of `day`, or null if there is none. `reading` selects the
+ * version stored on that day (`stored`) or that day's terms as known today (`known`).
+ */
 export const readCompanyView = async (
   { db, clock, caller = '' }: { db: Pool; clock: () => Date; caller?: string },
   cnpj: string,
@@ -112,7 +118,10 @@ export const readCompanyView = async (
   };
 };
 
-/** A client sees what the company sent and what its mandate cites, but not what reviewers attached. */
+/**
+ * A client sees the documents that the company uploaded or that its mandate cites, but not those that
+ * reviewers attached.
+ */
 export const clientDocuments = (
   company: Company | undefined,
   documents: readonly StoredDocument[],
@@ -123,7 +132,10 @@ export const clientDocuments = (
     .map((document) => (document.byClient ? document : { ...document, uploadedBy: null }));
 };
 
-/** Whether an approval of a fact is in force. A refusal prevails over an approval that it wholly covers. */
+/**
+ * Whether a corporate approval that a rule requires (`fact`) is in force. A refusal overrides an approval if
+ * it covers all of that approval's amounts, contracts and powers.
+ */
 const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => {
   const inForce = approvals
     .filter((one) => 'fact' in one)
@@ -164,7 +176,8 @@ export const overviewOf = async (
     signing,
     mergedSigning: mergeRows(signing),
     isWhole,
-    // An instrument's expiry is listed through the entries that end with it.
+    // The expiry of a legal instrument is not listed itself; the terms of office, rules and approvals that
+    // end with it are.
     lapses: ending.flatMap(({ kind, day, name, role, at: end }) =>
       kind === 'instrument'
         ? []

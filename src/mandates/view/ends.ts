@@ -8,7 +8,10 @@ import { instrumentWords } from './words.ts';
 
 export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
 
-/** The end of an entry of a record. `index` is the entry's position in its list. */
+/**
+ * The expiry or revocation of a term of office, legal instrument, rule or approval in a company's record.
+ * `index` is the entry's position in its list.
+ */
 export type End = {
   kind: (typeof endKinds)[number];
   index: number;
@@ -51,7 +54,10 @@ const endsOfEntry = (kind: End['kind'], index: number, term: Term, last: string 
     : expiries;
 };
 
-/** Every expiry and revocation in a record, earliest first. A term with an extension ends twice. */
+/**
+ * Returns every expiry and revocation in a company's record, earliest first. An extended term of office has
+ * two ends: the original and the extended one.
+ */
 export const endsOf = (company: Company): End[] => {
   const { people = [], instruments = [], rules = [], approvals = [] } = company;
   const plain = (kind: End['kind'], index: number, term: Term): End[] =>
@@ -67,8 +73,8 @@ export const endsOf = (company: Company): End[] => {
 };
 
 /**
- * Returns the start of each prohibition and free-text clause as an `End`, since it ends what other rules
- * permitted until then.
+ * Returns the start of each prohibition and free-text clause as an `End`, because signing powers that other
+ * rules grant may end at that moment.
  */
 export const restrictionStartsOf = (company: Company): End[] =>
   (company.rules ?? []).flatMap((rule, index): End[] => {

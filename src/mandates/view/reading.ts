@@ -20,18 +20,18 @@ export const momentOf = (now: Date, day: string | undefined, reading: Reading): 
 export type Records = {
   stored: Versioned;
   /**
-   * The effective record: `stored`, marked closed if its head office is, and with a reservation for each
-   * person who is dead or lacks capacity.
+   * The effective record: `stored`, marked closed if the company's head office is closed, and with a caveat
+   * (in `reservations`) on each representative who is dead or lacks legal capacity.
    */
   own: Versioned;
   holdings: ReadonlyMap<string, Versioned>;
-  /** One of the records was first stored after the moment. */
+  /** True if one of these records was first stored after the requested time. */
   isBeforeRecord: boolean;
 };
 
 /**
- * Returns the reason that a person's grants are in doubt (death or incapacity), or undefined if there is
- * none.
+ * Returns why a person's signing powers are in doubt (death or legal incapacity), or undefined if they are
+ * not.
  */
 export const doubtOf = (person: Person | undefined, at: Date): string | undefined => {
   if (!person) return undefined;
@@ -53,8 +53,8 @@ const withDoubts = async (db: Pool, record: Versioned, { at, isToday }: Moment):
 };
 
 /**
- * Loads a record's holdings, and adds a reservation in all of the records for each person who is dead or
- * lacks capacity.
+ * Loads the records of the companies that represent this one (holdings). In every record, adds a caveat (in
+ * `reservations`) to each representative who is dead or lacks legal capacity.
  */
 export const withHoldingsAndDoubts = async (
   db: Pool,
@@ -68,7 +68,10 @@ export const withHoldingsAndDoubts = async (
   return { own: await withDoubts(db, own, moment), holdings };
 };
 
-/** Reads a company and the companies that represent it. Null if it has no record in that reading. */
+/**
+ * Reads the records of a company and of the companies that represent it, as of `moment`. Returns null if the
+ * company has no record for that moment.
+ */
 export const readRecordsAt = async (db: Pool, cnpj: string, moment: Moment): Promise<Records | null> => {
   let isBeforeRecord = false;
   const read = async (key: string): Promise<Versioned | null> => {

@@ -40,7 +40,10 @@ export const searchMandates = (pool: Pool, text: string, only: readonly string[]
     };
   });
 
-/** `ofKind` can hide the kind from the planner, which would otherwise walk the primary key instead of the word index. */
+/**
+ * `ofKind` lets a caller write the record type filter in a form that the query planner cannot index. The
+ * planner would otherwise scan the primary key instead of the full-text index.
+ */
 const companies = async (
   db: Db,
   condition: string,

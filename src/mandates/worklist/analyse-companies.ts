@@ -12,7 +12,10 @@ import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 export type AnalysisDeps = {
   db: Pool;
   clock: () => Date;
-  /** Called for a company whose analysis threw. Its quorum is stored as unknown. */
+  /**
+   * Called for a company whose analysis threw an error. The work list then shows its signing quorum as
+   * unknown.
+   */
   onFailure: (cnpj: string, error: unknown) => void;
 };
 
@@ -62,7 +65,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const all = [...own, ...restrictionStartsOf(records.own.content), ...ofHoldings];
   const next = earliest(...all.filter(({ day }) => day > horizon).map(({ day }) => day));
   const due = next && addDays(next, -lookAheadDays);
-  // The end of an approval sends orders to review, which is no loss of quorum.
+  // An expired approval only sends orders to review, so it does not count as a loss of signing quorum.
   const decisive = all.filter((end) => isNear(end) && end.kind !== 'approval');
   const ends = [...new Set(decisive.map(({ at }) => at))];
   const loses = ends.length > 0 ? await findLosses(deps, records, { ends, now }) : () => false;
@@ -85,7 +88,8 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   return { items: [...lapses, ...losses], due: isUnknown ? addDays(today, 2) : due };
 };
 
-// A locked row means that a new analysis is being requested, so the current result is stale and is skipped.
+// A locked row means that another transaction is requesting a new analysis of the company, so the result just
+// computed is stale and is skipped.
 const claimSql = `
   SELECT a.cnpj FROM mandate_analyses a JOIN unnest($1::text[], $2::uuid[]) AS r (cnpj, token)
     ON a.cnpj = r.cnpj COLLATE "C" AND a.token = r.token
@@ -109,7 +113,10 @@ const rescheduleSql = `
 
 type Analysed = Outlook & { cnpj: string; token: string };
 
-/** Replaces the items of the companies that have not changed since they were read. */
+/**
+ * Replaces the work list items of the analysed companies, except those whose records changed during the
+ * analysis.
+ */
 const store = (db: Pool, analysed: readonly Analysed[]): Promise<number> =>
   transaction(db, async (tx) => {
     const { rows } = await tx.query<{ cnpj: string }>(claimSql, [

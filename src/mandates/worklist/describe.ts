@@ -6,7 +6,9 @@ import { readKeyNames } from '../view/company.ts';
 import { subjectOf } from '../view/ends.ts';
 import type { WorkItem } from './schema.ts';
 
-/** An item as it is stored. `cnpj` is empty for a change that is not about one company. */
+/**
+ * A work list item as it is stored. `cnpj` is empty for a pending change that is not about a single company.
+ */
 export type ItemRow = Pick<WorkItem, 'day' | 'kind' | 'ref' | 'losesQuorum'> & { cnpj: string };
 
 /** A generic Portuguese label for each kind of item, for contexts that must not name people. */
@@ -23,7 +25,10 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   unconfirmed: 'Cadastro a confirmar após uma restauração',
 };
 
-/** Reads descriptions of pending changes, documents and stored answers, keyed by CNPJ and reference. */
+/**
+ * Reads descriptions of pending changes, documents and reusable review answers, keyed by CNPJ and the item's
+ * `ref`.
+ */
 const readDetails = async (db: Db, rows: readonly ItemRow[]): Promise<Map<string, string>> => {
   const ofKind = (wanted: WorkItem['kind']): ItemRow[] => rows.filter(({ kind }) => kind === wanted);
   const [changes, documents, answers] = [ofKind('change'), ofKind('document'), ofKind('kept_answer')];
@@ -69,7 +74,10 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
   return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
 };
 
-/** Adds names from the current records, so that an erased person appears nowhere. */
+/**
+ * Adds names to work list items. They are read from the current records, so that an erased person's name
+ * never appears.
+ */
 export const describeItems = async (db: Db, rows: readonly ItemRow[]): Promise<WorkItem[]> => {
   const keys = [...new Set(rows.map(({ cnpj }) => cnpj))];
   const records = await readRecords(

@@ -8,7 +8,7 @@ export const listWords: Record<List, string> = {
   waiting: 'À espera de alguém',
 };
 
-/** Returns warnings that explain why the lists may be incomplete. */
+/** Returns warnings that explain why the work list may be incomplete. */
 export const caveatsOf = ({ notAnalysed, unconfirmed }: WorkSummary): string[] => [
   ...(notAnalysed > 0 ? [`Lista incompleta. Empresas ainda não analisadas: ${notAnalysed}.`] : []),
   ...(unconfirmed > 0
@@ -22,7 +22,10 @@ export const afterWords = ({ kind, losesQuorum }: WorkItem): string => {
   return losesQuorum ? 'Há atos sem quórum' : 'Nenhum ato perde o quórum';
 };
 
-/** Returns all three lists as one table. Caveats are its first rows. */
+/**
+ * Exports the work list's three sections (lapses, quorum losses, waiting items) as one table. Warnings that
+ * it may be incomplete come first.
+ */
 export const exportWorkList = async (workList: WorkList, format: 'csv' | 'xlsx'): Promise<Buffer> => {
   const caveats = caveatsOf(await workList.summary());
   async function* rows(): AsyncGenerator<(string | null)[]> {

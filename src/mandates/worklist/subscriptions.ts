@@ -39,7 +39,10 @@ export const readSubscription = async (
   return rows[0] ?? null;
 };
 
-/** Creates or renews the caller's subscription, with the rights of their token. */
+/**
+ * Creates or renews the caller's subscription to the weekly e-mail, and stores the permissions of their
+ * access token with it.
+ */
 export const subscribe = async (
   db: Db,
   { clientId, subject, scopes, areas, names = [] }: Principal,
@@ -74,8 +77,8 @@ type Rights = { scopes: string[]; areas: string[]; names: string[] };
 type Row = Subscription & { clientId: string; subject: string; rights: Rights };
 
 /**
- * Builds the weekly e-mail. It never names people, and names companies only if the address is the one in the
- * subscriber's token.
+ * Builds the weekly e-mail. It never names people, and names companies only if it goes to the e-mail address
+ * in the subscriber's access token.
  */
 const messageOf = async (
   workList: WorkList,

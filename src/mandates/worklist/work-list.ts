@@ -11,8 +11,8 @@ import { describeItems, type ItemRow } from './describe.ts';
 import { type List, lists, type WorkItem, type WorkSummary } from './schema.ts';
 
 /**
- * The changes and orders that a reader may see; all staff see all companies. A null area list means all
- * areas.
+ * The bank departments (areas) whose pending changes and orders a user may see; null means all departments.
+ * All staff see all companies.
  */
 export type Reader = { changeAreas: string[] | null; approvesOutside: boolean; orderAreas: string[] | null };
 
@@ -59,7 +59,7 @@ export type WorkList = {
     cursor: string | undefined,
     limit: number,
   ) => Promise<{ items: WorkItem[]; next: string | null }>;
-  /** Every item of the lists, in order. */
+  /** Yields every item of the `wanted` sections of the work list, in order. */
   all: (wanted?: readonly List[]) => AsyncGenerator<WorkItem & { list: List }>;
 };
 
@@ -122,7 +122,10 @@ const openWorkList = async (db: Db, asked: Asked): Promise<WorkList> => {
   };
 };
 
-/** Reads the work list in one snapshot, so that each item is described from the version that it was derived from. */
+/**
+ * Reads the work list in one database snapshot, so that each item is described from the mandate version that
+ * produced it.
+ */
 export const withWorkList = <Result>(
   db: Pool,
   asked: Asked,

@@ -22,7 +22,10 @@ import { boundaryValues, combine } from './samples.ts';
 // Both databases evaluate a view over made-up rows. The source is only read: common table expressions take the place of the
 // tables and views that the view reads.
 
-/** A table or view that the view reads, with the columns that it may use and rows for them. */
+/**
+ * An input (table or view) of the view under test, with the columns that the query may use and sample rows
+ * for them.
+ */
 type Probe = {
   readonly input: ViewInput;
   readonly columns: readonly OutputColumn[];
@@ -81,7 +84,7 @@ const probeOf = (input: ViewInput, definition: string, body: readonly Token[]): 
   return { input, columns, rows: combine(values) };
 };
 
-/** Returns a probe's rows between two positions, wrapping around at the end. */
+/** Returns the sample rows of one view input from index `from` to `to`, wrapping around at the end. */
 const rowsOf = ({ rows }: Probe, from: number, to: number): Row[] =>
   Array.from({ length: Math.min(to - from, rows.length) }, (_, at) => rows[(from + at) % rows.length] ?? []);
 
@@ -163,7 +166,8 @@ export const evaluateView = async (
   if (attempt(() => queries(0, 1)) instanceof Error) return undefined;
   const has = (...words: string[]): boolean =>
     body.some((token) => words.some((word) => isKeyword(token, word)));
-  // Either database may return any spelling of a group, and break ties in any order.
+  // Grouped strings may come back in any of their spellings (case, trailing blanks), and tied rows in any
+  // order.
   const isGrouped = has('group', 'distinct', 'union', 'except', 'intersect', 'min', 'max');
   const size = has('top', 'over', 'string_agg') ? 1 : inputs.length > 4 ? 3 : 12;
   const lines = (rows: readonly Row[]): string[] =>

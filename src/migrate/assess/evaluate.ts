@@ -149,14 +149,14 @@ const sampleRows = async (
   const rows = await server
     .query(`SELECT TOP (20) ${list} FROM ${bracketedPath(table.source)}`)
     .catch((error: unknown) => {
-      // The table scan reports this error.
+      // Ignored here, because the full scan of the table's rows reports the same error.
       if (error instanceof SqlServerError) return [];
       throw error;
     });
   return rows.filter((row) => row.every((value) => (value?.length ?? 0) <= 1_000));
 };
 
-/** `target`: a transaction that has the plan's collations. */
+/** `target` is a PostgreSQL transaction in which the plan's collations exist. */
 export type Evaluators = {
   readonly server: SqlServer;
   readonly target: Db;
@@ -164,8 +164,8 @@ export type Evaluators = {
 };
 
 /**
- * Evaluates an expression in both databases, on boundary values and on rows of its table. Undefined: it cannot be evaluated,
- * because it generates a new value on each call or reads a type that the target stores as text.
+ * Evaluates an expression in both databases, on boundary values and on rows of its table. Returns undefined
+ * if the expression generates a new value on each call, or reads a type that the target stores as text.
  */
 export const evaluateBoth = async (
   { server, target, environment }: Evaluators,
@@ -182,7 +182,8 @@ export const evaluateBoth = async (
   }));
   const probe = { ...translation, definition };
   const value = attempt(() => translateOver(environment, inputs, probe));
-  // NEXT VALUE FOR would change the source.
+  // Non-deterministic expressions are skipped; evaluating NEXT VALUE FOR would even advance a sequence in the
+  // source.
   if (value instanceof UntranslatableError || value.volatility.size > 0) return undefined;
   if (inputs.some(({ type }) => familyOf(type) === 'other')) return undefined;
   const isNullable = (name: string): boolean =>

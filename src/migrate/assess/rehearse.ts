@@ -23,7 +23,7 @@ export type Rehearsal = {
 
 type Statement = { readonly name: string; readonly sql: string };
 
-/** The statements of a design in the order in which `run` executes them. */
+/** Returns the DDL statements of a drafted migration, in the order in which `migrate run` executes them. */
 const statementsOf = ({ items }: Design): Statement[] => {
   const files: readonly string[] = Object.values(ddlFiles);
   const rank = (file: string): number => (files.includes(file) ? files.indexOf(file) : files.length);

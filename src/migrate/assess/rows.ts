@@ -41,8 +41,8 @@ const unstorable = (design: TableDesign, column: string, values: number): Findin
 };
 
 /**
- * Scans a table for values that would lose data. Computed columns are read too, because one that fails for
- * any row would stop the migration.
+ * Scans a table for values that PostgreSQL cannot store exactly. Computed columns are read too, because an
+ * expression that fails for any row would stop the migration.
  */
 const lossFindings = async (
   server: SqlServer,

@@ -82,8 +82,8 @@ export const boundaryValues = (type: string, definition: string): string[] => {
 };
 
 /**
- * Builds rows in which each column takes each of its values, first aligned with the other columns and then at
- * shifted offsets.
+ * Builds sample rows in which each column takes each of its values. Values are first paired by index, then
+ * with each column's list rotated by a different amount, to vary the combinations.
  */
 export const combine = (columns: readonly (readonly (string | null)[])[]): (string | null)[][] => {
   const longest = Math.max(1, ...columns.map(({ length }) => length));

@@ -34,7 +34,8 @@ it('the assessment reports a view whose translation differs only on rows that th
       );
       expect(inventory).toContainEqual({ kind: 'view', name: 'dbo.vGrande', status: 'manual' });
     },
-    // Only a total of exactly 1000 tells the two apart.
+    // Simulates a mistranslation: the source evaluates `>= 1000` and the target `> 1000`, which differ only
+    // for a total of exactly 1000.
     {
       recorded: async (sql, ask) =>
         sql.includes('Total > 1000') ? ask(sql.replace('> 1000', '>= 1000')) : undefined,

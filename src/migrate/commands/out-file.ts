@@ -6,7 +6,8 @@ import { produceOutputFile } from '../../platform/files/output-file.ts';
  */
 export const requireWritable = async (path: string | undefined): Promise<void> => {
   if (path === undefined) return;
-  // The path is checked before the content is produced, and a failure to produce it leaves the path untouched.
+  // `produceOutputFile` checks the path before it calls the callback, and writes nothing if the callback
+  // fails, so a failing callback only tests the path.
   const checked = new Error('the path is writable');
   await produceOutputFile(path, () => Promise.reject(checked)).catch((error: unknown) => {
     if (error !== checked) throw error;

@@ -103,7 +103,8 @@ export const planCommand = (
     const model = await readModel(server);
     const design = designMigration(model, designOptions(model, options));
     const { plan, items } = design;
-    // The other findings of this kind can be resolved in the plan. A plan from a partial catalog would be wrong.
+    // Only missing database-wide permissions stop the command, because a plan from a partial catalog would be
+    // wrong. Other access findings can be resolved by editing the plan.
     requireNone(
       accessFindings(plan, model).filter(({ id }) => id === `permission:${model.database}`),
       plan,

@@ -20,7 +20,10 @@ export const requestOf = async (context: CliContext, folder: string): Promise<Mi
   };
 };
 
-/** Prints the key of a conflict, which the error itself leaves out, before the command fails with it. */
+/**
+ * Runs `work`. If it fails with a constraint conflict, prints the offending key value, which the error
+ * message omits, and rethrows.
+ */
 export const showConflict = async <Result>(
   context: CliContext,
   { json }: { json?: boolean },

@@ -31,7 +31,10 @@ import {
 } from './target.ts';
 import { targetText } from './target-text.ts';
 
-/** Stages the rows of a table of the target, as if they had been copied. */
+/**
+ * Writes the rows of a target table to the object store and the copy journal, as if they had been copied from
+ * the source.
+ */
 const adoptTable = async (
   deps: MigrateDeps,
   { journal, target }: LeasedMigration,
@@ -73,7 +76,7 @@ const applyChanges = async (
     DROP TABLE dms_changes`)
     .catch((error: unknown) => {
       if (!(error instanceof pg.DatabaseError && /^23/.test(error.code ?? ''))) throw error;
-      // The cause is omitted because it quotes the row.
+      // PostgreSQL's error is not attached as the cause, because it quotes the row's data.
       throw new ExpectedError(
         `${files.store.url}/${changes[0]}${changes.length > 1 ? ' and the change files after it' : ''}: ` +
           `the changed rows violate ${error.constraint ?? 'a constraint'} of ${table.target}. Reload the table in DMS`,
@@ -82,7 +85,10 @@ const applyChanges = async (
     });
 };
 
-/** Fills a table from DMS's files. Only a full load replaces the rows that are there. */
+/**
+ * Fills a target table from AWS DMS files. Existing rows are deleted first only if the files include a full
+ * load.
+ */
 const loadFiles = async (
   target: Target,
   table: PlanTable,

@@ -61,8 +61,9 @@ export const readChanges = async (server: SqlServer, table: PlanTable, since: st
 };
 
 /**
- * Whether the target has a changed key in another spelling. SQL Server records `abc` → `ABC` as an update of one key, so the
- * changes alone do not say which row it replaces.
+ * Whether the target stores one of the changed keys with different case or trailing blanks. SQL Server
+ * records `abc` → `ABC` as an update of one key, so the tracked changes alone do not say which target row to
+ * replace.
  */
 export const hasRespelledKey = async (
   target: Pool,

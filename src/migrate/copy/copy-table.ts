@@ -39,8 +39,8 @@ export type CopyDeps = {
 };
 
 /**
- * Checks that the plan accepts every counted loss. @throws ExpectedError for a loss that has not been
- * accepted
+ * Checks that the plan accepts every data loss (truncated or unstorable value) counted in a table. @throws
+ * ExpectedError for a loss that has not been accepted
  */
 export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: LossesByColumn): void => {
   for (const { source, unstorable } of table.columns.filter(
@@ -59,7 +59,10 @@ export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: Lo
     }
 };
 
-/** Reads a key span of a source table. `newLosses` returns the losses counted since its previous call. */
+/**
+ * Reads the rows of a source table between two keys. `newLosses` returns the counts of truncated or
+ * unstorable values since its previous call.
+ */
 const readSpan = (deps: CopyDeps, server: SqlServer, table: PlanTable, span: Span) => {
   const reading = newReadProgress();
   let counted: Losses[] = [];
@@ -77,7 +80,10 @@ const readSpan = (deps: CopyDeps, server: SqlServer, table: PlanTable, span: Spa
   };
 };
 
-/** Stages the ranges at these indexes again, with one source query that spans from the first to the last. */
+/**
+ * Copies the key ranges at these indexes from the source to the object store again, with one query that spans
+ * from the first to the last.
+ */
 const stageAgain = async (
   deps: CopyDeps,
   server: SqlServer,
@@ -198,8 +204,8 @@ const copyRest = async (deps: CopyDeps, server: SqlServer, table: PlanTable): Pr
 };
 
 /**
- * Copies a table again after its first `keep` ranges, first deleting the target's rows beyond them. Kept
- * ranges listed in `changed` are read again too.
+ * Copies a table again from the end of its first `keep` key ranges, after deleting the target's rows beyond
+ * that point. Any of those first ranges that is listed in `changed` is read again too.
  */
 export const copyFrom = async (
   deps: CopyDeps,
@@ -217,7 +223,8 @@ export const copyFrom = async (
   await trimTarget(deps.target, table, { last: last?.number ?? 0, after: last?.upTo ?? undefined });
   await deps.failpoint?.('trimmed');
   const again = [...ranges.keys()].filter((at) => at < keep && changed.has(at));
-  // If no index has this order, every query scans the whole table, so all ranges are read in one query.
+  // If no source index matches the copy's key order, every query scans the whole table, so all ranges are
+  // read in one query.
   for (const positions of isSeekable(table) ? again.map((at) => [at]) : [again])
     if (positions.length > 0) await stageAgain(deps, server, table, { ranges, positions });
   await loadMissing(deps, table);

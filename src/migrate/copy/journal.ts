@@ -9,7 +9,7 @@ import type { KeyPosition } from './key-position.ts';
 // The copy journal: records in Lastro's own database which ranges were copied. The COPY text itself is in the
 // object store.
 
-/** Loss counts, keyed by source column name. */
+/** Counts of values that PostgreSQL cannot store exactly, keyed by source column name. */
 export type LossesByColumn = Readonly<Record<string, Losses>>;
 
 /** A range of a table's rows in key order, stored as COPY text in the object store. */
@@ -159,7 +159,7 @@ const updateTableJournal = (
     ]),
   );
 
-/** Records the source's change tracking version. Later changes have not been examined yet. */
+/** Records the change tracking version up to which the source table's changes have been copied. */
 export const recordTrackingVersion = (
   journal: Journal,
   table: PlanTable,
@@ -171,8 +171,8 @@ export const markComplete = (journal: Journal, table: PlanTable): Promise<unknow
   updateTableJournal(journal, table, ['complete', true]);
 
 /**
- * The installation's cached copy of a migration's state, used by `status` and the API. The record in the
- * target is authoritative.
+ * The copy of a migration's state that this Lastro installation caches in its own database, for `status` and
+ * the API. The record in the target database is authoritative.
  */
 export type KnownMigration = {
   readonly phase: Phase;
@@ -187,7 +187,10 @@ export type KnownMigration = {
   readonly pairing: string | null;
 };
 
-/** Returns the stored phase, or falls back to the state, since releases up to 0.3 write only the state. */
+/**
+ * Returns the `phase` column if it agrees with the coarser `state` column, and otherwise `state`, since
+ * releases up to 0.3 update only `state`.
+ */
 export const phaseOf = ({ phase, state }: { phase: Phase | null; state: State }): Phase =>
   phase !== null && stateOf(phase) === state ? phase : state;
 
@@ -217,7 +220,7 @@ export const mirrorPhase = async (
 
 export type Stage = 'copy' | 'transform' | 'proof' | 'freeze';
 
-/** Records when a stage started, or that it ended. */
+/** Records the current time as the start or end of a migration step (copy, transform, proof or freeze). */
 export const recordStage = async (
   tx: Tx,
   migration: string,

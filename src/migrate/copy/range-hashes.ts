@@ -21,7 +21,10 @@ export const spanOf = (ranges: readonly StagedRange[], first: number, last = fir
 export const endsOf = (ranges: readonly StagedRange[]): KeyPosition[] =>
   ranges.slice(0, -1).map(({ upTo }) => upTo ?? []);
 
-/** Splits COPY text after each key position in `ends`, and yields each piece with the index of its part. */
+/**
+ * Splits COPY text into key ranges whose upper bounds are `ends`, and yields each chunk with the index of its
+ * range.
+ */
 export async function* splitAt(
   table: PlanTable,
   ends: readonly KeyPosition[],

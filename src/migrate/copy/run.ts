@@ -40,7 +40,10 @@ import {
 } from './target.ts';
 import { updateTable } from './update-table.ts';
 
-/** The source's model. @throws ExpectedError if the login cannot see all of the plan, or the source does not match it */
+/**
+ * Reads the source database's structure from its catalog. @throws ExpectedError if the login cannot see every
+ * object in the plan, or the structure does not match the plan
+ */
 export const readPlannedModel = async (server: SqlServer, plan: Plan): Promise<SourceModel> => {
   const model = await readModel(server);
   requireNone(accessFindings(plan, model), plan);
@@ -119,7 +122,10 @@ const transform = (target: Target, files: readonly PlanSql[]): Promise<void> =>
     }
   });
 
-/** Records in the interval ledger that the target has the source's data up to the start of this run. */
+/**
+ * Records in the `intervals` table that the target has the source's data up to the start of this migration
+ * run.
+ */
 const recordWindow = async (
   tx: Tx,
   { runId, fence, at }: LeasedRun,
@@ -139,7 +145,10 @@ const recordWindow = async (
   }
 };
 
-/** A key that the copied rows violate. `detail` names a value, and so must stay out of logs. */
+/**
+ * A key constraint that the copied rows violate. `detail` contains a row's value, and so must stay out of
+ * logs.
+ */
 export type Conflict = { readonly message: string; readonly detail: string };
 
 /** The rows violate a key although the source has not changed, so copying again will not help. */
@@ -173,7 +182,10 @@ const finishTarget = async (
   }
 };
 
-/** What a copy found in the source. */
+/**
+ * The result of copying all tables: the source's structure, counters and changes, and any constraint
+ * conflict.
+ */
 export type Copied = {
   readonly model: SourceModel;
   /** The change tracking version, taken before the first row was read. */
@@ -184,7 +196,10 @@ export type Copied = {
   readonly conflict: Conflict | undefined;
 };
 
-/** Copies what is new, then creates keys and views and runs the transformations. `isSnapshot`: `server` is in a snapshot. */
+/**
+ * Copies new and changed rows, then creates keys and views and runs the transformations. `isSnapshot` is true
+ * if the `server` session is in a snapshot transaction.
+ */
 export const copyAll = async (
   deps: MigrateDeps,
   held: LeasedMigration,
@@ -260,7 +275,8 @@ export const runMigration = (deps: MigrateDeps, request: MigrateRequest) =>
       waiting: await unfinished(held.target, paths),
       conflict: conflict ?? null,
     };
-    // Tables are read one after another, so a source in use can cause a conflict that the next run resolves.
+    // Tables are not read at the same instant, so writes to the source can cause a constraint violation that
+    // the next run resolves. It is an error only if no row changed.
     const isUnchanged =
       before.length === ranges.length && ranges.every(({ sha256 }, at) => sha256 === before[at]?.sha256);
     if (conflict && isUnchanged) throw new ConflictError(conflict);

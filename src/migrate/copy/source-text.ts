@@ -21,8 +21,8 @@ export const sourceText = (
   server.read(sourceQuery(table, span), reading, { ...options, unstorable: unstorableRules(table) });
 
 /**
- * Returns the losses by column of a query whose first columns are the table's, minus those already counted in
- * `before`.
+ * Returns the counts of truncated or unstorable values by column name, minus the counts in `before`. The
+ * query that was read must start with the table's columns, in order.
  */
 export const lossesOf = (
   { columns }: PlanTable,

@@ -22,8 +22,8 @@ import {
 // lost response nor a crash can make the journal and the target disagree.
 
 /**
- * The target database of a migration. `fence` holds the token of the target's own record, not that of the
- * installation's lease.
+ * The target database of a migration. `fence` holds the fencing token issued by the target database, not the
+ * token of this installation's lease.
  */
 export type Target = { readonly pool: Pool; readonly migration: string; readonly fence: Fence };
 
@@ -189,7 +189,8 @@ export const replaceRows = async (
 };
 
 /**
- * Records that the target has rows after all staged ranges. A run removes them unless `clearLoaded` is called first.
+ * Marks a target table as having rows beyond its last staged key range. The next migration run deletes those
+ * rows unless `clearLoaded` removes the mark first.
  */
 export const markUnstaged = (target: Target, table: PlanTable): Promise<unknown> =>
   markForReload(target, table, [2 ** 31 - 1]);
@@ -271,8 +272,8 @@ export const runFile = async (tx: Tx, path: string, sql: string): Promise<void> 
 };
 
 /**
- * Whether an error says that rows violate a constraint. That happens if one table was read before another, or its start
- * before its end, while applications were writing to the source.
+ * Whether an error is a foreign key or unique violation. These occur when applications write to the source
+ * during the copy, because tables and rows are read at different times.
  */
 export const isConstraintViolation = (error: unknown): boolean =>
   /^(23503|23505)$/.test(codeOf(error instanceof ExpectedError ? error.cause : error));

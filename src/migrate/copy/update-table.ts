@@ -60,8 +60,8 @@ const applyChanges = async (
     );
     await deps.failpoint?.('staged');
     const isExtended = staged.rows > 0 && compare(keyPositionOf(lastLine), range.upTo ?? []) > 0;
-    // The losses of the replaced rows are unknown, so the journal's counts become upper bounds. Validation
-    // counts them again.
+    // It is unknown how many truncated or unstorable values the replaced rows had, so the journal's counts
+    // become upper bounds. Validation counts them again.
     const losses = addLosses(range.losses, patched.length === 0 ? changes.losses : {});
     const now = { ...range, ...staged, losses, upTo: isExtended ? keyPositionOf(lastLine) : range.upTo };
     await recordRange(deps.journal, table, now);
@@ -75,7 +75,10 @@ const applyChanges = async (
   await splitLastRange(deps, table);
 };
 
-/** Brings a completely staged table up to date. Returns the changed rows if nothing else was read. */
+/**
+ * Brings a table that was already copied in full up to date. Returns the changed rows if only those had to be
+ * read from the source.
+ */
 const catchUp = async (
   deps: CopyDeps,
   server: SqlServer,
@@ -91,7 +94,7 @@ const catchUp = async (
     const isFew = count <= maxChanges.rows && (count * bytes) / Math.max(1, rows) <= maxChanges.bytes;
     const changes = isFew ? await readChanges(server, table, since) : undefined;
     changed = isFew ? undefined : await changedRanges(server, table, { ranges, since });
-    // The cleanup of change tracking may have run meanwhile.
+    // SQL Server may have purged the tracked changes while they were being read.
     if (!(await tracksChangesSince(server, table, since))) changed = undefined;
     else if (changes && !(await hasRespelledKey(deps.target.pool, table, changes))) {
       requireAccepted(deps.plan, table, changes.losses);

@@ -14,7 +14,7 @@ const header = 'Id,Nome,Uf,Classe,Renda\n';
 const load = 'LOAD00000001.csv';
 const marker = ['--dms-null', '\\N'];
 
-/** Adopts files of dbo.Cliente, and returns its rows. */
+/** Runs `migrate adopt` on these DMS files for dbo.Cliente, and returns the target table's rows. */
 const adopt = async (
   files: Readonly<Record<string, string | Buffer>>,
   ...options: string[]

@@ -122,8 +122,8 @@ async function* linesOfParquet(file: Readable, folder: string, nullMarker: strin
 }
 
 /**
- * The read position in a file. `starts` maps a row to its line number if it does not start on the line after
- * the previous row's first line.
+ * The read position in a file. `starts` maps row numbers to line numbers wherever the offset between them
+ * changes, as it does after a header or a multi-line row.
  */
 type Position = { line: number; rows: number; readonly starts: [row: number, line: number][] };
 

@@ -35,13 +35,13 @@ const copyValue = (column: PlanColumn, value: string): string => {
   const digits = isBinary(column.type) ? value.replace(/^0x/i, '') : value;
   const text = digits.replace(/[\\\t\n\r\0]/g, (letter) => escapes[letter] ?? withoutNul(column));
   if (isBinary(column.type)) return `\\\\x${text}`;
-  // PostgreSQL would round the seventh digit up.
+  // Truncates to six fractional digits of a second, because PostgreSQL would round the seventh instead.
   return hasHundredNanoseconds(column.type) ? text.replace(/(\.\d{6})\d+/, '$1') : text;
 };
 
 /**
- * Returns the value of a companion column. A time zone offset is parsed from the end of the timestamp; other
- * companion values are not in DMS files and become NULL.
+ * Returns the value of an extra column that stores a source value's time zone offset, base type or SRID. The
+ * offset is parsed from the end of the timestamp; the other two are not in DMS files and become NULL.
  */
 const valueBeside = ({ read }: PlanColumn, value: string): string => {
   const [, sign, hours, minutes] = /([+-])(\d\d):(\d\d)$/.exec(value) ?? [];
@@ -70,7 +70,10 @@ type Places = {
   readonly places: readonly number[];
 };
 
-/** Finds the plan's columns by name in a header. Without one they are in order, after DMS's operation and timestamp if any. */
+/**
+ * Finds the position of each of the plan's columns in a file, by name if it has a header. Without a header,
+ * the columns are in the plan's order, after DMS's optional operation and timestamp fields.
+ */
 const placesIn = (first: readonly string[], { table, isChange }: Layout): Places => {
   const names = [...new Set(table.columns.map(({ source }) => source))];
   const fields = new Set(first.map((field) => field.toLowerCase()));
@@ -88,7 +91,8 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
   const hasOperation = extra > 0 && isOperation(first[0]);
   const leading =
     Number(hasOperation) + Number(extra > Number(hasOperation) && isTimestamp(first[Number(hasOperation)]));
-  // The plan does not record the positions of computed columns, so extra fields could be computed columns.
+  // Extra fields are rejected if they could be computed columns, because the plan does not record where those
+  // are.
   if (extra !== leading || (table.computed.length > 0 && extra > Number(isChange)))
     throw new LineError(
       `expected a header or the ${names.length} columns of ${table.source}, found ${first.length} fields. ` +

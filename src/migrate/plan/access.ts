@@ -58,7 +58,9 @@ const tableFindings = (
   return findings;
 };
 
-/** Returns a finding for each part of a plan's objects that the login cannot see. */
+/**
+ * Returns a finding for each definition, table, column or set of rows in the plan that the login cannot read.
+ */
 export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
   const [tables, views] = [byName(model.tables), byName(model.views)];
   const isHidden =
@@ -76,8 +78,8 @@ export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
 };
 
 /**
- * Requires that no access finding is open; only row-level security can be accepted. @throws ExpectedError
- * listing the open findings
+ * Checks that no finding about the login's access is unresolved. A plan can accept only row-level security
+ * findings. @throws ExpectedError listing the unresolved findings
  */
 export const requireNone = (findings: readonly Finding[], { accepted }: Pick<Plan, 'accepted'>): void => {
   const open = findings.filter(

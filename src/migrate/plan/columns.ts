@@ -73,7 +73,10 @@ const companions: Readonly<Record<string, (column: string) => Omit<PlanColumn, '
 export const effectiveType = ({ type, nullable, isUnpadded }: SourceColumn): string =>
   isUnpadded && nullable ? type.replace(/^char/, 'varchar') : type;
 
-/** The target columns of a source column: itself, then its companion if it has one. */
+/**
+ * Returns the target columns for a source column: one for its value and, if its type needs it, a companion
+ * column for the UTC offset, base type or SRID.
+ */
 export const draftColumn = (column: SourceColumn, asBigint = false): PlanColumn[] => {
   const { name: source } = column;
   const type = effectiveType(column);

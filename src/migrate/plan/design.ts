@@ -86,7 +86,7 @@ const sequenceItem = (schema: string, sequence: SourceSequence): Item => {
   return { kind: 'sequence', name: nameOf(sequence), status: 'moved', ddl: { file: ddlFiles.tables, sql } };
 };
 
-/** The schemas and collations that everything else needs. */
+/** Builds the SQL that creates the plan's schemas and collations, on which all other objects depend. */
 export const foundationSql = (plan: Plan): string =>
   [
     ...schemasOf(plan).map((schema) => `CREATE SCHEMA IF NOT EXISTS ${quoted(schema)};`),

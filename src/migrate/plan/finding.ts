@@ -3,7 +3,10 @@
  * change, and someone must accept that. `differs`: values are kept, but the target behaves differently.
  */
 export type Finding = {
-  /** `cut:dbo.Cota.VendidaEm`: the name to use in a plan's `accepted`. */
+  /**
+   * The finding's id, such as `cut:dbo.Cota.VendidaEm`. A plan accepts the finding by listing this id in
+   * `accepted`.
+   */
   readonly id: string;
   readonly kind: 'refused' | 'loses' | 'differs';
   readonly words: string;
@@ -35,7 +38,7 @@ export type Item = {
   readonly name: string;
   readonly status: 'moved' | 'manual' | 'left-behind';
   readonly finding?: Finding | undefined;
-  /** The statement that creates it, unless it is part of its table's. */
+  /** The statement that creates the object; absent if the object is part of a CREATE TABLE. */
   readonly ddl?: { readonly file: string; readonly sql: string };
 };
 
@@ -44,7 +47,10 @@ const singulars: Readonly<Record<string, string>> = {
   assemblies: 'assembly',
 };
 
-/** The objects that are never moved. Code needs `manual` work; the rest is left behind. */
+/**
+ * Builds inventory items for the object types that are never migrated. Code, such as procedures, gets the
+ * status `manual`; the rest gets `left-behind`.
+ */
 export const otherItems = (others: Readonly<Record<string, readonly string[]>>): Item[] =>
   Object.entries(others).flatMap(([kinds, names]) => {
     const isCode = /^(procedures|functions|triggers|rules|bound-defaults|security-policies|sequences)$/.test(

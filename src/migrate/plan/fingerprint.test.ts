@@ -49,7 +49,7 @@ it('accepts a plan of version 0.2 as long as its own tables are unchanged', () =
   const { plan } = designMigration(model, { name: 'p' });
   const released = {
     ...plan,
-    // What version 0.2.0 computes for this source.
+    // The schema hash that Lastro 0.2.0 computes for this source database.
     source: {
       ...plan.source,
       model: 'sha256:5e15c7de3b6b0a6b941216ca11129d4369ca78e7f01ff8be6eae75e53305bdab',

@@ -1,4 +1,7 @@
-/** A source as its catalog describes it. Plans are made from it. Names are as in the source. */
+/**
+ * The structure of a source database as read from its catalog, from which plans are drafted. Names are
+ * spelled as in the source.
+ */
 export type SourceModel = {
   readonly server: string;
   readonly database: string;
@@ -46,7 +49,7 @@ export type SourceColumn = {
   readonly isMasked?: boolean;
   /** Whether the column uses Always Encrypted. */
   readonly isEncrypted?: boolean;
-  /** The start or end of a temporal table's period, which the server sets. */
+  /** Whether this is a temporal table's period start or end column, which the server sets. */
   readonly isPeriod?: boolean;
 };
 
@@ -55,7 +58,7 @@ export type SourceIndex = {
   readonly kind: 'primary key' | 'unique' | 'index';
   readonly columns: readonly { readonly name: string; readonly descending: boolean }[];
   readonly included: readonly string[];
-  /** The T-SQL of a filtered index. */
+  /** The T-SQL predicate of a filtered index. */
   readonly filter: string | null;
   /** The special index type; undefined for an ordinary index. */
   readonly method?: 'columnstore' | 'XML' | 'spatial' | undefined;
@@ -105,13 +108,16 @@ export type SourceTable = {
   readonly temporal?: 'current' | 'history' | undefined;
   /** Change tracking status. `denied` means that it is enabled, but the login lacks VIEW CHANGE TRACKING. */
   readonly tracking?: 'on' | 'denied' | undefined;
-  /** The enabled security policy that filters its rows. */
+  /** The enabled row-level security policy that filters the table's rows. */
   readonly filteredBy?: string | undefined;
   /** Whether the table is memory-optimized, and so cannot be read under snapshot isolation (error 41332). */
   readonly isMemoryOptimized?: boolean;
   /** The login lacks SELECT. */
   readonly isUnreadable?: boolean;
-  /** It has a default, check, computed column or index filter whose definition is not visible. */
+  /**
+   * Whether the table has a default, check, computed column or index filter whose definition the login cannot
+   * see.
+   */
   readonly hidesDefinitions?: boolean;
 };
 

@@ -20,7 +20,10 @@ export const targetName = (name: string): string => {
 export const storedName = (name: string): string =>
   new StringDecoder().write(Buffer.from(targetName(name)).subarray(0, maxNameBytes));
 
-/** Objects of `dbo` go into the schema of the plan's name; those of `Vendas` into that name followed by `_vendas`. */
+/**
+ * Returns an object's qualified target name. Objects of `dbo` go into the schema named after the plan; those
+ * of another schema, such as `Vendas`, go into `<plan>_vendas`.
+ */
 export const targetPath = (
   plan: string,
   { schema, name }: { readonly schema: string; readonly name: string },

@@ -22,12 +22,15 @@ const planTable = z.strictObject({
   source: z.string(),
   /** Qualified target name, such as `consorcio.parcela`. */
   target: z.string(),
-  /** Hash of its structure in the source when the plan was made. */
+  /** Hash of the table's structure in the source when the plan was made. */
   model: z.string().optional(),
   /** Target columns that identify a row and order the copy. Empty if there are none. */
   key: z.array(z.string()),
   columns: z.array(planColumn).min(1),
-  /** Computed columns. Both databases compute them, and they are compared separately. */
+  /**
+   * Computed columns. They are not copied: each database computes them, and the results are compared
+   * separately from the stored columns.
+   */
   computed: z.array(planColumn).default([]),
   /** The target's identity column, which continues from the source's next value. */
   identity: z.string().optional(),

@@ -35,7 +35,9 @@ const sqlOf = async (folder: string, name: string): Promise<PlanSql[]> => {
 };
 
 export type PlanFiles = {
-  /** Files that run before the rows are loaded: those numbered below the keys file. */
+  /**
+   * Files that run before the rows are loaded: those in `ddl/` numbered below the file that creates the keys.
+   */
   readonly before: readonly PlanSql[];
   readonly after: readonly PlanSql[];
   readonly transform: readonly PlanSql[];

@@ -46,7 +46,10 @@ export type TableDesign = {
   readonly columns: (prefix: string) => OutputColumn[];
   readonly items: Item[];
   readonly translations: Translation[];
-  /** The kinds of non-determinism in the table's expressions, collected by `translateFor`. */
+  /**
+   * Why the table's expressions are non-deterministic, if any are (the clock, generated values, row order).
+   * Collected by `translateFor`.
+   */
   readonly volatility: Set<Volatility>;
 };
 
@@ -112,7 +115,10 @@ const isVolatile = ({ computed }: SourceColumn): boolean =>
 
 type Draft = Pick<TableDesign, 'source' | 'columns' | 'items' | 'translations' | 'volatility'>;
 
-/** The clause that computes a column or gives it a default, for the column and for its companion. */
+/**
+ * Returns the identity, generation or DEFAULT clause of a column, followed by that of its extra column (such
+ * as a time zone offset) if it has one.
+ */
 const valueClauses = (
   { environment }: Drafting,
   draft: Draft,
@@ -175,7 +181,8 @@ export const designTable = (drafting: Drafting, source: SourceTable): TableDesig
     const clauses = valueClauses(drafting, draft, column, planned);
     (column.computed !== null && clauses.length > 0 ? computed : stored).push(...planned);
     const collation = isCollated ? `COLLATE ${targetCollation(schema, column.collation ?? '')}` : '';
-    // Applications give no value for what the source computes or sets itself.
+    // Columns that SQL Server computes or sets itself stay nullable, because applications supply no value for
+    // them.
     const isSetBySource = column.computed !== null || column.isPeriod || column.type === 'rowversion';
     const required = column.nullable || isSetBySource ? '' : 'NOT NULL';
     return planned.map(({ target, targetType }, at) =>

@@ -19,7 +19,10 @@ export type ViewDesign = {
   readonly view?: PlanView;
   /** The view's SQL file in the plan folder. */
   readonly file?: { readonly path: string; readonly text: string };
-  /** The relation through which other views read this one; undefined unless it was translated. */
+  /**
+   * This view's description for translating other views that select from it; undefined if it was not
+   * translated.
+   */
   readonly relation?: Relation;
   readonly translated?: { readonly source: SourceView; readonly inputs: readonly ViewInput[] };
   readonly volatility: ReadonlySet<Volatility>;
@@ -70,7 +73,7 @@ const designOf = (
   );
   const planned = columns.map((column) => draftColumn(column));
   const view = { source: name, target, model: objectHash(source), columns: planned.flat() };
-  // File systems and archives disagree on how accents are encoded.
+  // Accents are removed from the file name, because file systems and archives encode them differently.
   const fileName = storedName(source.name).normalize('NFD').replace(/\W/g, '');
   const path = `views/${String(10 * number).padStart(3, '0')}-${fileName}.sql`;
   const head = `CREATE VIEW ${quotedPath(target)} (${view.columns.map((each) => quoted(each.target)).join(', ')}) AS`;

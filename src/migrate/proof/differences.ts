@@ -2,7 +2,7 @@ import { type KeyPosition, keyPositionReader } from '../copy/key-position.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { fieldsOf, linesOf } from '../text/fields.ts';
 
-/** A value that differs from the staged copy. */
+/** A value that differs from the staged copy (the copied rows that are kept in the object store). */
 export type Difference = {
   readonly table: string;
   /** The database whose value differs: the target, or the source if it has changed since the copy. */
@@ -14,13 +14,16 @@ export type Difference = {
   readonly found: string | null | undefined;
 };
 
-/** The staged and the current COPY text of a part of a table. */
+/** Two versions of the same table rows as COPY text: as they were copied, and as a database has them now. */
 export type Texts = {
   readonly copied: AsyncIterable<Buffer> | Iterable<Buffer>;
   readonly found: AsyncIterable<Buffer>;
 };
 
-/** Pairs the rows of two texts by key. A side is undefined if it has no row with that key. */
+/**
+ * Pairs the copied rows with the current rows by key. `copied` or `found` is undefined if that version has no
+ * row with the key.
+ */
 export async function* pairRows(
   table: PlanTable,
   { copied, found }: Texts,

@@ -16,7 +16,9 @@ import { type ComputedProof, compareView, computedView } from './views.ts';
 // The comparison shared by `validate` and `cutover`. `cutover` runs it in full while the source is in use,
 // and during the freeze reuses each result that is provably still valid.
 
-/** The differences, by the comparison that found them. */
+/**
+ * The differences between source and target, grouped by check: row values, computed rows and control totals.
+ */
 export type Mismatches = {
   readonly values: readonly Difference[];
   readonly computed: readonly ComputedProof[];
@@ -32,7 +34,10 @@ export type TableEvidence = {
   readonly witnesses: readonly ControlTotals[];
   readonly computed: ComputedProof | undefined;
   readonly losses: LossesByColumn;
-  /** Rows that changed after `witnesses`, `computed` and `losses` were taken, and were compared separately. */
+  /**
+   * Number of rows that changed after `witnesses`, `computed` and `losses` were computed. These rows were
+   * compared separately.
+   */
   readonly changedRows: number;
   readonly differing: BytesProof['differing'];
   readonly unequal: Mismatches;
@@ -41,7 +46,7 @@ export type TableEvidence = {
 export type Evidence = {
   readonly tables: readonly TableEvidence[];
   readonly views: readonly ComputedProof[];
-  /** Views that were compared before the last changes of the tables. */
+  /** Views whose comparison predates the last changes to the tables, and was not repeated. */
   readonly earlierViews: readonly string[];
   /**
    * Transaction id horizon: every write to the target after the comparison began has this id or a later one.
@@ -50,14 +55,15 @@ export type Evidence = {
 };
 
 /**
- * Evidence from before the freeze, and the rows copied since then for tables that were copied incrementally.
+ * The comparison results from before the source was frozen, and the changed rows copied since then for each
+ * incrementally copied table.
  */
 export type Earlier = { readonly evidence: Evidence; readonly changes: ReadonlyMap<string, Changes> };
 
 const isEqual = ({ values, computed, witnesses }: Mismatches): boolean =>
   values.length + computed.length + witnesses.length === 0;
 
-/** All mismatches in the evidence; undefined if there are none. */
+/** Returns all differences that the comparison found, or undefined if there are none. */
 export const mismatchesIn = ({ tables, views }: Evidence): Mismatches | undefined => {
   const all = {
     values: tables.flatMap(({ unequal }) => unequal.values),
@@ -82,7 +88,10 @@ const compareResults = async ({ server, target }: Sides, table: PlanTable, rows:
   };
 };
 
-/** Whether the target's table has `rows` rows, of which exactly `written` were written since the horizon. */
+/**
+ * Whether the target table has `rows` rows, of which exactly `written` were written by transactions with the
+ * id `horizon` or later.
+ */
 const isUntouched = async (
   target: Pool,
   table: PlanTable,
@@ -95,12 +104,15 @@ const isUntouched = async (
   return Number(found.rows[0]?.rows) === rows && Number(found.rows[0]?.written) === written;
 };
 
-/** A table's evidence so far, and the sides whose bytes are still to be compared. */
+/**
+ * A table's comparison results so far, and the databases (source, target) whose rows must still be compared
+ * byte for byte.
+ */
 type Started = { readonly evidence: TableEvidence; readonly sides: readonly Difference['side'][] };
 
 /**
- * Extends a table's earlier evidence with its changed rows. Returns undefined if that evidence is no longer
- * valid.
+ * Updates a table's earlier comparison results by comparing only its changed rows. Returns undefined if those
+ * results are no longer valid.
  */
 const extend = async (
   sides: Sides,

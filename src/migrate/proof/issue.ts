@@ -17,7 +17,10 @@ export type ValidateDeps = MigrateDeps & { readonly keys: SigningKeys };
 
 export type Proven = { readonly certificate: Certificate; readonly jws: string };
 
-/** `readOnly`: the source database itself was read-only from the beginning to the end. */
+/**
+ * The period in which writes to the source were stopped. `readOnly` is true if the database itself was
+ * read-only throughout.
+ */
 export type Freeze = { readonly from: Date; readonly readOnly: boolean; readonly isRehearsal?: boolean };
 
 type Facts = {
@@ -27,7 +30,10 @@ type Facts = {
   readonly freeze?: Freeze;
 };
 
-/** Returns the losses for the certificate. @throws ExpectedError for a loss that has not been accepted */
+/**
+ * Returns the data losses to list in the certificate. @throws ExpectedError for a loss that the plan has not
+ * accepted
+ */
 export const acceptedLosses = (plan: Plan, { tables }: Evidence): Certificate['losses'] =>
   countLosses(plan, (source) => tables.find(({ table }) => table.source === source)?.losses ?? {}).map(
     ({ acceptedBy, reason, ...loss }) => {
@@ -79,8 +85,8 @@ const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
 };
 
 /**
- * Issues and signs a certificate for evidence without mismatches. @throws ExpectedError for a loss that has
- * not been accepted
+ * Issues and signs a certificate for a comparison that found no differences. @throws ExpectedError for a data
+ * loss that the plan has not accepted
  */
 export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promise<Proven> => {
   const { plan, model, evidence, freeze } = facts;

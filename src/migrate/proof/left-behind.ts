@@ -4,8 +4,8 @@ import { nameOf, type SourceModel, type SourceTable } from '../plan/model.ts';
 import { maxNameBytes, quotedPath, storedName } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 
-// A plan's files may have been edited, so the objects left behind are found by comparing the two catalogs,
-// not from the draft plan.
+// The objects that were not migrated are found by comparing the source and target catalogs, because a plan's
+// SQL files may have been edited since it was drafted.
 
 export type LeftBehind = { readonly kind: string; readonly name: string };
 

@@ -29,11 +29,11 @@ export const rootOf = async (
     : (await hashRows(stagedText(store, ...ranges))).sha256;
 
 export type BytesProof = {
-  /** Indexes of the ranges that differ from the staged copy, for each side. */
+  /** Indexes of the key ranges that differ from the staged copy, for the source and for the target. */
   readonly differing: Readonly<Record<Difference['side'], readonly number[]>>;
   /** Sample differences from the ranges that differ. */
   readonly differences: readonly Difference[];
-  /** Losses counted while the source was read. */
+  /** Counts of values that PostgreSQL cannot store exactly, taken while the source was read. */
   readonly losses: LossesByColumn;
 };
 
@@ -73,7 +73,8 @@ export const compareBytes = async (
       const found = side === 'target' ? targetText(target, table, span) : sourceText(server, table, span);
       const texts = { copied: stagedText(store, ...ranges.slice(at, at + 1)), found };
       const values = await findDifferences(table, side, texts, maxShown - differences.length);
-      // A hash that differs is a difference, even if the rows are equal when they are read again or only in another order.
+      // A hash mismatch is reported even if a second read finds no differing row, for example because only
+      // the row order differs.
       const hashes = {
         table: table.source,
         side,

@@ -47,9 +47,9 @@ export const examine = async (
 };
 
 /**
- * Returns normally if everything is equal. Otherwise withdraws the previous proof and makes the next run copy
- * the differing ranges again, even if neither change tracking nor the target's range records show a change.
- * @throws UnequalError
+ * Returns normally if source and target are equal. Otherwise marks the migration as no longer proven, and
+ * makes the next run copy the differing key ranges again, even if neither change tracking nor the target's
+ * range records show a change. @throws UnequalError
  */
 export const requireEqual = async (
   held: LeasedMigration,
@@ -66,15 +66,18 @@ export const requireEqual = async (
       table,
       differing.target.map((at) => ranges[at]?.number ?? 1),
     );
-    // If tracked changes explain the difference, the next run copies them anyway. Otherwise the tracking
-    // version is discarded.
+    // If change tracking reports changes, the next run copies them anyway. Otherwise the recorded tracking
+    // version is discarded, so that the next run compares range hashes instead.
     if (differing.source.length > 0 && !(await countChanges(server, table, version)))
       await recordTrackingVersion(journal, table, null);
   }
   throw new UnequalError(unequal);
 };
 
-/** @throws ExpectedError if the target lacks a file of the plan or a constraint */
+/**
+ * @throws ExpectedError if a SQL file of the plan has not run on the target, or a dropped constraint has not
+ * been restored
+ */
 export const requireFinished = async (
   { target }: LeasedMigration,
   { files }: Pick<MigrateRequest, 'files'>,

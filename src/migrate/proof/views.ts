@@ -9,7 +9,10 @@ import { newReadProgress } from '../sqlserver/result-set.ts';
 import { hashRows } from '../text/rows-hash.ts';
 import { allRows } from './rows.ts';
 
-/** Rows that both databases compute: of a view, or the computed columns of a table. */
+/**
+ * The result of comparing rows that each database computes itself: a view's rows, or a table's computed
+ * columns.
+ */
 export type ComputedProof = {
   readonly source: string;
   readonly target: string;
@@ -39,7 +42,8 @@ export const compareView = async (
   const expected = await retryDeadlocks(() =>
     hashRows(server.read(`SELECT ${list} FROM ${rows.source}`, newReadProgress(), options)),
   );
-  // Expressions have other types in PostgreSQL; they are compared as the type that the plan gives them.
+  // An expression may have a different result type in PostgreSQL, so each column is cast to the type in the
+  // plan before it is compared.
   const cast = columns.map((column) => `${quoted(column.target)}::${column.targetType}`).join(', ');
   const difference = await hashRows(textOf(pool, `SELECT ${cast} FROM ${rows.target}`)).then(
     (found) => {

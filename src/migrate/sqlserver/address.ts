@@ -80,7 +80,8 @@ export const configurationOf = (address: string): ConnectionConfiguration => {
       readOnlyIntent: is('applicationIntent', 'readonly'),
       trustServerCertificate: is('trustServerCertificate', 'true'),
       ...(ca === null ? {} : { cryptoCredentialsDetails: { ca: readAuthority(ca) } }),
-      // The largest sizes that SQL Server allows ("network packet size"): fewer packets cost less CPU.
+      // The largest packet sizes that SQL Server allows ("network packet size"), since fewer packets cost
+      // less CPU.
       packetSize: encrypt ? 16_383 : 32_767,
       requestTimeout: 0,
       connectTimeout: 15_000,

@@ -109,7 +109,8 @@ export const openSqlServer = async (address: string, signal?: AbortSignal): Prom
   if (signal?.aborted) connection.close();
   signal?.throwIfAborted();
   const over = new AbortController();
-  // A pending response does not end when the connection closes, so without this the read would hang forever.
+  // A pending response does not end when the connection closes, so reads also wait on this promise, or they
+  // would hang forever.
   const ended = new Promise<never>((_, reject) => {
     connection.once('end', () => {
       over.abort();

@@ -73,7 +73,8 @@ export const readSequences = async (server: SqlServer, major: number): Promise<S
       },
       ...{ start: whole('start_value'), increment: whole('increment'), current: whole('current_value') },
       ...{ min: whole('minimum_value'), max: whole('maximum_value') },
-      // Before SQL Server 2017 an unused sequence looks like one that was used once. Skipping a value is harmless.
+      // Before SQL Server 2017 an unused sequence cannot be told from one that was used once. It is treated
+      // as used, since skipping one value is harmless.
       used: whole(major >= 14 ? 'last_used_value' : 'current_value'),
     },
     `FROM sys.sequences q JOIN sys.schemas s ON s.schema_id = q.schema_id

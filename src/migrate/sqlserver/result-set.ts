@@ -4,7 +4,10 @@ import { type CopyText, drainText, endField, endRow, openCopyText, reserve, writ
 import { SqlServerError } from './errors.ts';
 import type { Losses, Unstorable } from './values.ts';
 
-/** How much of a result set has been read so far. `losses` is by column. */
+/**
+ * How much of a result set has been read so far. `losses` counts, per column, the values that PostgreSQL
+ * cannot store exactly.
+ */
 export type ReadProgress = { rows: number; losses: Losses[] };
 
 export const newReadProgress = (): ReadProgress => ({ rows: 0, losses: [] });
@@ -23,8 +26,8 @@ type Parser = {
   /** How the values of each column are read. */
   columns: readonly ReadValue[];
   /**
-   * Losses in the current row. They are counted only once the row is complete, because a partial row is
-   * parsed again.
+   * Values in the current row that PostgreSQL cannot store exactly. They are counted only once the row is
+   * complete, because a partial row is parsed again.
    */
   readonly noted: { column: number; kind: keyof Losses }[];
   /** The first error. The rest of the response is still read, so that the session stays usable. */
@@ -75,7 +78,7 @@ const parseColumns = (parser: Parser, from: Buffer, at: number): number => {
 
 /** Parses an ERROR token, which the server sends when it rejects a statement or fails to run it. */
 const readError = (from: Buffer, at: number): SqlServerError => {
-  // Length, number, state, class, then the message with its length.
+  // The token's fields are: length, error number, state, severity class, then the length-prefixed message.
   const message = from.toString('utf16le', at + 11, at + 11 + 2 * from.readUInt16LE(at + 9));
   return new SqlServerError(message, from.readInt32LE(at + 3));
 };

@@ -6,7 +6,10 @@ import type { SqlServer } from './connection.ts';
  */
 export type Row<Name extends string> = Readonly<Record<Name, string>>;
 
-/** Runs `SELECT expressions rest`. */
+/**
+ * Selects the named `expressions`, with `rest` as the remaining clauses (FROM, WHERE, …), and returns rows
+ * keyed by those names.
+ */
 export const select = async <Name extends string>(
   server: SqlServer,
   expressions: Readonly<Record<Name, string>>,

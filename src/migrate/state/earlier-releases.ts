@@ -9,12 +9,13 @@ import { certificateIn } from '../proof/certificate.ts';
 import { collationsOf, findObjects, recordOwned, relationsNamed, relationsOf } from './objects.ts';
 import { hasNotes, type MigrationRecord, type Proof } from './record.ts';
 
-// Releases up to 0.3 kept the state in their own database, and only names in the target. The first command of the
-// installation that began such a migration moves the state to the target.
+// Releases up to 0.3 kept a migration's state in Lastro's own database, and only the names of its objects in
+// the target database. The next command run by the installation that began such a migration moves the state
+// to the target.
 
 /**
- * Returns the relations that an earlier release created or adopted. Version 0.2 kept no list, so any recorded
- * file or range implies all of the plan's relations.
+ * Returns the relations that an earlier release created or adopted. Version 0.2 kept no list, so all of the
+ * plan's relations are returned if the target records any applied SQL file or loaded key range.
  */
 export const earlierRelations = async (db: Db, plan: Plan): Promise<string[]> => {
   if (await hasNotes(db, 'owned')) {
@@ -48,9 +49,9 @@ const earlierProof = async ({ pool }: MigrateDeps, { name }: Plan): Promise<Proo
 };
 
 /**
- * Builds the migration record from this installation's own state. Returns undefined if the installation did
- * not make the copy, and so cannot know whether it was switched. `allowsAlias` accepts a target whose address
- * has changed. `token` is the fencing token of the installation's lease.
+ * Builds the target's migration record from the state in this installation's database. Returns undefined if
+ * this installation did not make the copy, and so cannot know whether a cutover happened. `allowsAlias`
+ * accepts a target whose address has changed. `token` is the fencing token of the installation's lease.
  */
 export const earlierRecord = async (
   deps: MigrateDeps,
@@ -59,8 +60,8 @@ export const earlierRecord = async (
 ): Promise<MigrationRecord | undefined> => {
   if (known?.targetId !== null || known.phase === 'rolled_back') return undefined;
   const { plan, phase, source } = known;
-  // If the target's token is not lower than this installation's, another installation worked on the target
-  // last.
+  // If the fencing token in the target is not lower than this installation's, another installation worked on
+  // the target last.
   const { rowCount } = await deps.target.query(
     'SELECT FROM lastro_migrate.migrations WHERE name = $1 AND token < $2',
     [plan.name, String(token)],
@@ -97,7 +98,10 @@ const declaredNames = ({ before, after, transform }: PlanFiles): string[] =>
     [...sql.replace(/--.*|\/\*[\s\S]*?\*\//g, '').matchAll(creation)].flatMap(([, name]) => name ?? []),
   );
 
-/** Records and marks the objects that an earlier release knew by name. */
+/**
+ * Records the migration's ownership of the objects that an earlier release tracked only by name, and adds the
+ * ownership marker to their comments.
+ */
 export const adoptEarlierObjects = async (tx: Tx, plan: Plan, files: PlanFiles): Promise<void> => {
   const declared = await findObjects(
     tx,
@@ -107,7 +111,8 @@ export const adoptEarlierObjects = async (tx: Tx, plan: Plan, files: PlanFiles):
          AND address.object_names = CASE cardinality(parts) WHEN 1 THEN $2::text || parts ELSE parts END)`,
     [declaredNames(files), plan.name],
   );
-  // A schema is the migration's only if the transaction that ran a file of the plan created it.
+  // The migration owns a schema only if the schema was created by a transaction that ran one of the plan's
+  // SQL files.
   const schemas = await findObjects(
     tx,
     `o.classid = 'pg_namespace'::regclass AND o.oid IN (SELECT oid FROM pg_namespace WHERE nspname = ANY ($1))

@@ -29,7 +29,9 @@ import {
 
 export const migrateKind = 'migrate';
 
-/** `adopt` takes the rows of the target as they are; `load` replaces them from files. */
+/**
+ * `adopt` keeps the target's existing rows; `load` is `adopt --dms`, which replaces them from AWS DMS files.
+ */
 type Command = 'run' | 'adopt' | 'load' | 'validate' | 'cutover' | 'rollback';
 
 /** The migration's state after a command has acquired the installation's lease and the target's lock. */
@@ -94,9 +96,9 @@ const currentRecord = async (
 };
 
 /**
- * Checks that the plan is the recorded one. It may have been edited in its original folder, or extended in
- * another folder.
- * @throws ExpectedError for a different plan with the same name
+ * Checks that the given plan is the one recorded in the target. A plan also counts as the same if it was
+ * edited in its original folder, or extended in another folder. @throws ExpectedError for a different plan
+ * with the same name
  */
 const requireSamePlan = async (
   { target, targetName }: MigrateDeps,
@@ -147,19 +149,22 @@ export const withLockedMigration = <Result>(
   );
 };
 
-/** Whether this installation switched the applications to a target other than the one with this record. */
+/**
+ * Whether this installation has switched the applications to a target database other than the current one.
+ */
 export const isLiveElsewhere = (
   { targetName }: MigrateDeps,
   { record, known }: Pick<LockedMigration, 'record' | 'known'>,
 ): boolean => {
   if (!known || !isLive(known.phase)) return false;
-  // A dump or snapshot of the target has its whole record, but not its later rows. Only the address tells them apart.
+  // A restored dump or snapshot of the target has the same migration record, but not the rows written later.
+  // Only its address distinguishes it from the original.
   return record?.id !== known.targetId || known.target !== targetName;
 };
 
 /**
- * Throws if this installation has cut over to another target. It keeps only one staged copy, which is needed
- * to roll that cutover back.
+ * Throws if this installation has cut over to another target. An installation keeps only one staged copy of
+ * the rows, and needs it to roll that cutover back.
  */
 export const requireNoOtherCutover = (
   deps: MigrateDeps,
@@ -192,7 +197,10 @@ export const claimMigration = async (
   return { run, lock, journal, target, record, targetName: deps.targetName };
 };
 
-/** Rows are only replaced in the tables that the migration created or adopted. */
+/**
+ * Throws if a target table of the plan is no longer the one that the migration created or adopted, since only
+ * those tables may be overwritten.
+ */
 const requireOwnTables = async ({ target, targetName }: MigrateDeps, plan: Plan): Promise<void> => {
   const { mismatches } = await inventoryOf(target, plan.name);
   if (mismatches.length === 0) return;
@@ -277,7 +285,10 @@ export const withMigrationLease = <Result>(
     work(await openForCopy(deps, request, command, locked)),
   );
 
-/** Applies a step to the phase in the target's record, and returns the new phase. @throws FenceLostError */
+/**
+ * Applies a state machine transition (`step`) to the phase in the target's migration record, and returns the
+ * new phase. @throws FenceLostError
+ */
 export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proof) => {
   const { rows } = await tx.query<Pick<MigrationRecord, 'phase'>>(
     'SELECT phase FROM lastro_migrate.records WHERE migration = $1 FOR UPDATE',
@@ -294,16 +305,16 @@ export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proo
 };
 
 /**
- * Moves the migration to its next phase in the target, and mirrors the phase in the installation's database
- * in the same transaction as `also`.
- * @throws FenceLostError
+ * Moves the migration to its next phase in the target, and copies that phase to the installation's database.
+ * The `also` callback runs in the transaction that writes the copy. @throws FenceLostError
  */
 export const advance = async (
   { journal, target, targetName, record }: LeasedMigration,
   step: Step,
   { also, proof }: { also?: (tx: Tx) => Promise<void>; proof?: Proof } = {},
 ): Promise<void> => {
-  // The installation commits first, so that it protects its staged copy before any target relies on it.
+  // The installation's database commits before the target does, so that the staged rows are protected from
+  // being overwritten before the target depends on them.
   await changeTarget(target, async (inTarget) => {
     const phase = await stepIn(inTarget, target.migration, step, proof);
     await changeJournal(journal, async (tx) => {
@@ -314,9 +325,9 @@ export const advance = async (
 };
 
 /**
- * Pairs the target with this installation's journal. The target identifies loaded ranges by their numbers in
- * one journal. If another installation has copied to the target, or this one to another target, those numbers
- * refer to other rows, so everything is reloaded from the staged text.
+ * Links the target to this installation's copy journal. The target identifies loaded key ranges by their
+ * numbers in that journal. If another installation has copied to this target, or this installation to another
+ * target, those numbers refer to other rows, so every range is reloaded from the object store.
  */
 export const pairJournal = async ({ journal, target, record }: LeasedMigration): Promise<void> => {
   const { migration } = journal;
@@ -325,7 +336,8 @@ export const pairJournal = async ({ journal, target, record }: LeasedMigration):
   if (own !== null && own === theirs) return;
   const pairing = randomUUID();
   await changeTarget(target, async (tx) => {
-    // Both are null if an earlier release made the copy from this journal.
+    // Both pairing ids are null if an earlier release made the copy from this journal; nothing is reloaded in
+    // that case.
     if (own !== theirs)
       await tx.query("UPDATE lastro_migrate.ranges SET sha256 = '' WHERE migration = $1", [migration]);
     // A table that was empty when copied has no recorded range, but may have rows now.

@@ -106,8 +106,8 @@ export const relationOids = (objects: readonly TargetObject[]): number[] =>
   objects.flatMap((each) => (each.class === 'pg_class' ? each.oid : []));
 
 /**
- * Records objects and their parts as owned by the migration, and appends a marker to each object's comment.
- * For `file`, see `recordCreated`.
+ * Records objects, with their columns, indexes and other dependent parts, as owned by the migration, and
+ * appends an ownership marker to each object's comment. For `file`, see `recordCreated`.
  */
 export const recordOwned = async (
   tx: Tx,
@@ -153,7 +153,7 @@ export const recordCreated = async (
 };
 
 export type Inventory = {
-  /** Recorded objects that the target still has under their names. */
+  /** The migration's objects that still exist in the target under their recorded names. */
   readonly owned: readonly TargetObject[];
   /** The subset of `owned` known to have been created by a file in `ddl/` or `views/`. */
   readonly fromFiles: readonly TargetObject[];
@@ -161,7 +161,10 @@ export type Inventory = {
   readonly mismatches: readonly { readonly identity: string; readonly words: string }[];
 };
 
-/** Compares the migration's recorded objects with what the target has. Those that were dropped are in neither list. */
+/**
+ * Compares the migration's recorded objects with the target's catalog. Dropped objects appear in neither
+ * `owned` nor `mismatches`.
+ */
 export const inventoryOf = async (db: Db, migration: string): Promise<Inventory> => {
   const { rows: recorded } = await db.query<
     Omit<TargetObject, 'type'> & { marker: string; file: string | null }
@@ -179,7 +182,8 @@ export const inventoryOf = async (db: Db, migration: string): Promise<Inventory>
   for (const { class: catalog, identity, oid, marker } of recorded) {
     const named = byName.get(`${catalog} ${identity}`);
     const marked = byMarker.get(marker) ?? [];
-    // A restored copy of one table has the marker too, so the OID decides among several.
+    // A table restored next to its original has the same ownership marker in its comment, so the OID decides
+    // between them.
     const own = marked.find((each) => each.oid === oid) ?? (named?.oid === oid ? named : marked[0]);
     if (named && own === named && (named.oid === oid || marked.length === 1)) owned.push(named);
     else if (own && own !== named)

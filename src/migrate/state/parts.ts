@@ -5,8 +5,8 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 // It identifies them by name, because a load recreates constraints.
 
 /**
- * SQL for the parts of all relations, excluding parts that PostgreSQL derives from others, such as a key's
- * index or its copy in a partition.
+ * SQL that lists the columns, indexes, constraints and other parts of all relations. It excludes those that
+ * PostgreSQL creates implicitly, such as a key's index or a key's copy in a partition.
  */
 const parts = `(
   SELECT 'pg_class'::regclass::oid, attrelid, attnum::integer, attrelid, a.xmin FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid
@@ -23,8 +23,9 @@ const parts = `(
   ) AS o (classid, oid, number, relation, writer), pg_identify_object(o.classid, o.oid, o.number) AS i`;
 
 /**
- * Records the parts that match a SQL condition on the alias `o`, which has the columns `relation` and
- * `writer` (the catalog row's xmin). `values` are bound from $2.
+ * Records as owned the relation parts (columns, indexes, constraints, …) that match a SQL condition on the
+ * alias `o`, which has the columns `relation` and `writer` (the catalog row's xmin). `values` are bound from
+ * $2.
  */
 export const recordParts = (
   tx: Tx,
@@ -38,7 +39,10 @@ export const recordParts = (
     [migration, ...values],
   );
 
-/** Describes the parts of these relations that the migration neither created nor adopted. */
+/**
+ * Describes the columns, indexes, constraints and other parts of these relations that the migration neither
+ * created nor adopted.
+ */
 export const foreignParts = async (
   db: Db,
   migration: string,
@@ -54,7 +58,10 @@ export const foreignParts = async (
   return rows.map(({ part }) => part);
 };
 
-/** Removes dropped parts from the record, because someone else may reuse their names. */
+/**
+ * Removes dropped columns, indexes and other relation parts from the ownership record, because someone else
+ * may reuse their names.
+ */
 export const forgetDroppedParts = (tx: Tx, migration: string): Promise<unknown> =>
   tx.query(
     `DELETE FROM lastro_migrate.parts WHERE migration = $1

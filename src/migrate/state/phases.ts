@@ -21,9 +21,9 @@ export type Step =
   | 'prove'
   | 'freeze'
   | 'thaw'
-  /** A rehearsal has thawed the source after its proof. */
+  /** A cutover rehearsal has proved source and target equal, and has thawed the source. */
   | 'rehearse'
-  /** The proof of the frozen source is complete, and `--switch` is about to run. */
+  /** The frozen source is proved equal to the target, and the `--switch` command is about to run. */
   | 'switch'
   /** `--switch` has succeeded. */
   | 'complete'
@@ -41,7 +41,10 @@ const idle: Row = {
   remove: 'rolled_back',
 };
 
-/** The phase that each step leads to. A step that a phase does not list is refused. */
+/**
+ * The state machine: for each phase, the next phase after each step. A step that is not listed for a phase is
+ * refused.
+ */
 const transitions: Readonly<Record<Phase, Row>> = {
   copying: idle,
   copied: idle,

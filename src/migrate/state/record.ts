@@ -5,16 +5,20 @@ import type { StagedRange } from '../copy/journal.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { Phase } from './phases.ts';
 
-// The target holds the state of a migration in the schema lastro_migrate, so that every installation sees the same one.
+// The target database holds a migration's state in the schema lastro_migrate, so that every Lastro
+// installation sees the same state.
 
 /** The signed proof that source and target had the same data when the source was frozen. */
 export type Proof = {
   readonly jws: string;
-  /** The proved ranges of each source table, with their root hash (see `rootOf`). */
+  /** The verified key ranges of each source table, with the hash over all of them (see `rootOf`). */
   readonly tables: Readonly<
     Record<string, { readonly root: string; readonly ranges: readonly StagedRange[] }>
   >;
-  /** The source's identities and sequences; see `counterStatements`. Empty if an earlier release switched. */
+  /**
+   * The statements that set the target's identities and sequences to the source's values; see
+   * `counterStatements`. Empty if an earlier release ran the cutover.
+   */
   readonly counters: readonly { readonly name: string; readonly sql: string }[];
 };
 
@@ -26,7 +30,7 @@ export type MigrationRecord = {
   readonly folder: string | null;
   /** Host, port and database of the source. */
   readonly source: string;
-  /** Identifies the journal that the target's loaded range numbers refer to. */
+  /** Id of the copy journal whose range numbers the target uses to record which rows are loaded. */
   readonly pairing: string | null;
   /** The proof of the last cutover. */
   readonly proof: Proof | null;
@@ -70,8 +74,9 @@ export const readRecord = async (db: Db, migration: string): Promise<MigrationRe
 };
 
 /**
- * The lowest fencing token. Releases up to 0.3 use their lease's token and yield to a higher one, so this
- * value locks them out: they do not know about phases.
+ * The first fencing token that this release issues. Releases up to 0.3 use their lease's much smaller token
+ * and stop when they see a higher one. This value locks them out, because they do not know about migration
+ * phases.
  */
 const firstToken = 2n ** 40n;
 
@@ -92,7 +97,10 @@ export const claimRecord = async (tx: Tx, record: MigrationRecord): Promise<bigi
   return BigInt(rows[0]?.token ?? 0);
 };
 
-/** The file descriptor of the connection that holds a record's lock. A process that inherits it keeps the lock after a kill. */
+/**
+ * The file descriptor of the connection that holds the migration's lock in the target. A child process that
+ * inherits it keeps the lock even if Lastro is killed.
+ */
 export type RecordLock = number | undefined;
 
 /**

@@ -95,7 +95,8 @@ describe('a rollback', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('p.conta is not the table that it created');
       expect([await ids(target), await ids(target, 'p.outra')]).toEqual([[], []]);
       await migrate('adopt', plan);
-      // One table loses its marker, and the other objects their OIDs, as in a restore.
+      // One table loses the ownership marker in its comment, and the other objects lose their OIDs, as in a
+      // restore.
       await target.pool.query(`COMMENT ON TABLE p.outra IS 'minha';
         UPDATE lastro_migrate.objects SET oid = 1 WHERE identity <> 'p.outra'`);
       expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.outra'] });

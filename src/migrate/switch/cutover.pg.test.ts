@@ -66,7 +66,8 @@ describe('the freeze', () => {
       `${tracked}\nGO\nCREATE TABLE dbo.Aviso (Id int IDENTITY PRIMARY KEY, Texto varchar(9) NULL); INSERT INTO dbo.Aviso (Texto) VALUES ('a')`,
       async (fixture) => {
         const { server, target, cutover, hooks, when } = fixture;
-        // The identities are read after the last rows.
+        // The query for identity values runs after the last rows are copied, so a write triggered by it comes
+        // after the copy.
         const afterTheCopy = (write: () => Promise<unknown>): void =>
           when('freeze', /FROM sys.identity_columns/, write, 2);
         for (const [write, error] of [
@@ -129,7 +130,8 @@ describe('the freeze', () => {
 it('retries queries after a deadlock, and copies a key whose case changed', () =>
   withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
     await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");
-    // SQL Server records one key for both spellings.
+    // SQL Server's change tracking records a single key for `abc` and `ABC`, so the simulated server's extra
+    // entry is deleted.
     await server.pool.query(
       `DO $$ BEGIN EXECUTE format('DELETE FROM sys.changes_%s WHERE codigo = ''abc''', 'dbo.antiga'::regclass::oid); END $$`,
     );

@@ -179,7 +179,10 @@ const proveFrozen = async (
   return frozen;
 };
 
-/** Tracked tables that were written after the proof. The switch may have taken the source offline, which is no failure. */
+/**
+ * Returns the change-tracked source tables that were written after the equality proof. Returns none if the
+ * source cannot be read, since the switch may have taken it offline.
+ */
 const lateWrites = (deps: ValidateDeps, { plan }: CutoverRequest, copied: Copied): Promise<string[]> =>
   withSqlServer(deps.source, undefined, (server) => writtenSince(server, plan, copied)).catch(
     (error: unknown) => {
@@ -194,7 +197,7 @@ const firstCutover = async (
   request: CutoverRequest,
 ): Promise<Proven> => {
   const { name } = request.plan;
-  // An earlier cutover lost its machine and left the source frozen.
+  // The machine that ran an earlier cutover went down and left the source frozen.
   if (held.record.phase === 'frozen') {
     await runHook('The --thaw command', request.thaw, held.lock());
     await advance(held, 'thaw');
@@ -212,7 +215,8 @@ const firstCutover = async (
     return proven;
   }
   await advance(held, 'switch', { also, proof }).catch((cause: unknown) => {
-    // The switch may have been committed and only the response lost; the next cutover finds out.
+    // The phase change may have been committed and only the response lost; the next `cutover` reads the
+    // actual phase.
     const words = 'The switch could not be recorded, and THE SOURCE STAYS FROZEN. Run `cutover` again';
     throw new ExpectedError(words, 1, { cause });
   });

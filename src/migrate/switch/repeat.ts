@@ -20,7 +20,7 @@ import { runHook } from './hooks.ts';
 
 export type SwitchHooks = { readonly freeze: string; readonly switch: string };
 
-/** The proof of a record that was switched. */
+/** Returns the equality proof stored in the record of a migration that has been cut over. */
 export const proofOf = ({ proof, plan }: MigrationRecord): Proof => {
   if (!proof) throw new Error(`${plan.name} was switched without a proof`);
   return proof;
@@ -41,9 +41,9 @@ const changedInTarget = async ({ target }: MigrateDeps, record: MigrationRecord)
 };
 
 /**
- * Compares the source with the proof. `since`: the tracking version of an earlier comparison, after which tracked tables
- * need not be read again.
- * @throws ExpectedError if it has changed
+ * Checks that the source still matches the cutover's equality proof. `since` is the change tracking version
+ * of an earlier check, so that tracked tables need not be read in full again. @throws ExpectedError if the
+ * source has changed
  */
 const requireSameSource = (
   deps: MigrateDeps,

@@ -120,7 +120,8 @@ export const requireCarriedBack = (
           'Write them with `lastro migrate rollback --out` and run that script, or give them up with --discard-changes',
         1,
       );
-    // The script may have been tried on a restored copy of the source.
+    // The rollback script may have been tested on a restored copy of the source, which would pass the check
+    // above.
     if (sourceName(deps.source) !== record.source)
       throw new ExpectedError(
         `${sourceName(deps.source)} has every change of the target, but ${record.plan.name} was switched over from ${record.source}. ` +

@@ -87,9 +87,9 @@ const dropIfEmpty = async (tx: Tx, { identity }: TargetObject): Promise<void> =>
 };
 
 /**
- * Drops the plans' relations and collations, the objects that their `ddl/` and `views/` created, and the
- * migration's schemas that are then empty. Returns the dropped tables.
- * @throws ExpectedError if the migration does not own one of them, or other objects depend on it
+ * Drops the relations and collations of the given plans, the objects created by their `ddl/` and `views/`
+ * files, and the migration's schemas that are then empty. Returns the dropped tables. @throws ExpectedError
+ * if the migration does not own one of these objects, or other objects depend on one
  */
 const removeObjects = async (
   tx: Tx,
@@ -108,7 +108,8 @@ const removeObjects = async (
   const relations = await relationsNamed(tx, plans.flatMap(relationsOf));
   const foreign = relations.filter((each) => !isOwned(each)).map(({ identity }) => identity);
   if (foreign.length > 0) throw notCreated(targetName, plan, foreign);
-  // The next run executes the SQL files again, so the other objects that they created must be dropped too.
+  // The next migration run executes the plan's SQL files again, so every object that they created must be
+  // dropped, not only the relations.
   const others = fromFiles.filter(({ type }) => type !== 'schema');
   const dropped = [...relations, ...others, ...(await collationsOf(tx, plan)).filter(isOwned)];
   // Locks the relations, so that no new dependents can be created before the transaction ends.
@@ -158,7 +159,7 @@ const removeCopy = async (
       `This installation has no migration ${name}. Use one that has copied to ${deps.targetName}`,
     );
   if (record.phase === 'frozen' && isLiveElsewhere(deps, locked)) {
-    // The freeze now belongs to the cutover to the other target.
+    // The source must stay frozen, because a later cutover has switched the applications to another target.
     if (request.thaw !== undefined)
       throw refusal(
         `${name} has since been switched over to ${locked.known?.target}, so its source must stay frozen. Run the command without --thaw`,
@@ -185,8 +186,8 @@ const removeCopy = async (
 };
 
 /**
- * Checks that the staged text is in the store. The target's changes are computed against it, and only the
- * installation that ran the cutover has it.
+ * Checks that the rows copied at the cutover are in the object store. The target's changes are computed
+ * against them, and only the installation that ran the cutover has them.
  */
 const requireStagedText = async ({ store }: MigrateDeps, record: MigrationRecord): Promise<void> => {
   const missing = new Set(
@@ -242,7 +243,8 @@ export const confirmReturn = (
       }
       await changeTarget((await claimMigration(deps, request, locked)).target, async (tx) => {
         await stepIn(tx, name, 'return');
-        // The applications' writes are in no journal, so the next run loads everything again.
+        // The copy journal does not include what the applications wrote to the target, so a new pairing id
+        // makes the next run reload every table.
         await tx.query('UPDATE lastro_migrate.records SET pairing = $2 WHERE migration = $1', [
           name,
           randomUUID(),

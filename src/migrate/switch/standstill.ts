@@ -8,8 +8,9 @@ import type { Plan } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 
 /**
- * The tracked tables that were written after a copy began. A table of which only changed rows were read also counts if its
- * change tracking was reset, as TRUNCATE TABLE does. For the other tables, the proof's last read is the check.
+ * Returns the change-tracked tables that were written after a copy began. An incrementally copied table also
+ * counts if its change tracking was reset, as TRUNCATE TABLE does. Writes to the other tables are detected by
+ * the final byte comparison instead.
  */
 export const writtenSince = async (
   server: SqlServer,

@@ -14,8 +14,8 @@ import { alignToRows } from '../text/blocks.ts';
 import { fieldsOf } from '../text/fields.ts';
 import { writeBackLiteral } from './literals.ts';
 
-// The target's changes since the switch are its differences from the staged text. Written as T-SQL, they bring the source up
-// to date, so that applications can return to it.
+// The target's changes since the switch are found by comparing it with the copied rows in the object store.
+// Written as T-SQL, they bring the source up to date, so that applications can return to it.
 
 type Deps = { readonly target: Pool; readonly store: Store };
 
@@ -24,11 +24,11 @@ type Pair = { readonly copied: string | undefined; readonly found: string | unde
 
 export type WriteBack = {
   readonly statements: readonly string[];
-  /** What the statements do not restore. */
+  /** Descriptions of the target's changes that the statements cannot apply to the source. */
   readonly omitted: readonly string[];
 };
 
-/** The rows of a text, one at a time. */
+/** Yields the rows of COPY text, one at a time. */
 export async function* linesIn(text: AsyncIterable<Buffer>): AsyncGenerator<string> {
   for await (const block of alignToRows(text)) yield* block.toString().split('\n').slice(0, -1);
 }
@@ -79,7 +79,10 @@ export const changedPairs = async (
 /** Matches strings that use only Latin-1, whose letters exist in every Western code page. */
 const western = /^[^\u0100-\u{10ffff}]*$/u;
 
-/** The assignments for the columns that differ between two lines, or for all if there is no earlier one. */
+/**
+ * Returns T-SQL column assignments for the values that differ between a row as it was copied and as it is
+ * now, or for all columns of a new row.
+ */
 const assignmentsOf = (
   table: PlanTable,
   source: SourceTable,
@@ -96,7 +99,8 @@ const assignmentsOf = (
         omitted.add(`${table.source}.${name}: ${reason}`);
         return [];
       };
-      // The source computes these itself. Unchanged values are kept: they may be more precise there.
+      // Skips computed and rowversion columns, which the source sets itself, and unchanged values, which may
+      // be more precise in the source.
       if (
         computed !== null ||
         type === 'rowversion' ||

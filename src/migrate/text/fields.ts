@@ -16,7 +16,7 @@ export const fieldsOf = (line: string): (string | null)[] =>
       field === '\\N' ? null : field.replace(/\\(.)/g, (_, letter: string) => unescaped[letter] ?? letter),
     );
 
-/** The lines of a text that fits into memory. */
+/** Returns all lines of a COPY text that is small enough to fit in memory. */
 export const linesOf = async (blocks: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<string[]> =>
   Buffer.concat(await Array.fromAsync(blocks))
     .toString()

@@ -62,7 +62,10 @@ export const aggregate = (
   return { type, sql: `${sql}::${targetType(type)}` };
 };
 
-/** STRING_AGG. `order` is the translated ORDER BY of WITHIN GROUP; without one, the order of the parts is unspecified. */
+/**
+ * Translates STRING_AGG. `order` is the translated ORDER BY of WITHIN GROUP; without it, the values are
+ * concatenated in an unspecified order.
+ */
 export const stringAggregate = (scope: Scope, [given, separator]: readonly Typed[], order: string): Typed => {
   if (!given || !separator) return unsupported('this call of STRING_AGG');
   if (order === '') scope.volatility.add('order');

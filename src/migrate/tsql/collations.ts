@@ -11,7 +11,9 @@ export const ignoresCase = (collation: string | null | undefined): collation is 
 
 export const isBinaryCollation = (collation: string): boolean => /_BIN2?(_|$)/i.test(collation);
 
-/** A deterministic collation that knows all letters, whatever the locale of the target database. */
+/**
+ * A deterministic ICU collation that covers all Unicode letters, whatever the locale of the target database.
+ */
 export const unicodeCollation = '"und-x-icu"';
 
 /**

@@ -67,8 +67,8 @@ const dateFields: Readonly<Record<string, readonly [field: string, digits: numbe
 const dateFormat = (type: string, style: number | undefined): string | undefined => {
   const format = dateStyles[style ?? (type === 'date' ? 23 : 0)];
   if (type === 'date') return format?.startsWith('HH') ? undefined : format?.replace(/ .*/, '');
-  // Other types print their own number of fractional digits, or an offset, so they are supported only in
-  // formats without these.
+  // Types other than `datetime` and `smalldatetime` print their own number of fractional digits, or a time
+  // zone offset, so they are supported only in formats that show neither.
   if (/^(small)?datetime$/.test(type) || !format?.includes('HH')) return format;
   return baseOf(type) === 'datetime2' && !format.includes('MS') ? format : undefined;
 };

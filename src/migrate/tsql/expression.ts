@@ -63,7 +63,8 @@ const dateCall = (scope: Scope, name: string, [first, ...rest]: readonly Express
 const translateCall = (scope: Scope, call: Call): Typed => {
   const name = call.path.join('.').toLowerCase();
   const args = (within = scope): Typed[] => call.args.map((each) => translate(within, each));
-  // An aggregate reads the rows of a group; a window function reads the groups.
+  // An aggregate's arguments refer to the rows before grouping; a window function's arguments refer to the
+  // grouped rows.
   const rows = call.over ? scope : (scope.grouped?.rows ?? scope);
   if (name === 'string_agg' && !call.over)
     return stringAggregate(scope, args(rows), orderBySql(rows, call.within));

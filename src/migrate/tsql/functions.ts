@@ -63,7 +63,10 @@ const right: Builtin = (scope, given, length) => {
   return derived(value, `reverse(substr(reverse(${paddedSql(value)}), 1, ${integer(scope, length)}))`);
 };
 
-/** A regular expression that finds a constant under the collation of the search. */
+/**
+ * Builds a regular expression that matches a constant search string, following the collation that SQL Server
+ * would use for the search.
+ */
 const searchFor = (scope: Scope, name: string, needle: Typed, value: Typed): string =>
   needle.literal
     ? stringSql(literalPattern(needle.literal, comparedUnder(scope, [value, needle])))

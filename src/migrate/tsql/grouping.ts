@@ -2,8 +2,9 @@ import { comparedUnder, ignoresCase, targetCollation, unicodeCollation } from '.
 import { comparable } from './operators.ts';
 import { familyOf, type Scope, type Typed } from './typed.ts';
 
-// SQL Server groups strings that differ in trailing blanks, and usually in case, and returns any one of them. PostgreSQL
-// groups by the form in which they are compared, and an aggregate chooses the one to return.
+// SQL Server puts strings that differ only in trailing blanks (and usually in case) into one group, and
+// returns any one of them. The translation groups by a normalised form of the string, and uses an aggregate
+// to choose the spelling to return.
 
 /** Returns the SQL expression that GROUP BY, DISTINCT and the set operators use to compare a value. */
 export const groupKeySql = (scope: Scope, value: Typed): string =>
@@ -11,7 +12,10 @@ export const groupKeySql = (scope: Scope, value: Typed): string =>
     ? (comparable(scope, [{ ...value, literal: undefined }])[0] ?? '')
     : value.sql;
 
-/** Whether PostgreSQL groups the value itself as SQL Server does. */
+/**
+ * Whether PostgreSQL can group by the value without normalising it, and still form the same groups as SQL
+ * Server.
+ */
 export const isOwnKey = (scope: Scope, value: Typed): boolean => groupKeySql(scope, value) === value.sql;
 
 /**

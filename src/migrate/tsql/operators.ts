@@ -25,7 +25,10 @@ import {
 
 export const condition = (sql: string): Typed => ({ sql: `(${sql})`, type: 'condition' });
 
-/** "Precision, scale, and length (Transact-SQL)": the digits of a decimal result, before the limit of 38. */
+/**
+ * The precision and scale of a decimal result, before the limit of 38 digits is applied. Source: the SQL
+ * Server page "Precision, scale, and length (Transact-SQL)".
+ */
 const exactDigits = (operator: string, left: Typed, right: Typed): [precision: number, scale: number] => {
   const [[p1, s1], [p2, s2]] = [digitsOf(left), digitsOf(right)];
   if (operator === '*') return [p1 + p2 + 1, s1 + s2];
@@ -55,7 +58,7 @@ export const concatenate = (values: readonly Typed[]): Typed => ({
   ),
 });
 
-/** Translates `datetime` plus or minus a number, which counts days. */
+/** Translates `datetime` plus or minus a number, which SQL Server reads as a number of days. */
 const addDays = (operator: string, left: Typed, right: Typed): Typed | undefined => {
   const [date, days] = operator === '+' && isNumber(left.type) ? [right, left] : [left, right];
   if (!/^(small)?datetime$/.test(date.type) || !isNumber(days.type) || !/[+-]/.test(operator))
@@ -161,7 +164,8 @@ export const like = (scope: Scope, given: Typed, pattern: Typed, escapeMark?: st
 
 /**
  * Converts the possible results of an expression such as CASE or COALESCE to their common type. `combine`
- * builds the SQL that chooses among them, and is also called for their companion columns.
+ * builds the SQL that chooses among the results. It is also called for their companion columns, such as the
+ * offset of a `datetimeoffset`.
  */
 export const choose = (scope: Scope, values: readonly Typed[], combine: (sql: string[]) => string): Typed => {
   const type = commonType(values);

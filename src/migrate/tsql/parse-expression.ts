@@ -1,8 +1,9 @@
 import { type Call, type Expression, type Ordering, type Query, unsupported } from './syntax.ts';
 import type { Cursor } from './tokens.ts';
 
-// A recursive-descent parser with T-SQL's operator precedence. node-sql-parser, the maintained parser for Node.js, rejects
-// text that the catalog contains: `NEXT VALUE FOR`, `LIKE … ESCAPE`, `&` and `]]` in a name.
+// A recursive-descent parser with T-SQL's operator precedence. node-sql-parser, the maintained parser for
+// Node.js, rejects syntax found in SQL Server's stored definitions: `NEXT VALUE FOR`, `LIKE … ESCAPE`, `&`,
+// and `]]` in a name.
 
 /** The parser's state. `query` parses a subquery. */
 export type Parser = { readonly cursor: Cursor; readonly query: () => Query };

@@ -1,7 +1,8 @@
 import { partsOf, targetType } from '../plan/types.ts';
 import { baseOf, digitsOf, familyOf, integerLimits, type Typed } from './typed.ts';
 
-// Conversions that test their input first: dates in a CONVERT style, and TRY_CAST. PostgreSQL 15 cannot catch an error in SQL.
+// Conversions of strings: dates in a CONVERT style, and TRY_CAST. They validate their input first, because
+// PostgreSQL 15 cannot catch an error within a SQL expression.
 
 /** A string without surrounding blanks, under a collation that regular expressions accept. */
 const trimmed = ({ sql }: Typed): string => `btrim(${sql}::text COLLATE "C")`;
@@ -32,7 +33,7 @@ export const styledDateSql = (
   if (pattern === undefined || !/^(date|datetime|datetime2)$/.test(baseOf(type))) return undefined;
   if (value.literal !== undefined && !isTry && !new RegExp(pattern).test(value.literal.trim()))
     return undefined;
-  // Every style reads `yyyymmdd`.
+  // SQL Server accepts `yyyymmdd` in every CONVERT style.
   const text =
     style === 112
       ? trimmed(value)
@@ -42,7 +43,8 @@ export const styledDateSql = (
   const time = [4, 5, 6].map(
     (at) => `coalesce(${group(at)}, '0')::${at === 6 ? 'double precision' : 'integer'}`,
   );
-  // The message leaves the value out, which may be personal. It depends on the row, so that it is not raised while planning.
+  // The error message omits the value, which may be personal data. The expression still refers to the value,
+  // so that PostgreSQL does not raise the error while planning the query.
   const error = `timestamp '1900-01-01' + ('not a date of style ${style}' || left(${text}, 0))::integer * interval '1 day'`;
   const invalid = isTry ? 'NULL' : error;
   const lastDay = `extract(day FROM make_date(${year}, ${month}, 1) + interval '1 month -1 day')`;

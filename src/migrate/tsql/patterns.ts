@@ -1,8 +1,9 @@
 import { ignoresCase, isBinaryCollation } from './collations.ts';
 import { unsupported } from './syntax.ts';
 
-// PostgreSQL's LIKE has no character classes, and its regular expressions ignore collations. A pattern therefore becomes a
-// regular expression in which each character lists all those that the source's collation treats as equal.
+// PostgreSQL's LIKE has no character classes, and its regular expressions ignore collations. A LIKE pattern
+// therefore becomes a regular expression in which each character is replaced by the class of characters that
+// the SQL Server collation treats as equal to it.
 
 const between = (first: number, last: number): string[] =>
   Array.from({ length: last - first + 1 }, (_, at) => String.fromCodePoint(first + at));

@@ -36,10 +36,13 @@ export type Relation = {
 /** The tables and views that a query may read. `relation` throws UntranslatableError for any other. */
 export type Catalog = Environment & { readonly relation: (path: readonly string[]) => Relation };
 
-/** A translated query. In `sql`, each column is followed by its companion column, if it has one. */
+/**
+ * A translated query. In `sql`, each column is followed by its companion column (such as the offset of a
+ * `datetimeoffset`), if it has one.
+ */
 export type TranslatedQuery = { readonly sql: string; readonly columns: readonly OutputColumn[] };
 
-/** A table in a FROM clause. `sql` is its expression in the target. */
+/** A table in a FROM clause. `sql` is its PostgreSQL expression. */
 type Source = { readonly alias: string; readonly sql?: string; readonly columns: readonly OutputColumn[] };
 
 /** `levels`: the tables of the enclosing queries, innermost first. */
@@ -131,7 +134,8 @@ const joinWords = {
 
 const translateFrom = (context: Context, item: FromItem): { sql: string; sources: Source[] } => {
   if (item.kind !== 'join') {
-    // T-SQL can still reach the columns of an outer table whose name a subquery reuses, and PostgreSQL cannot.
+    // If a subquery reuses an outer table's alias, T-SQL can still reach the outer table's columns but
+    // PostgreSQL cannot, so the inner alias gets a prefix.
     const hidden = context.levels.flat().filter((outer) => isSame(outer.alias, item.alias)).length;
     const alias = quoted(`${hidden > 0 ? `${hidden + 1}:` : ''}${item.alias.toLowerCase()}`);
     const relation: Relation & { list?: string } =
@@ -165,8 +169,8 @@ const outputOf = (scope: Scope, sources: readonly Source[], item: SelectItem): O
 };
 
 /**
- * Builds ORDER BY and LIMIT for a TOP query; without TOP, ORDER BY has no effect in a view or subquery.
- * `shown` gives the names of `columns` if the clause is placed outside their query.
+ * Builds ORDER BY and LIMIT for a TOP query; without TOP, ORDER BY has no effect in a view or subquery. If
+ * the clauses go in an enclosing query, `shown` is `columns` as that query refers to them.
  */
 const limitSql = (
   scope: Scope,

@@ -61,7 +61,7 @@ export class Cursor {
     return this.#tokens[this.#at + ahead];
   }
 
-  /** Whether the token `ahead` is one of these keywords or symbols. */
+  /** Whether the token `ahead` positions after the current one is one of these keywords or symbols. */
   isAt(ahead: number, ...texts: readonly string[]): boolean {
     const token = this.peek(ahead);
     return (token?.kind === 'word' || token?.kind === 'symbol') && texts.includes(token.text.toLowerCase());

@@ -9,8 +9,8 @@ import { translateQuery } from './query.ts';
 import { UntranslatableError, unsupported } from './syntax.ts';
 import type { Environment } from './typed.ts';
 
-// PostgreSQL evaluates each translation. Every expected value is a literal that follows from the Transact-SQL reference,
-// whose page the group names; none comes from the stand-in.
+// PostgreSQL evaluates each translation. Every expected value is a literal derived from the Transact-SQL
+// reference page that its group of cases names; none comes from the simulated SQL Server.
 
 const environment: Environment = {
   schema: 'public',

@@ -7,15 +7,18 @@ export type Typed = {
   readonly sql: string;
   /** A T-SQL type with its arguments; `condition` for a predicate, `null` for the NULL constant. */
   readonly type: string;
-  /** The source's collation of a string; undefined for the database default. */
+  /** A string's collation in SQL Server; undefined for the database default. */
   readonly collation?: string | undefined;
-  /** `collation` comes from a COLLATE clause, which overrides that of a column. */
+  /** True if `collation` comes from a COLLATE clause, which overrides a column's collation. */
   readonly isExplicit?: boolean;
-  /** Whether this is a target column that already compares under `collation`. */
+  /** Whether the expression is a PostgreSQL column that already compares under `collation`. */
   readonly isCollated?: boolean;
   /** The value of a constant. */
   readonly literal?: string | undefined;
-  /** SQL for what the target stores in a second column, such as the offset of a `datetimeoffset` in minutes. */
+  /**
+   * SQL for the part of the value that PostgreSQL stores in a second (companion) column, such as the offset
+   * of a `datetimeoffset` in minutes.
+   */
   readonly companion?: string | undefined;
 };
 
@@ -27,7 +30,7 @@ export type Volatility = 'clock' | 'generates' | 'order';
 
 /** The settings of the two databases that affect the translation of an expression. */
 export type Environment = {
-  /** The target schema that has the collations of the plan. */
+  /** The PostgreSQL schema that holds the collations of the migration plan. */
   readonly schema: string;
   /** The source database's default collation. */
   readonly collation: string;
@@ -47,7 +50,10 @@ export type OutputColumn = Typed & { readonly name: string };
 export type Scope = Environment & {
   readonly column: (path: readonly string[]) => Typed;
   readonly subquery: (query: Query) => { readonly sql: string; readonly columns: readonly OutputColumn[] };
-  /** After GROUP BY: the value of an expression that is grouped by, and the scope of the rows that aggregates read. */
+  /**
+   * Set after GROUP BY. `key` returns an expression's value if it is a grouping key, and `rows` is the scope
+   * of the ungrouped rows that aggregates read.
+   */
   readonly grouped?: { readonly key: (node: Expression) => Typed | undefined; readonly rows: Scope };
   /** Generated columns and index predicates may only use immutable functions. */
   readonly isImmutable: boolean;
@@ -83,7 +89,7 @@ export const isNumber = (type: string): boolean => /^(integer|decimal|money|floa
 
 export const isUnicode = (type: string): boolean => familyOf(type) === 'text' && type.startsWith('n');
 
-/** Max characters of a string type. */
+/** The maximum number of characters of a string type. */
 export const lengthOf = (type: string): number => {
   const [length = 'max'] = partsOf(type).args;
   return length === 'max' ? Number.POSITIVE_INFINITY : Number(length);
@@ -117,13 +123,19 @@ export const digitsOf = ({ type, literal }: Pick<Typed, 'type' | 'literal'>): re
   return fixedDigits[name] ?? [Number(args[0] ?? 18), Number(args[1] ?? 0)];
 };
 
-/** "Data type precedence (Transact-SQL)", highest first. */
+/**
+ * The T-SQL types by precedence, highest first. Source: the SQL Server page "Data type precedence
+ * (Transact-SQL)".
+ */
 const precedence =
   `sql_variant xml datetimeoffset datetime2 datetime smalldatetime date time float real decimal numeric money
   smallmoney bigint int smallint tinyint bit ntext text image rowversion uniqueidentifier nvarchar nchar varchar char varbinary
   binary null`.split(/\s+/);
 
-/** The type to which SQL Server converts values that are compared, or that are alternatives of one result. */
+/**
+ * The type to which SQL Server converts values that are compared, or that are the possible results of one
+ * expression, such as CASE.
+ */
 export const commonType = (values: readonly Typed[]): string => {
   const rank = ({ type }: Typed): number => precedence.indexOf(baseOf(type));
   const { type = 'null' } = values.toSorted((one, other) => rank(one) - rank(other))[0] ?? {};

@@ -31,8 +31,8 @@ export const scoreKind = 'model_score';
 export type BatchRequest = {
   readonly version: Version;
   /**
-   * A lake query that returns the key and the version's variables. The customer's key can replace those that
-   * are features.
+   * A lake query that returns each row's `key` column and the model version's variables. It may return the
+   * customer's key instead of the variables that are computed as features.
    */
   readonly sql: string;
   readonly key: string;
@@ -78,8 +78,8 @@ const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
   if (onnx) return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos FROM ${people})`;
   const { base, characteristics } = card;
   const points = characteristics.map((each, at) => `${pointsSql(each)} AS _p${at}`);
-  // Encode points and position in one integer, so that `least` finds the reasons in the order of `reasonsOf`
-  // without a sort.
+  // Encode each variable's points and position in one integer, so that `least` picks the reasons in the same
+  // order as `reasonsOf`, without a sort.
   const size = characteristics.length;
   const ranks = characteristics.map(
     (_, at) => `CASE WHEN _p${at} <= -${minReasonPoints} THEN _p${at} * ${size} + ${at} END AS _r${at}`,
@@ -106,8 +106,8 @@ const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
 };
 
 /**
- * Returns the feature columns that a batch stores as evidence. They are hidden in the lake, like a decision's
- * variables.
+ * Returns the feature columns that batch scoring stores as evidence. The lake hides them as personal data,
+ * like the variables of a single decision.
  */
 const evidenceColumns = ({ card, features }: Artefact) =>
   card.characteristics
@@ -130,7 +130,8 @@ const scoresPeople = ({ customer, features }: Artefact): boolean =>
   customer !== undefined && features?.[0]?.keyType !== 'cnpj';
 
 /**
- * Opens or creates the output table, and adds any columns that an earlier release or version did not write.
+ * Opens or creates the output table, and adds any columns that an earlier Lastro release or model version did
+ * not write.
  */
 const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact): Promise<Table> => {
   const wanted = [
@@ -182,7 +183,7 @@ const readRows = async (
     columns,
   };
   const rows = await addFeatures(deps, keyed, { area, customer, features }, { at, snapshots, signal });
-  // The key may be the customer's column, which the join omits.
+  // If the row key is the customer key column, add it back, because the feature join drops that column.
   return key === customer
     ? {
         relation: `(SELECT *, _id AS ${quoteName(key)} FROM ${rows.relation})`,
@@ -193,8 +194,8 @@ const readRows = async (
 };
 
 /**
- * The source with blank text as null in its numeric variables, as in a request.
- * @throws ExpectedError such a variable has other text that is no number
+ * Returns the relation with blank text in numeric variables replaced by null, as in an API request. @throws
+ * ExpectedError if a numeric variable has non-blank text that is not a number
  */
 const readNumbers = async (
   { session }: TrainDeps,
@@ -253,9 +254,9 @@ const gatherRows = async (
 
 /**
  * Scores a query's rows and replaces a lake table with the result in one commit, so running it twice is
- * harmless. The scores equal those of the API, but there is no exploration, and no decision or review is
- * stored.
- * @throws ExpectedError if a column is missing, the key is not unique, or the table belongs to another writer
+ * harmless. The scores equal those of the API, but no applicant below the cut-off is approved for
+ * exploration, and no decision or review is stored. @throws ExpectedError if a column is missing, the key is
+ * not unique, or the table belongs to another writer
  */
 export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<BatchResult> => {
   const { pool, clock, session } = deps;

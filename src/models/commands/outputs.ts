@@ -53,7 +53,8 @@ export const scoreCommand = async (
     throw new ExpectedError(
       `--at: expected an instant such as 2026-12-01T09:00:00-03:00, found ${JSON.stringify(at)}`,
     );
-  // The windows of a later instant would lack the rows that have yet to arrive, and read as no arrears.
+  // Reject a future time: the features' aggregation windows would lack rows that have not arrived yet, so
+  // customers would appear to have no arrears.
   if (at !== undefined && Date.parse(at) > Date.now())
     throw new ExpectedError(`--at: ${at} is in the future; omit it to score as of now`);
   await requireReconciled(context, 'models');

@@ -163,7 +163,7 @@ export const explainCommand = async (
   decisionId: string,
   { json }: { json?: boolean },
 ): Promise<void> => {
-  // A CLI user has direct database access, so no area filter applies.
+  // A CLI user has direct database access, so the decisions of every bank department (area) are visible.
   const decision = await findDecision(await context.postgres(), { areas: new Set(['*']) }, decisionId);
   const { model, version, applicationId, decidedAt, score, cutOff, parts, unknown, review, explanation } =
     decision;

@@ -15,7 +15,7 @@ import { showVersion } from './show.ts';
 const requireDay = (text: string | undefined): void => {
   if (text !== undefined && !z.iso.date().safeParse(text).success)
     throw new ExpectedError(`--as-of: expected a day such as 2026-12-01, found ${JSON.stringify(text)}`);
-  // UTC's day is never behind São Paulo's, so today is accepted in either.
+  // The UTC date is never behind São Paulo's, so today's date in either time zone is accepted.
   if (text !== undefined && text > new Date().toISOString().slice(0, 10))
     throw new ExpectedError(
       `--as-of: ${text} is in the future, so contracts that have not matured would count as good; omit it to use today`,

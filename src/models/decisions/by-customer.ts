@@ -83,8 +83,8 @@ const without = (decision: DecisionView, hidden: readonly string[]): DecisionVie
 };
 
 /**
- * Returns the decisions with values redacted if they came from tables or columns that the model's area may no
- * longer read.
+ * Returns the decisions with values redacted if they came from tables or columns that the model's bank
+ * department (area) may no longer read.
  */
 export const withholdUnreadable = async (
   deps: LookupDeps,
@@ -106,6 +106,9 @@ export const withholdUnreadable = async (
   return shown;
 };
 
-/** The CPF of an application's customer, if it names one who can be a person. */
+/**
+ * The CPF of an application's customer. Undefined if there is no customer, the model identifies customers by
+ * CNPJ, or the key is not a valid CPF.
+ */
 export const cpfOfCustomer = ({ features }: Artefact, { customer }: Application): string | undefined =>
   customer === undefined || features?.[0]?.keyType === 'cnpj' ? undefined : readDocument(customer, 'cpf');

@@ -10,7 +10,7 @@ import type { Application } from './application.ts';
 const drawOf = (model: string, applicationId: string): number =>
   createHash('sha256').update(`${model} ${applicationId}`).digest().readUIntBE(0, 6) / 2 ** 48;
 
-/** Decides one application by the score that a version gave it. */
+/** Decides one application from the score that a model version gave it. */
 export const decide = (
   { model, calibration, approve }: Artefact,
   { applicationId, amountCents }: Pick<Application, 'applicationId' | 'amountCents'>,

@@ -53,7 +53,10 @@ const sentenceOf = (characteristic: Characteristic, value: Person[string], wordi
   return `A informação sobre “${reason}” (${text}) indica um risco maior.`;
 };
 
-/** The variables that cost an applicant the most points, each with a sentence for the bin that they fell in. */
+/**
+ * The variables that cost an applicant the most points, each with a sentence that describes the bin of the
+ * applicant's value.
+ */
 export const reasonsOf = (
   { card, variables }: Pick<Artefact, 'card' | 'variables'>,
   person: Person,

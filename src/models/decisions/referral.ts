@@ -25,8 +25,9 @@ const referralRule = ({ card, approve }: Pick<Artefact, 'card' | 'approve'>): Re
 };
 
 /**
- * A value that training did not see, and how it was treated. A version without policies gives it the points of the
- * `rare` categories, of a number's `outermost` bin, or of the average.
+ * A value that training did not see, and how it was treated. A model version with no policy for unknown
+ * values gives it the points of the `rare` categories, of a numeric variable's `outermost` bin, or of the
+ * average applicant.
  */
 export type UnknownValue = {
   readonly variable: string;
@@ -51,7 +52,10 @@ export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person):
       return { variable: each.variable, value, treatment: each.unknown ?? undeclaredTreatment(each, value) };
     });
 
-/** Whether a person must decide: too many values are missing, or an unknown one has the policy `refer`. */
+/**
+ * Whether a person must decide the application: too many values are missing, or a value unseen in training
+ * belongs to a variable with the policy `refer`.
+ */
 export const needsReferral = (artefact: Pick<Artefact, 'card' | 'approve'>, person: Person): boolean => {
   const { variables, maxMissing } = referralRule(artefact);
   return (
@@ -60,7 +64,10 @@ export const needsReferral = (artefact: Pick<Artefact, 'card' | 'approve'>, pers
   );
 };
 
-/** `needsReferral` as SQL over a relation with the variables as columns. The card must have that relation's spellings. */
+/**
+ * `needsReferral` as SQL over a relation with the variables as columns. The scorecard must already map the
+ * category spellings that occur in that relation.
+ */
 export const referralSql = (artefact: Pick<Artefact, 'card' | 'approve'>): string => {
   const { variables, maxMissing } = referralRule(artefact);
   const missing = ['0', ...variables.map((each) => `${missingSql(each)}::INT`)].join(' + ');

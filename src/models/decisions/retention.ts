@@ -21,9 +21,9 @@ const expiredSql = `
     ORDER BY decisao_id LIMIT ${batch}))`;
 
 /**
- * Deletes credit decisions and their reviews once their area's evidence retention period has passed. The lake
- * export picks up the deletions. Skips areas under a legal hold, and retries the next day if an area's period
- * cannot be fetched.
+ * Deletes credit decisions and their reviews once the evidence retention period of their bank department
+ * (area) has passed. The lake export picks up the deletions. Skips areas under a legal hold, and retries the
+ * next day if an area's retention period cannot be fetched.
  */
 export const removeExpiredDecisions = async ({
   db,
@@ -31,7 +31,7 @@ export const removeExpiredDecisions = async ({
   clock,
   log,
 }: RetentionDeps): Promise<number> => {
-  // Delete nothing before a restored database is reconciled, because it may lack a legal hold.
+  // Delete nothing until a restored database is reconciled, because the restore may have lost a legal hold.
   if (await awaitsReconciliation(db)) return 0;
   const now = clock();
   const { rows } = await db.query<{ area: string }>(

@@ -129,7 +129,10 @@ export const decisionPageSchema = z
 
 export type DecisionView = z.output<typeof decisionSchema>;
 
-/** A decision as stored. Reasons are derived from it and its version on each read. */
+/**
+ * A decision as stored. Its reasons are not stored, but derived from the decision and its model version on
+ * each read.
+ */
 export type StoredDecision = Pick<
   DecisionView,
   | 'decisionId'

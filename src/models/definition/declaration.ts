@@ -5,11 +5,14 @@ const text = z.string().trim().min(1, 'expected text');
 
 const variable = z.strictObject({
   kind: z.enum(['number', 'category']),
-  /** Monotonic constraint on the default rate of a number's bins. Default: `monotone`, in whichever direction fits better. */
+  /**
+   * Monotonic constraint on the default rate across a numeric variable's bins. If omitted: `monotone`, in
+   * whichever direction fits better.
+   */
   trend: z.enum(['rising', 'falling', 'monotone', 'any']).optional(),
-  /** Values of a number that are codes, such as 9999 for "no record". Each gets its own bin. */
+  /** Values of a numeric variable that are codes, such as 9999 for "no record". Each gets its own bin. */
   special: z.array(z.number()).max(20).optional(),
-  /** Manual bins: the ascending, inclusive upper edges of a number, or groups of categories. */
+  /** Manual bins: ascending, inclusive upper edges for a numeric variable, or groups of categories. */
   bins: z
     .union([z.array(z.number()).min(1).max(50), z.array(z.array(z.string()).min(1)).min(1).max(50)])
     .optional(),
@@ -33,13 +36,14 @@ const variable = z.strictObject({
   /** The data source, such as `cadastro` or `bureau`. Customers may ask which data were used and where they came from. */
   source: text,
   /**
-   * Why the value can be missing. Required if applicants without it default far more often than others, because a field
-   * that is emptied when a loan defaults looks the same.
+   * Why the value can be missing. Required if applicants without a value default far more often than others,
+   * because that pattern also appears when a field is emptied after a loan defaults, which leaks the outcome.
    */
   missing: text.optional(),
   /**
-   * `true`: a protected attribute, which is never trained on and is compared in the fairness figures. `false`: not one,
-   * whatever its name suggests; needs `justification` if the name is barred. Default: decided by the name.
+   * `true`: a protected attribute, which is never trained on and is compared in the fairness figures.
+   * `false`: not protected, whatever the name suggests; needs `justification` if the name contains a barred
+   * word. If omitted, the name decides.
    */
   protected: z.boolean().optional(),
   /** Why the variable may be used although it looks protected, leaked or like an identifier. It appears in the validation report. */
@@ -50,7 +54,7 @@ const variable = z.strictObject({
 export const declarationSchema = z.strictObject({
   name,
   about: text,
-  /** The area that owns the model and its decisions. */
+  /** The bank department (area) that owns the model and its decisions. */
   area: text,
   /**
    * SQL over the lake with one row per application, as known on its day: `proposta_id`, `data_proposta`, the variables
@@ -72,7 +76,10 @@ export const declarationSchema = z.strictObject({
   customer: name.optional(),
   /** The outcome window: a contract is good if it did not default within this many months, and immature until then. */
   months: z.int().min(1).max(60),
-  /** The newest matured months that are kept out of training, for evaluation. Default: a quarter of them, at most 3. */
+  /**
+   * How many of the newest months with matured outcomes are kept out of training, for evaluation. Default: a
+   * quarter of the matured months, at most 3.
+   */
   outOfTimeMonths: z.int().min(1).max(24).optional(),
   variables: z.record(name, variable).refine((all) => Object.keys(all).length > 0, 'expected at least one'),
   /** Columns of `applications` by which approval and default rates are compared. They are never trained on. */
@@ -86,7 +93,7 @@ export const declarationSchema = z.strictObject({
     maxProbability: z.number().gt(0).lt(1).optional(),
     /** Share of applications below the cut-off that is approved anyway, so that later versions see their outcomes. */
     explore: z.number().min(0).max(0.2).optional(),
-    /** The max `amountCents` of an explored application. */
+    /** The maximum `amountCents` of an application that is approved below the cut-off through `explore`. */
     exploreUpToCents: z.int().min(0).optional(),
     /** An application that lacks more than this share of the usually known variables is referred to a person. Default: 0.5. */
     maxMissing: z.number().min(0).max(1).optional(),
@@ -96,7 +103,10 @@ export const declarationSchema = z.strictObject({
    * application day in its training data; it is evaluated on later months.
    */
   onnx: z.strictObject({ file: text, learnedUntil: z.iso.date() }).optional(),
-  /** Who promotes a version that passes the gate: one `person` (default), `two_people`, or the `gate` itself. */
+  /**
+   * Who promotes a version that passes the promotion gate: one `person` (default), `two_people`, or the
+   * `gate` automatically.
+   */
   promote: z.enum(['person', 'two_people', 'gate']).optional(),
 });
 

@@ -10,7 +10,10 @@ import {
   type Variable,
 } from './declaration.ts';
 
-/** The barred word that a name is or contains as a whole part, as `cpf_titular` contains `cpf`. */
+/**
+ * Returns the barred word that a variable name equals or contains as a whole underscore-separated word, as
+ * `cpf_titular` contains `cpf`.
+ */
 export const barredWord = (variable: string, barred: readonly string[] = []): string | undefined => {
   const attribute = attributeOf(variable);
   return attribute?.isBarred ? attribute.word : barred.find((word) => `_${variable}_`.includes(`_${word}_`));

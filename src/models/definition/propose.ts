@@ -6,7 +6,10 @@ import { attributeOf, isIdentifier, type NumberProfile, numberProfileSql } from 
 
 export type ProposalOptions = {
   readonly target: string;
-  /** The target's value for a default. Default: 1 or true, if the other value is 0 or false. */
+  /**
+   * The value of the target column that marks a defaulted loan. If omitted: 1 or true, provided that the
+   * other value is 0 or false.
+   */
   readonly bad?: string | undefined;
   readonly id?: string | undefined;
   readonly date?: string | undefined;
@@ -34,7 +37,7 @@ export type Proposal = {
 };
 
 const idName = /^(id|proposta_id)$/;
-/** Columns of `applications` that the gate needs. */
+/** Columns of `applications` that the promotion gate needs. */
 const decisionColumns = ['aprovada', 'propensao'];
 const reserved = [
   'proposta_id',

@@ -20,8 +20,8 @@ import {
 import { isValidKeySql, keySql } from './key-sql.ts';
 
 /**
- * Builds the query for a feature table. It runs with the permissions of the model's area, because decisions
- * show the features to that area. The key is used only to find rows.
+ * Builds the query for a feature table. It runs with the permissions of the model's bank department (area),
+ * because decisions show the features to that department. The customer key is used only to find rows.
  */
 export const sourceQuery = (features: Features, area: string): Omit<Query, 'part'> => ({
   sql: sourceSql(features),
@@ -53,7 +53,7 @@ export type FeatureUse = {
   readonly features: readonly Features[];
 };
 
-/** The column that marks the rows without a valid key. */
+/** The column that marks the rows without a valid customer key. */
 export const lacksKey = '_sem_chave';
 
 /**

@@ -49,7 +49,7 @@ export type Features = z.output<typeof featuresSchema>;
 
 export type FeatureValue = Features['values'][string];
 
-/** The columns that a table's values read, besides its key and its times. */
+/** The columns that a table's features are computed from, besides its key and time columns. */
 export const valueColumns = ({ values }: Pick<Features, 'values'>): string[] => [
   ...new Set(
     Object.values(values).flatMap((each) =>

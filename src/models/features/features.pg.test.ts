@@ -69,7 +69,8 @@ test('training, batch scoring and a single decision give the same features and s
     expect(asked.map(({ id }) => batch[id])).toEqual(
       asked.map(({ id }) => [trained[id].score, trained[id].nota, trained[id].atrasos]),
     );
-    // The first decision reads the lake, and the others the sorted copies.
+    // The first decision reads the lake, and the others read cached copies of the feature tables, sorted by
+    // key.
     for (const together of [asked.slice(0, 1), asked.slice(1, 20)]) {
       const decided = await Promise.all(
         together.map(({ id, cpf }) => decideAt(id % 2 ? cpf : punctuated(cpf), at)),

@@ -14,7 +14,10 @@ export type FeatureSource = {
 
 const zone = "'America/Sao_Paulo'";
 
-/** The query over the lake for a table's features: `_cliente`, `_conhecido`, `_evento` and the columns that values read. */
+/**
+ * Builds the lake query for a feature table. It selects `_cliente` (customer key), `_conhecido` (`knownAt`),
+ * `_evento` (`eventAt`) and the columns that the features are computed from.
+ */
 export const sourceSql = (features: Features): string => {
   const { table, key, knownAt, eventAt = knownAt } = features;
   const columns = [
@@ -66,7 +69,7 @@ export const requireTypes = ({ features, columns }: FeatureSource): void => {
 export const instantSql = (column: string, type: string): string =>
   type === withZone ? column : `(CAST(${column} AS TIMESTAMP) AT TIME ZONE ${zone})`;
 
-/** Returns the source with each null `eventAt` replaced by the row's `knownAt`. */
+/** Returns the feature table's rows with each null `eventAt` replaced by the row's `knownAt`. */
 export const withEventTimes = (source: FeatureSource): FeatureSource => {
   const { features, relation, columns } = source;
   if (features.eventAt === undefined) return source;
@@ -79,8 +82,8 @@ export const withEventTimes = (source: FeatureSource): FeatureSource => {
 };
 
 /**
- * Builds the SQL conditions on a row's time columns. The instant is cast to each column's type, which avoids
- * a cast per row.
+ * Builds the SQL conditions on a row's time columns. `instant` is cast to each column's type, which avoids a
+ * cast per row.
  */
 const timeConditions = ({ columns }: FeatureSource, instant: string, bound: (sql: string) => string) => {
   const local = `(${instant} AT TIME ZONE ${zone})`;
@@ -125,8 +128,8 @@ const valuesSql = (
   fixed: (sql: string) => string,
 ): string[] => {
   const { values, maxAgeDays: tableAge } = source.features;
-  // Break ties in time by this column alone. A trained version computes fewer features than its training did,
-  // so the result must not depend on the others.
+  // Break ties between rows with equal times by this column alone. A trained version computes only some of
+  // the features used in training, so the result must not depend on other features' columns.
   const latestOf = (column: string): string =>
     `(max(struct_pack(_evento, _conhecido, ${quoteName(column)}))).${quoteName(column)}`;
   return Object.entries(values).map(([name, value]) => {

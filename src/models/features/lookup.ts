@@ -24,7 +24,7 @@ export type FeatureLookup = {
    * it
    */
   readonly valuesOf: (version: Version, customer: string, at: Date) => Promise<LookedUp>;
-  /** The version's features that its area may no longer read. */
+  /** The model version's features that its bank department (area) may no longer read. */
   readonly unreadable: (version: Version) => Promise<string[]>;
   /** Resolves when sorted copies of the requested tables are ready, after which lookups are fast. */
   readonly settled: () => Promise<void>;

@@ -43,8 +43,8 @@ export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
   );
 
 /**
- * Prepares a model version to be scored alongside another definition. Features that the two define
- * differently are renamed, so that each is evaluated on the values it would use in production.
+ * Prepares a model version to be scored alongside another model definition. Features that the two define
+ * differently are renamed, so that each model is evaluated on the values it would use in production.
  */
 export const asRival = <Version extends Rival>(version: Version, beside: Defining): Version => {
   const redefined = redefinedFeatures(version, beside);

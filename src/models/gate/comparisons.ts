@@ -13,7 +13,10 @@ export type Pairing = {
   readonly backtests: readonly [Backtest | null, Backtest | null];
 };
 
-/** Compares two versions on the session's applicants, which were gathered for the later one. */
+/**
+ * Compares two model versions on the applicants in the DuckDB session, which were loaded for the later
+ * version.
+ */
 export const pairVersions = async (
   deps: PeopleDeps,
   earlier: Artefact,
@@ -43,7 +46,7 @@ const reversed = ({ ranking, backtests }: Pairing): Pairing => ({
   backtests: [backtests[1], backtests[0]],
 });
 
-/** The stored comparison of two versions, in the order of the arguments. */
+/** Reads the stored comparison of two versions, with the figures of `first` before those of `second`. */
 export const readPairing = async (
   db: Db,
   model: string,

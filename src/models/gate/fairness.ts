@@ -13,7 +13,10 @@ const minRatio = 0.8;
 
 export type SegmentApproval = Segment & {
   readonly rate: number;
-  /** The segment's approval rate divided by the highest of its group; undefined for a small segment. */
+  /**
+   * The segment's approval rate divided by the highest approval rate among the segments of its group;
+   * undefined for a small segment.
+   */
   readonly ratio: number | undefined;
   /** True if the ratio is below four fifths and the rates differ by more than three standard errors. */
   readonly isAdverse: boolean;

@@ -4,7 +4,10 @@ import type { Backtest, Evaluation } from '../training/evaluation.ts';
 /** The minimum number of defaults to train on. It is a judgement call, not derived from theory. */
 const minBad = 200;
 
-/** The max loss of AUC that still counts as ranking equally well, provided that it is also within chance. */
+/**
+ * The largest drop in AUC that still counts as ranking equally well, provided that the drop is also not
+ * statistically significant.
+ */
 const aucMargin = 0.02;
 
 const roundingError = 1e-12;
@@ -12,8 +15,9 @@ const roundingError = 1e-12;
 export type Trial = {
   readonly evaluation: Evaluation;
   /**
-   * Champion (first) and candidate (second) on the same applicants of the newest matured months, with explored ones
-   * standing for the refused. Null: there is no champion; undefined: those months lack good or bad outcomes.
+   * The comparison of champion (first) and candidate (second) on the same applicants of the newest matured
+   * months. Applicants approved below the cut-off for exploration represent the refused ones. Null if there
+   * is no champion; undefined if those months lack good or bad outcomes.
    */
   readonly againstChampion: Comparison | null | undefined;
   /** The champion's predicted and actual defaults on the candidate's back-test months. */
@@ -52,9 +56,10 @@ const comparisonObjection = ({
 };
 
 /**
- * The objections to a version becoming the champion; none means that it passes. It must rank better than the champion,
- * or as well with a better calibration. They are compared on all applicants: among approved ones alone, a card trained
- * on them looks better than the one that chose them, even when it is worse.
+ * Returns the objections to a version becoming the champion; an empty list means that it passes. It must rank
+ * better than the champion, or equally well with a better calibration. The two are compared on all
+ * applicants: among approved ones alone, a scorecard trained on them looks better than the scorecard that
+ * approved them, even when it is worse.
  */
 export const gate = (trial: Trial): string[] => {
   const { bad, unexplained, recent, blind } = trial.evaluation;

@@ -6,7 +6,7 @@ import type { Characteristic } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 
-// These limits are judgements, set well above what application data usually reach.
+// These limits are judgement calls, set well above the values that credit application data usually reach.
 const maxInformationValue = 2;
 const maxAuc = 0.97;
 const maxCorrelation = 0.95;

@@ -11,8 +11,8 @@ const isMatured = (month: MonthFigures): month is MaturedMonth =>
   month.expected !== null && month.real !== null;
 
 /**
- * The significance thresholds: an AUC two standard errors below the prediction, or a default rate three away
- * from it.
+ * The significance thresholds: an AUC two standard errors below its prediction, or a default rate three
+ * standard errors away from its prediction.
  */
 const ranksWorse = ({ expected, real }: MaturedMonth): boolean =>
   expected.auc !== null && real.auc !== null && real.auc < expected.auc - 2 * (real.aucError ?? Infinity);
@@ -86,8 +86,8 @@ const yearMs = 365 * 86_400_000;
 
 /**
  * Returns the reason to retrain now, or null. The reasons are outcomes that keep deviating from the
- * predictions, and a version that is a year old. Drift is not one: the ranking may still hold, and the new
- * applicants have no outcomes yet. A quality alert on the training data blocks retraining.
+ * predictions, and a version that is a year old. Drift alone is no reason: the ranking may still hold, and
+ * the new applicants have no outcomes yet. A quality alert on the training data blocks retraining.
  */
 export const retrainReason = (
   alerts: readonly ModelAlert[],

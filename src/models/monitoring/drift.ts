@@ -15,7 +15,7 @@ export type Watched = {
   readonly trainedAsOf: string;
 };
 
-/** The month from which applications had no matured outcome when the version was trained, as SQL. */
+/** Returns SQL for the first month whose applications had no matured outcome when the version was trained. */
 export const firstUnseenMonth = ({ artefact, trainedAsOf }: Watched): string =>
   `date_trunc('month', ${dateSql(trainedAsOf)} - INTERVAL ${artefact.months} MONTH)`;
 

@@ -21,7 +21,10 @@ export type ScoredPeople = {
   /** True if they were not in the training data, so they can be used to evaluate the score. */
   readonly isFresh: boolean;
   readonly people: number;
-  /** The sampling weight. It exceeds 1 for explored applicants, who represent refused ones. */
+  /**
+   * The sampling weight. It exceeds 1 for applicants approved below the cut-off for exploration, who
+   * represent the refused ones.
+   */
   readonly weight: number;
   /**
    * The amount requested and the profit or loss to date, in the units of the definition's `valor` and

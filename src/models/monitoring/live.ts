@@ -12,7 +12,10 @@ import type { Drift, Live } from './report.ts';
 
 const dayMs = 86_400_000;
 
-/** The shortest window with enough decisions is used, so that a busy model's bad day is not diluted by its good week. */
+/**
+ * The time windows in days. The shortest one with enough decisions is used, so that one bad day of a busy
+ * model is not diluted by a good week.
+ */
 const windowDays = [1, 7, 30];
 const enoughDecisions = 200;
 const maxDecisions = 50_000;
@@ -125,7 +128,10 @@ const monthsOf = async (db: Db, { model, until }: Scope): Promise<Live['months']
   return rows;
 };
 
-/** Measures the decisions made over HTTP before `until`. Null if there were none. Needs the session's `pessoas`. */
+/**
+ * Measures the decisions made over HTTP before `until`. Returns null if there were none. The DuckDB session
+ * must already have the applicants table `pessoas`.
+ */
 export const measureLive = async (
   deps: PeopleDeps & { readonly pool: Db },
   scope: Scope,

@@ -85,8 +85,8 @@ const compareVersions = async (
 type Provenance = { readonly declaration: ModelDeclaration; readonly moment: TrainingAsOf };
 
 /**
- * Gathers today's applicants. In a data set without dates, the rows that were loaded since the champion's snapshots
- * count as applications of this month.
+ * Loads today's applicants into the DuckDB session. In a data set without dates, rows added since the
+ * snapshots that the champion was trained on count as applications of this month.
  */
 const gatherCurrent = async (
   deps: PeopleDeps,

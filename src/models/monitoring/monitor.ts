@@ -39,8 +39,8 @@ export const readMonitoringResult = async (db: Db, model: string): Promise<Monit
 };
 
 /**
- * Measures the champion as of today and stores the result. Areas are notified of new critical alerts.
- * @returns undefined if the model has no champion, and so nothing to monitor
+ * Measures the champion as of today and stores the result. The model's bank department (area) is notified of
+ * new critical alerts. @returns undefined if the model has no champion, and so nothing to monitor
  */
 export const monitorModel = async (
   deps: TrainDeps,
@@ -79,8 +79,8 @@ export const monitorModel = async (
       ];
       const isMeasured = measured.report.figures.length > 0 || Boolean(live?.recent);
       const report = { ...measured.report, alerts, live, measured: isMeasured };
-      // Outcomes mature monthly, so a second version in the same month would see the same ones. An imported
-      // model is retrained externally.
+      // Do not retrain twice in a month: outcomes mature monthly, so the second version would see the same
+      // outcomes. An imported model is retrained externally.
       const isTrained =
         declaration.onnx !== undefined ||
         versions.some((version) => version.asOf.slice(0, 7) === moment.asOf.slice(0, 7));

@@ -39,7 +39,7 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   const watch = await openAlertWatch({ db: desk.db, metrics });
   expect(await alertsOf('nivel', '--as-of', '2025-03-31')).toEqual([]);
 
-  // The shock began in January, and two months of it have matured.
+  // The default rate shifted in January, and the outcomes of two months since then have matured.
   const asOf = '2025-06-01';
   expect(await alertsOf('nivel', '--as-of', asOf)).toEqual(['lake default_rate pontuacao critical']);
   expect(await watch.notifiedWithinAMinute()).toContainEqual(expect.stringMatching(/\[Aviso\].*nivel/));

@@ -3,7 +3,7 @@ import { formatInteger, monthText, percent } from './wording.ts';
 
 const monthNumber = (day: string): number => Number(day.slice(0, 4)) * 12 + Number(day.slice(5, 7));
 
-/** The newest month's value, with the median of the three to six months before it. */
+/** Returns a figure's value in the newest month, and its median over the three to six months before that. */
 const trendOf = (months: readonly MonthFigures[], of: (month: MonthFigures) => number | null | undefined) => {
   const last = months.at(-1);
   const value = last && of(last);

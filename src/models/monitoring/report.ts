@@ -129,7 +129,7 @@ export type ModelAlert = z.output<typeof alert>;
 export type Figures = z.output<typeof figures>;
 export type MonthFigures = Report['figures'][number];
 export type Side = z.output<typeof side>;
-/** How a variable's values moved in the newest three months. */
+/** How a variable's distribution drifted in the newest three months. */
 export type Drift = z.output<typeof drift>;
 export type Live = z.output<typeof live>;
 export type Report = z.output<z.ZodObject<typeof reportSchema>> & { asOf: string };

@@ -1,11 +1,14 @@
 /**
- * The training algorithm, recorded in each version so that the version can be reproduced to the byte. Any change to
- * training that alters an artefact needs a new number, and the earlier behaviour stays.
+ * The number of the training algorithm, recorded in each version so that the version can be reproduced byte
+ * for byte. Any change to training that alters an artefact needs a new number, and earlier numbers keep their
+ * behaviour.
  *
- * 1. Bins of at least 3 % of all applicants; calibrated on the hold-out of the newest six months.
- * 2. Bins from 0.5 % of the applicants with a value, split only on evidence; special codes; a chance test for
- *    categories; out-of-time months; calibrated on the newest months that share one default level.
- * 3. Spellings of a category are merged, and blank text is missing; a policy for unknown values; São Paulo's days.
+ * 1. Each bin has at least 3 % of all applicants. Calibration uses the hold-out of the newest six months.
+ * 2. Each bin has at least 0.5 % of the applicants with a value, and is split only if the gain exceeds
+ *    chance. Adds special codes, a significance test for categories, and out-of-time months. Calibration uses
+ *    the newest months that have the same level of defaults.
+ * 3. Merges spellings of a category, treats blank text as missing, adds a policy for unknown values, and uses
+ *    São Paulo dates.
  */
 export type Algorithm = 1 | 2 | 3;
 

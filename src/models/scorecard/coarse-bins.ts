@@ -11,8 +11,8 @@ export type BinnedCharacteristic = Omit<Characteristic, 'weight'>;
 type Context = { readonly people: Band; readonly algorithm: Algorithm };
 
 /**
- * The minimum number of applicants for a bin's default rate to be reliable. In a tiny sample, 5 % of it is
- * enough.
+ * The minimum number of applicants for a bin's default rate to be reliable. In a tiny sample, the minimum is
+ * 5 % of the sample instead.
  */
 const minPeople = 30;
 const minShare = 0.005;
@@ -27,8 +27,8 @@ const rulesOf = ({ bands }: FineBands, total: Band, { people, algorithm }: Conte
   algorithm === 1
     ? {}
     : {
-        // The share is of the applicants who have a value; otherwise a sparse variable could fill only one
-        // bin.
+        // `minShare` applies to the applicants who have a value; otherwise a sparse variable could fill only
+        // one bin.
         minShare: Math.max(
           Math.min(minPeople / peopleOf(people), 0.05),
           (minShare * peopleOf(totalOf(bands))) / peopleOf(total),

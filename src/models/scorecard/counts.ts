@@ -60,7 +60,10 @@ export const divergence = (some: readonly number[], others: readonly number[]): 
 export const expectedDivergence = (bands: number, a: number, b: number): number =>
   (bands - 1) * (1 / a + 1 / b);
 
-/** 99 % of chi-square with `freedom` degrees (Wilson and Hilferty's approximation, within 1 % from 2 degrees on). */
+/**
+ * The 99th percentile of the chi-square distribution with `freedom` degrees of freedom (Wilson and Hilferty's
+ * approximation, accurate to 1 % for 2 or more degrees).
+ */
 const chiSquare99 = (freedom: number): number => {
   const spread = 2 / (9 * freedom);
   return freedom * (1 - spread + 2.326348 * Math.sqrt(spread)) ** 3;

@@ -51,8 +51,8 @@ type Counts = {
 type HistogramRow = { peso: unknown; mau: unknown; faltam: unknown; chaves: unknown; pessoas: unknown };
 
 /**
- * Counts applicants by the bands of a histogram of `valor`. A histogram counts rows, so there is one per
- * weight. That is cheap, because there are only as many weights as exploration rates.
+ * Counts applicants by the bands of a histogram of `valor`. A histogram cannot weight its rows, so one is
+ * computed per sampling weight. That is cheap, because there are only as many weights as exploration rates.
  */
 const countBy = async (
   { connection, relation }: Sample,

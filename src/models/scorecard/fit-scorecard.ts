@@ -17,7 +17,10 @@ export type Candidate = {
   readonly excluded: Exclusion | null;
 };
 
-/** The standard error of each weight, and the correlations between weights of evidence, strongest first. */
+/**
+ * The standard error of each regression coefficient, and the correlations between the variables' weights of
+ * evidence, strongest first.
+ */
 export type Regression = {
   readonly errors: Readonly<Record<string, number>>;
   readonly correlations: readonly { readonly variables: readonly [string, string]; readonly value: number }[];
@@ -76,7 +79,8 @@ export const describeVariables = async (
 ): Promise<FittedScorecard> => {
   const people = await effectivePeople(sample);
   const characteristics: BinnedCharacteristic[] = [];
-  // Drift shows only across several bins, also in a variable that predicts little, so splits are not penalised here.
+  // Splits are not penalised here, because detecting drift needs several bins, even in a variable that
+  // predicts little.
   for (const variable of variables)
     characteristics.push(
       coarseBins(variable, await fineBands(sample, variable, algorithm), { people, algorithm: 1 }),

@@ -138,7 +138,10 @@ const invert = (lower: readonly Float64Array[]): Float64Array[] => {
   return inverse;
 };
 
-/** The Pearson correlation of each pair of columns `one < other`, over all people. */
+/**
+ * The Pearson correlation of each pair of columns, over all applicants. `one` and `other` are column indexes,
+ * with `one < other`.
+ */
 export const correlationsOf = ({
   columns,
   good,

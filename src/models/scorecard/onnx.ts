@@ -151,8 +151,9 @@ export const openOnnx = async (
 };
 
 /**
- * An applicant with the usual value in place of each unknown one that has a policy. The model has no bin for the
- * average, and a linear one gives no probability for a missing value.
+ * Replaces each of an applicant's unknown values with the variable's typical value, if the variable has a
+ * policy for unknown values. An ONNX model has no bin that scores as the average, and a linear model gives no
+ * probability for a missing value.
  */
 export const withUsualValues = (
   { usual }: Pick<OnnxModel, 'usual'>,

@@ -29,7 +29,8 @@ type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'rang
 
 /**
  * The values that a lookup expression returns: for each bin index, for a rare category, for an unknown
- * one, and for a number of an unseen kind (default: that of its bin).
+ * category, and for a number whose sign or "no record" code training did not see (default: the value for the
+ * number's bin).
  */
 type Results = {
   readonly bin: (at: number) => number;

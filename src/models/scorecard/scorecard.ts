@@ -35,7 +35,10 @@ export type Characteristic = {
    * ones do, or else as the average.
    */
   readonly unknown?: UnknownPolicy;
-  /** The categories of the training data that no bin names. Absent before algorithm 3. */
+  /**
+   * The rare categories: those that occur in the training data but are not listed in any bin. Absent before
+   * training algorithm 3.
+   */
   readonly rare?: readonly string[];
   /** The lowest and highest number of the training data, without special codes. Absent before algorithm 3. */
   readonly range?: readonly [min: number, max: number];
@@ -90,13 +93,16 @@ export const binOf = ({ kind, bins }: Characteristic, value: Person[string]): nu
 export const namedCategories = ({ bins }: Pick<Characteristic, 'bins'>): string[] =>
   bins.flatMap((bin) => ('values' in bin ? bin.values.filter((value) => value !== null) : []));
 
-/** Whether training measured a bin's risk. A manual bin may be empty, and a code or missing values too rare. */
+/**
+ * Whether training measured a bin's risk. It did not if a manual bin was empty, or if a special code or
+ * missing values were too rare.
+ */
 export const isMeasured = (bin: Bin): boolean =>
   'missing' in bin || 'special' in bin ? bin.woe !== 0 : peopleOf(bin) > 0;
 
 /**
- * Whether a value is an unseen category, a number of an unseen kind, or in a bin that training did not measure.
- * `unknownSql` is the SQL equivalent.
+ * Whether a value is unknown to training: an unseen category, a number with an unseen sign or "no record"
+ * code, or a value in a bin whose risk was not measured. `unknownSql` is the SQL equivalent.
  */
 export const isUnknown = (characteristic: Characteristic, value: Person[string]): boolean => {
   const { kind, bins, rare = [] } = characteristic;
@@ -108,7 +114,10 @@ export const isUnknown = (characteristic: Characteristic, value: Person[string])
   return !namedCategories(characteristic).includes(text) && !rare.includes(text);
 };
 
-/** The points of an unknown value; undefined if it keeps those of the bin that it falls in. */
+/**
+ * The points that the variable's policy gives an unknown value; undefined if the value gets the points of the
+ * bin that it falls in.
+ */
 export const unknownPoints = ({ unknown, bins }: Characteristic): number | undefined => {
   if (unknown === 'worst') return Math.min(...bins.map(({ points }) => points));
   return unknown === 'average' ? 0 : undefined;

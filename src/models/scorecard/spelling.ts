@@ -34,8 +34,8 @@ const newReader = (characteristic: Characteristic): CategoryReader => {
   return (text) => {
     if (exact.has(text)) return text;
     for (const { key, texts } of indexes) {
-      // Models from earlier algorithms treat spellings as separate categories. An unseen spelling maps to the
-      // lowest-scoring of them.
+      // Models from earlier training algorithms treat each spelling as a separate category. An unseen
+      // spelling maps to the lowest-scoring category that it matches.
       const worst = texts
         .get(key(text))
         ?.reduce((one, next) =>

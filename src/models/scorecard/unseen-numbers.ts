@@ -1,16 +1,16 @@
 import type { Band } from './counts.ts';
 
-/** What sources write for "no record": 999, 9999 and so on, with either sign. */
+/** The filler codes that source systems write for "no record": 999, 9999 and so on, with either sign. */
 export const fillerCodes = Array.from({ length: 10 }, (_, at) => 10 ** (at + 3) - 1);
 
 /**
- * The kinds of number that training did not see. A value that is merely larger than any before, such as a high
- * income, is of none of them.
+ * Which kinds of number training did not see: negative numbers, positive numbers, or filler codes such as
+ * 9999. A value that is merely larger than any in training, such as a high income, does not count as unseen.
  */
 export type UnseenKinds = {
   readonly negative: boolean;
   readonly positive: boolean;
-  /** A filler code is unseen if its magnitude exceeds this. */
+  /** A filler code such as 9999 counts as unseen in training if its magnitude exceeds this. */
   readonly codesAbove: number;
 };
 
@@ -21,7 +21,7 @@ type Ranged = {
 };
 
 export const unseenKinds = ({ bins, range }: Ranged): UnseenKinds => {
-  // Without a recorded range, the edges are all that is known of the training values.
+  // Without a recorded range, the bin edges are all that is known of the training values.
   const seen = range ?? bins.flatMap(({ upTo }) => upTo ?? []);
   return {
     negative: seen.every((value) => value >= 0),
@@ -30,7 +30,10 @@ export const unseenKinds = ({ bins, range }: Ranged): UnseenKinds => {
   };
 };
 
-/** Whether a number is of a kind that training did not see. The caller rules out the variable's special codes. */
+/**
+ * Whether a number has a sign, or is a filler code such as 9999, that training did not see. The caller must
+ * first exclude the variable's special codes.
+ */
 export const isOfUnseenKind = (characteristic: Ranged, value: number): boolean => {
   const { negative, positive, codesAbove } = unseenKinds(characteristic);
   const size = Math.abs(value);

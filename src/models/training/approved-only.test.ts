@@ -10,7 +10,7 @@ test('rejects a scorecard that beats the champion only among the applicants that
   const session = await openDuckDb();
   try {
     const { connection } = session;
-    // Low cash predicts default. Among applicants with enough cash, only debts do.
+    // Low cash predicts default. Among applicants with enough cash, only debts predict it.
     await connection.run(`CREATE TABLE people AS SELECT *, 1 AS _peso,
       (hash(i, 3) % 10000) / 10000.0 < 1 / (1 + exp(4 - 5 * greatest(0, 50 - cash) / 50 - 2 * debts / 100)) AS _mau
       FROM (SELECT i, (hash(i, 1) % 100)::DOUBLE AS cash, (hash(i, 2) % 100)::DOUBLE AS debts FROM range(40000) r(i))`);

@@ -27,7 +27,10 @@ export type Artefact = {
   /** The training algorithm. Absent for algorithm 1. */
   readonly algorithm?: Algorithm;
   readonly periods?: Periods;
-  /** From algorithm 3: the definition's hash, so that answering an objection in the definition makes a new version. */
+  /**
+   * The definition's hash, so that editing the definition to answer a promotion gate objection produces a new
+   * version. Absent before training algorithm 3.
+   */
   readonly definition?: string;
   readonly model: string;
   readonly area: string;
@@ -37,11 +40,13 @@ export type Artefact = {
     Record<string, Pick<ModelDeclaration['variables'][string], 'reason' | 'reasons' | 'source'>>
   >;
   readonly card: Scorecard;
-  /** How the card's features are computed, and the column that has the customer's key in a batch. */
+  /**
+   * How the scorecard's features are computed, and the column that has the customer's key in batch scoring.
+   */
   readonly features?: readonly Features[];
   readonly customer?: string;
   /**
-   * An imported model. If present, it computes the score, and the card has no points, only bins for
+   * An imported model. If present, it computes the score, and the scorecard has no points, only bins for
    * monitoring.
    */
   readonly onnx?: OnnxModel;

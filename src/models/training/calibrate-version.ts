@@ -13,7 +13,10 @@ import type { Scores } from './scores.ts';
  */
 type MonthBand = ScoredBand & { readonly month: string; readonly rows: number; readonly squares: number };
 
-/** How far the log-odds of default of these people are above the calibration's, with the standard error. */
+/**
+ * Returns how far the observed log-odds of default in these bands exceed those that the calibration predicts,
+ * with the standard error.
+ */
 const levelShift = (
   bands: readonly MonthBand[],
   calibration: Calibration,
@@ -35,8 +38,9 @@ const levelShift = (
 };
 
 /**
- * Refits the calibration's intercept to the newest months, stopping at the first earlier month whose level
- * differs by more than three standard errors. An average across a shock would fit neither side of it.
+ * Refits the calibration's intercept to the newest months, going back until a month's level of defaults
+ * differs by more than three standard errors. An average across a sudden change in defaults would fit neither
+ * the months before it nor those after.
  */
 const withCurrentLevel = (bands: readonly MonthBand[], calibration: Calibration): Calibration => {
   const [newest = [], ...earlier] = [...Map.groupBy(bands, ({ month }) => month).values()].reverse();
@@ -53,9 +57,9 @@ const withCurrentLevel = (bands: readonly MonthBand[], calibration: Calibration)
 };
 
 /**
- * Maps scores to probabilities, on the newest six months of applicants who are neither in the training data nor in
- * the back-test.
- * @throws ExpectedError the score does not separate them
+ * Fits the mapping from score to probability of default, on the newest six months of applicants who are
+ * neither in the training data nor in the back-test. @throws ExpectedError if the score does not separate
+ * good from bad applicants
  */
 export const calibrateVersion = async (
   { session }: PeopleDeps,

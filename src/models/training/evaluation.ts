@@ -11,8 +11,9 @@ import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
 
 /**
- * What approving from a score does to the applicants of the newest matured months, with explored ones standing for the
- * refused. `defaultRate` is at the calibration's level, and `probability` is that of the score itself. Versions before
+ * The effect of a cut-off at `score` on the applicants of the newest matured months. Those approved for
+ * exploration represent the refused ones. `defaultRate` is the rate that the calibration predicts for the
+ * approved applicants, and `probability` is the probability of default at exactly `score`. Versions before
  * algorithm 3 lack `probability`, and their rates pool all months.
  */
 export type CutOff = {
@@ -47,7 +48,7 @@ export type OutOfTime = {
 export type Diagnostics = {
   /** Figures for three disjoint samples. An entry is null if its sample lacks good or bad outcomes. */
   readonly samples: Readonly<Record<'training' | 'holdOut' | 'outOfTime', SampleFigures | null>>;
-  /** Variables of the card whose values are serial numbers. */
+  /** The scorecard's variables whose values are serial numbers. */
   readonly identifiers: readonly string[];
   /** Each variable's PSI between the training months and later ones. Empty without later months. */
   readonly psi: Readonly<Record<string, number>>;
@@ -80,14 +81,15 @@ export type Evaluation = {
   readonly diagnostics?: Diagnostics;
   readonly candidates?: readonly Candidate[];
   /**
-   * Variables whose missing values default far more often, and whose definition has no `missing` explanation.
+   * Variables for which applicants without a value default far more often than others, and whose definition
+   * has no `missing` explanation.
    */
   readonly unexplained: readonly string[];
   /** The variables excluded from the scorecard, each with the reason. */
   readonly left: Readonly<Record<string, string>>;
   /**
-   * True if applicants were refused but none was explored, so the performance of refused applicants is
-   * unknown.
+   * True if applicants were refused and none below the cut-off was approved for exploration, so the
+   * performance of refused applicants is unknown.
    */
   readonly blind: boolean;
 };
@@ -175,7 +177,10 @@ const isSuspicious = ({ bins }: Characteristic): boolean => {
   return missing.bad >= 10 && missing.bad / peopleOf(missing) > (2 * known.bad) / peopleOf(known);
 };
 
-/** A version's predicted and actual defaults among all matured applications from a month on. */
+/**
+ * Returns a version's predicted and actual defaults among all matured applications, starting with the month
+ * `from`.
+ */
 export const backtest = async (
   deps: PeopleDeps,
   artefact: Artefact,
@@ -188,7 +193,7 @@ export const backtest = async (
   const total = (of: (cell: Cell, chance: number) => number): number =>
     sum(cells.map((cell) => of(cell, probabilityOf(calibration, cell.scores[0]))));
   const sampling = total(({ squares }, chance) => squares * chance * (1 - chance));
-  // The calibration was estimated from a sample too.
+  // Add the calibration's own sampling error, because it was also estimated from a sample.
   const estimation =
     sampling * (total(({ weight }) => weight) ** 2 / total(({ squares }) => squares) / calibration.people);
   return {

@@ -20,7 +20,8 @@ test('ignores data that became known after the application, even if it refers to
     SELECT 'e' AS empresa_id, * FROM (VALUES (DATE '2024-12-01', DATE '2024-12-02', 700),
       (DATE '2025-01-05', DATE '2025-03-01', 310)) b(data_referencia, data_conhecimento, pontuacao_bureau)`);
   const [gold] = applications(pipelineKit).gold ?? [];
-  // Selecting by reference date alone would give 310.
+  // Selecting by reference date alone would give the bureau score 310, which became known only after the
+  // application.
   expect(await allRows(connection, gold?.sql ?? '')).toMatchObject([
     { proposta_id: 'p', pontuacao_bureau: 700 },
   ]);

@@ -38,8 +38,8 @@ import {
 export type Snapshots = Readonly<Record<string, string>>;
 
 /**
- * What determines a version besides its definition: the snapshots that were read, and the day. Anything not yet known
- * on that day is ignored, even if the rows contain it.
+ * What determines a model version besides its definition: the table snapshots that were read, and the as-of
+ * date. Anything not yet known on that date is ignored, even if the rows contain it.
  */
 export type TrainingAsOf = { readonly asOf: string; readonly snapshots: Snapshots };
 
@@ -126,7 +126,7 @@ export const people = 'pessoas';
 /** The applicants whose outcome is known, as a SQL relation. */
 export const maturedSql = `(SELECT * FROM ${people} WHERE _resultado IN ('bom', 'mau'))`;
 
-/** The month of every application in a data set without dates. */
+/** The placeholder month given to every application in a data set without dates. */
 export const undatedMonth = "DATE '1970-01-01'";
 
 /** Gives a labelled data set the columns of applications and contracts. */
@@ -193,11 +193,15 @@ const readSources = async (
   ];
 };
 
-/** A number with at most this many values is a code. Quartiles would merge a minority with its neighbour. */
+/**
+ * A numeric variable with at most this many distinct values is treated as a code and grouped by value.
+ * Quartiles would merge a minority's code with the next one.
+ */
 const maxCodes = 10;
 
 /**
- * Returns SQL that groups a protected number: by its `bins`, or else by value if it is a code and by quartile if not.
+ * Returns SQL that groups applicants by a numeric protected attribute: by its declared `bins`, or else by
+ * value if it has few distinct values, and otherwise by quartile.
  */
 const rangeSql = async (
   { connection }: DuckSession,

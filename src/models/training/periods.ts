@@ -3,11 +3,17 @@ import type { ModelDeclaration } from '../definition/declaration.ts';
 import { sum } from '../scorecard/counts.ts';
 import { type PeopleDeps, people } from './people.ts';
 
-/** How the matured months are divided. Months are given by their first day; both are absent without enough months. */
+/**
+ * How the matured months are divided into training, out-of-time and back-test periods. Each month is given by
+ * its first day. Both fields are absent if there are too few months.
+ */
 export type Periods = {
   /** The last month that bins and weights are trained on. Later months are out of time. */
   readonly trainedUntil?: string;
-  /** From this month on, outcomes are not used for calibration either: they test the predicted default rate. */
+  /**
+   * The first month of the back-test. Its outcomes and later ones are used for neither training nor
+   * calibration, only to test the predicted default rate.
+   */
   readonly backtestFrom?: string;
 };
 

@@ -11,7 +11,7 @@ export type QueryDeps = {
 
 export type Columns = ReadonlyMap<string, string>;
 
-/** A query's result, held in a file of the session. */
+/** A query's result, held in a file that belongs to the DuckDB session. */
 export type QueryResult = { readonly relation: string; readonly columns: Columns };
 
 export const columnsOf = async ({ connection }: DuckSession, relation: string): Promise<Columns> =>
@@ -33,8 +33,8 @@ export const requireColumns = (part: string, columns: Columns, needed: readonly 
 export type Rights = {
   readonly area: string;
   /**
-   * Whether the values will be shown to the area's users. If so, the query may read only tables that the area
-   * may read.
+   * Whether the values will be shown to users of the model's bank department (area). If so, the query may
+   * read only tables that the department may read.
    */
   readonly isForArea?: boolean;
   /**
@@ -47,9 +47,9 @@ export type Rights = {
 type Guard = ReturnType<typeof guardTables>;
 
 /**
- * Restricts a model's queries to the rows of its area and to non-personal columns, so that it cannot learn or
- * decide by identity. A model's own SQL may read administrator-only tables, because its author already has
- * access to this machine's files.
+ * Restricts a model's queries to the rows of its bank department (area) and to non-personal columns, so that
+ * the model cannot learn or decide by identity. A model's own SQL may read administrator-only tables, because
+ * its author already has access to this machine's files.
  */
 export const modelGuard =
   (policies: Policies, { area, isForArea = false, key }: Rights): Guard =>
@@ -109,8 +109,9 @@ export const readQuery = async (
 };
 
 /**
- * `readQuery` for SQL that selects a customer's `key`. If that column is personal, the other columns come from a second
- * run in which it is NULL, matched by `id`, so that no variable or id can be derived from it.
+ * `readQuery` for SQL that selects a customer's `key`. If that column is personal, the query runs a second
+ * time with the key as NULL. The other columns come from that run, matched by `id`, so that no variable or id
+ * can be derived from the key.
  */
 export const readWithKey = async (
   deps: QueryDeps,

@@ -8,10 +8,10 @@ import type { Artefact } from './artefact.ts';
 import { type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
 
-/** SQL expressions that apply a version to the rows of `pessoas`. */
+/** SQL expressions that apply a model version to the rows of the applicants table `pessoas`. */
 export type Scores = {
   readonly score: string;
-  /** The version's card, with the spellings of these rows. */
+  /** The version's scorecard, with a mapping for each category spelling found in `pessoas`. */
   readonly card: Scorecard;
   /**
    * A SQL condition that is true for rows outside the version's training data, on which it can be evaluated.

@@ -80,7 +80,10 @@ const compareWithOthers = async (
   return pairings.set(champion, await pairVersions(deps, other, artefact));
 };
 
-/** Gives a new version that passes the gate its role. The champion may have changed during training. */
+/**
+ * Makes a new version the challenger or the champion if it passes the promotion gate. The gate is evaluated
+ * again here, because the champion may have changed during training.
+ */
 const assignRole = async (
   deps: TrainDeps,
   tx: Tx,

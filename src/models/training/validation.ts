@@ -21,7 +21,7 @@ export type Validation = {
   readonly groups: readonly { readonly group: string; readonly segments: readonly Segment[] }[];
 };
 
-/** The maximum number of segments per group. Less frequent values are merged into one more. */
+/** The maximum number of segments per group. Less frequent values are merged into one additional segment. */
 const maxSegments = 30;
 
 export const otherSegment = '(outros)';
@@ -52,7 +52,7 @@ const segmentsBy = async (
   }));
 };
 
-/** Counts the gathered applicants by month and by group. */
+/** Counts the applicants in the DuckDB session by month and by group. */
 export const validate = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
@@ -61,7 +61,8 @@ export const validate = async (
   const groups: Validation['groups'][number][] = [];
   for (const group of groupsOf(declaration)) {
     const column = quoteName(group);
-    // Spellings of one value are one segment. Apart, each could be too small to be flagged.
+    // Merge the spellings of a value into one segment. Separately, each could be too small for the fairness
+    // check to flag.
     const merged = `(SELECT * REPLACE (min(${column}) OVER (PARTITION BY ${foldSql(column)}) AS ${column}) FROM ${people})`;
     const largest = `SELECT ${column} FROM ${merged} WHERE ${column} IS NOT NULL GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT ${maxSegments}`;
     const key = `CASE WHEN ${column} IS NULL OR ${column} IN (${largest}) THEN ${column} ELSE '${otherSegment}' END`;

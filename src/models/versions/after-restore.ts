@@ -53,9 +53,10 @@ const replayRollback = async (
 };
 
 /**
- * Reapplies a raised cut-off that a restore lost, unless the cut-off was set again since. It applies to its
- * own version, or to the champion if that version was the last champion and its promotion was lost too.
- * Returns whether the lost cut-off is now in effect.
+ * Reapplies a raised cut-off that a database restore lost, unless the cut-off has been set again since. The
+ * cut-off applies to the version that it was set for. If that version was the last champion and its promotion
+ * was lost too, the cut-off applies to the current champion. Returns whether the lost cut-off is now in
+ * effect.
  */
 const replayCutOff = async (
   { clock }: ReplayDeps,

@@ -1,14 +1,17 @@
 import { isSamePerson } from '../../platform/identity/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 
-/** A change to a model, with everything that it brings. */
+/** A promotion or cut-off change, with its effects: the resulting cut-off and any overruled objections. */
 export type ModelChange = {
   readonly change: 'promote' | 'cut_off';
   /** The version to promote, or the new cut-off. */
   readonly value: number;
   /** The cut-off after the change. Null in requests of release 0.3. */
   readonly cutOff: number | null;
-  /** The probability of default, if the cut-off is stated as one. Later versions inherit that unit. */
+  /**
+   * The probability of default, if the cut-off is stated as a probability. Later versions then inherit the
+   * probability rather than the points.
+   */
   readonly maxProbability: number | null;
   /** The gate's objections that a promotion overrules. */
   readonly overruled: readonly string[];
@@ -47,7 +50,10 @@ export const pendingChanges = async (db: Db, model: string): Promise<ChangeReque
   return rows;
 };
 
-/** Whether a request covers everything that a change would do now. */
+/**
+ * Whether an open change request still matches the change as it would apply now, including every objection
+ * that would be overruled.
+ */
 const covers = (open: ModelChange, now: ModelChange): boolean =>
   open.value === now.value &&
   (open.cutOff === null || open.cutOff === now.cutOff) &&
@@ -71,7 +77,8 @@ export const approveChange = async (
   );
   await tx.query('DELETE FROM model_change_requests WHERE model = $1 AND change = $2', [model, change]);
   if (same && !(await isSamePerson(tx, { subject: requestedBy, names }, same.requestedBy))) return same;
-  // A repeated request keeps its first id, because less may be known about the person's other one.
+  // If the same person repeats a request under another user id, keep the first id, because fewer of their
+  // names may be known for the new one.
   const by = same?.requestedBy ?? requestedBy;
   await tx.query(
     `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, requested_by, requested_at, reason)

@@ -25,7 +25,10 @@ export type Requester = {
   readonly requirePerson?: () => void;
 };
 
-/** The reason to record with the change, or undefined while it waits for a second person. */
+/**
+ * Applies the two-person rule. Returns the reason to record with the change, or undefined while the change
+ * waits for a second person.
+ */
 const authorize = async (
   tx: Tx,
   version: Version,

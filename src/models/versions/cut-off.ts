@@ -54,8 +54,8 @@ const declareAlike = ({ approve: one }: Artefact, { approve: other }: Artefact):
   (one.maxProbability !== undefined || one.from === other.from);
 
 /**
- * Applies the champion's cut-off to a version that has never been champion, unless its definition declares a
- * different one.
+ * Applies the champion's effective cut-off to a version that has never been champion, unless their
+ * definitions declare different cut-offs.
  */
 export const withInheritedCutOff = async (
   db: Db,
@@ -72,7 +72,10 @@ export const withInheritedCutOff = async (
   });
 };
 
-/** A version with its effective cut-off: the one that it last had as champion, or else the one that it would get. */
+/**
+ * Loads a version with its effective cut-off: the last cut-off that it had as champion, or else the cut-off
+ * that it would get if promoted now.
+ */
 export const loadWithCutOff = async (db: Db, model: string, number: number): Promise<Artefact> => {
   const artefact = await loadArtefact(db, model, number);
   const [state] = (await db.query<State>(stateSql([model, number, artefact.approve.from]))).rows;

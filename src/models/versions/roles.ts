@@ -119,7 +119,7 @@ export const promote = async (
   const cutOffBefore = champion === undefined ? null : (await approveOf(champion)).from;
   const { from: cutOff, maxProbability: probability } = await approveOf(number);
   await replaceHolder(tx, model, 'champion', number, given);
-  // An inherited cut-off becomes the version's own.
+  // If the version inherited the former champion's cut-off, store it as this version's cut-off.
   const own = await approveOf(number);
   if (own.from !== cutOff || own.maxProbability !== probability)
     await storeCutOff(tx, version, {
@@ -154,8 +154,8 @@ export class ObjectionsError extends ExpectedError {
 }
 
 /**
- * The stack of champions after each assignment, oldest first. A return to the previous champion removes the top, so no
- * rollback leads to a version that was rolled back.
+ * Returns the stack of champions after each champion assignment, oldest first. A return to the previous
+ * champion pops the stack, so a rollback never reinstates a version that an earlier rollback removed.
  */
 export const championStacks = (history: readonly RoleAssignment[]): number[][] => {
   const stack: number[] = [];

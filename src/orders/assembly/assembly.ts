@@ -44,8 +44,8 @@ export const assemblyQueue: Queue<AssemblyJob> = {
 };
 
 /**
- * Assembly queue for orders whose decision may be slow, scheduled fairly by area. In the main queue, which
- * fetches jobs in batches, a few of them would delay all other orders.
+ * Assembly queue for orders whose decision may be slow, scheduled fairly across bank departments (areas). In
+ * the main queue, which fetches jobs in batches, a few such orders would delay all others.
  */
 export const largeAssemblyQueue: Queue<AssemblyJob> = {
   ...assemblyQueue,
@@ -54,8 +54,8 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
 };
 
 /**
- * Size limits of an ordinary company, which is decided in a few milliseconds (`npm run bench:quorum`). Larger ones
- * take up to a second.
+ * The maximum size of an ordinary company's signing powers, which are decided in a few milliseconds (`npm run
+ * bench:quorum`). Larger companies take up to a second.
  */
 const ordinary = { people: 30, characters: 16_384 };
 
@@ -97,9 +97,9 @@ export type AssemblyDeps = {
 };
 
 /**
- * Maximum age in seconds of a partner response that a retried job reuses: long enough for another worker to
- * take the job over, too short for an order that has been waiting. An area may allow more
- * (`evidenceMaxAgeSeconds`).
+ * Maximum age in seconds of a partner response that a retried job reuses. It is long enough for another
+ * worker to take the job over, but short enough that a waiting order gets fresh responses. A bank department
+ * (area) may allow more (`evidenceMaxAgeSeconds`).
  */
 const attemptSeconds = 120;
 
@@ -130,7 +130,7 @@ export const assemble = async (
     order,
     { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } },
   );
-  // Hand over to the large queue, whose job reuses the stored evidence.
+  // Move the order to the queue for large orders, whose job reuses the stored partner responses.
   if (!acceptsLarge && isLarge(facts))
     return transaction(deps.db, (tx) =>
       deps.jobs.enqueue(tx, largeAssemblyQueue, job, { group: order.areaId }),
@@ -209,7 +209,7 @@ type Decided = {
   facts: OrderFacts;
   at: Date;
   requestId: string;
-  /** The decision's transaction, or null if it does not need its own. */
+  /** The transaction in which the order was decided, or null if the decision did not need one. */
   tx: Tx | null;
 };
 

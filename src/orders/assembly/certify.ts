@@ -7,7 +7,10 @@ import type { OrderFacts } from './facts.ts';
 import { partyName } from './quorum-input.ts';
 import { reviewEvidence } from './review-records.ts';
 
-/** Signs one certificate per party. Its evidence binds the partner responses and the reviews of that party. */
+/**
+ * Signs one certificate per party. Each certificate lists as evidence the partner responses and that party's
+ * reviews.
+ */
 export const certify = (
   { keys }: { keys: SigningKeys },
   { order: { orderKey }, reviews }: Pick<LoadedOrder, 'order' | 'reviews'>,

@@ -31,7 +31,7 @@ type DecisionFacts = {
   idOf: PersonIds;
 };
 
-/** The engine, and the client key under which the order is scheduled fairly in it. */
+/** The quorum engine, and the `client` key by which it shares its capacity fairly among callers. */
 export type EngineDeps = { decisions: Pick<Decisions, 'decide'>; client: string; signal?: AbortSignal };
 
 /** A permanent error: the engine rejects this order's input on every attempt. */
@@ -185,8 +185,8 @@ const partyDecision = async (
 };
 
 /**
- * Returns the people who have no usable membership. The engine reports this separately from a person's own
- * status.
+ * Returns the people who have no usable membership in any signing group. The quorum engine reports
+ * memberships separately from a person's own status.
  */
 const withoutUsableGrant = (
   { groups, rules, at }: QuorumInput,
@@ -198,7 +198,8 @@ const withoutUsableGrant = (
       .map(({ group, person }) => `${person} ${group}`),
   );
   const lapsed = new Set(groups.flatMap(({ members }) => members.map(({ person }) => person)));
-  // Version 1 has no `memberships`, and restricts a membership only by its dates.
+  // Version 1 of the engine's contract has no `memberships`, and restricts a group membership only by its
+  // dates.
   for (const { id, members } of groups)
     for (const member of members)
       if (memberships ? !impaired.has(`${member.person} ${id}`) : isInside(member, at))
@@ -212,14 +213,14 @@ type EnginePerson = QuorumOutput['people'][number];
 const reservedBy = new Set(['value_limit', 'period_limit', 'validity', 'suspended']);
 
 /**
- * Whether a person is blocked by a structured reservation. A reservation of kind `other` makes the person
- * uncertain, not reserved.
+ * Whether a structured restriction (reservation) blocks a person: a value or period limit, validity dates or
+ * a suspension. A restriction of kind `other` only makes the person's status uncertain.
  */
 const isReserved = ({ reasons }: EnginePerson): boolean => reasons.some(({ code }) => reservedBy.has(code));
 
 /**
- * Returns the first applicable reason for a missing quorum: no representatives, all blocked by reservations,
- * none with channel access, and then the rules.
+ * Returns the first applicable reason for a missing quorum, in this order: no representatives, all blocked by
+ * restrictions (reservations), none with channel access, and reasons from the signing rules.
  */
 export const failureReasonOf = ({ people, reasons }: QuorumOutput): FailureReason => {
   if (people.length === 0) return 'no_representatives';

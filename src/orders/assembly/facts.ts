@@ -23,7 +23,7 @@ import { partyPower } from './party-act.ts';
 
 /**
  * A partner response stored as evidence: the `query` that it answers, and the body as received. If the
- * partner has two addresses, `address` is the one that responded.
+ * partner has two endpoints, `address` is the one that responded.
  */
 export type EvidenceItem = RecordedResult & {
   partner: PartnerName;
@@ -54,9 +54,11 @@ export type PartyFacts = {
   party: OrderParty;
   /** null if the party is a natural person; `'unavailable'` if the partner did not respond. */
   powers: PartyPowers | null | 'unavailable';
-  /** null if the registry was not needed or did not respond. */
+  /** The company's channel operators; null if the operator registry was not needed or did not respond. */
   operators: RegistryOperator[] | null;
-  /** Approvals stored in Lastro for this party. Looked up only if something could be in doubt. */
+  /**
+   * Approvals stored in Lastro for this party. Looked up only if the party's decision could need a review.
+   */
   approvals?: readonly Approval[] | undefined;
 };
 
@@ -88,18 +90,21 @@ type GatherDeps = {
     Partial<ApprovalSource>;
   /** If absent, every partner is called and no response is stored. */
   evidenceStore?: EvidenceStore | undefined;
-  /** Wait for the people system however slow it is: it may report a death or an incapacity. */
+  /**
+   * Wait for contacts from the bank's register of people however slow it is, because it may report a death or
+   * legal incapacity.
+   */
   waitsForContacts?: boolean | undefined;
   /** Named points that crash tests stop at. */
   reached?: ((point: string) => void | Promise<void>) | undefined;
 };
 
-/** `createdBy` is the subject that places or simulates the order. */
+/** `createdBy` is the token subject of the caller who places or simulates the order. */
 type Order = { request: Act; terms: OrderTerms; createdBy: string };
 
 /**
  * Maximum time that an otherwise ready decision waits for contacts and names, which are fetched in parallel
- * with the registry.
+ * with the query to the operator registry.
  */
 const contactGraceMs = 50;
 
@@ -216,8 +221,8 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
 };
 
 /**
- * Fetches the civil records of parties who are natural persons. Like a company's powers, they determine the
- * verdict, so both are fetched together.
+ * Fetches the civil records of parties who are natural persons. The records determine the verdict, as a
+ * company's signing powers do, so they are fetched at the same time as those powers.
  */
 const recordsOf = async (
   { partners }: GatherDeps,
@@ -265,8 +270,8 @@ const mayRaiseDoubts = ({ representatives, groups, rules }: PartyPowers): boolea
 };
 
 /**
- * Fetches stored approvals for parties whose decision could be in doubt. They are recorded as separate
- * evidence, next to the powers response.
+ * Fetches stored approvals for parties whose decision could need a review. They are recorded as separate
+ * evidence, next to the powers partner's response.
  */
 const approvalsOf = async (
   { partners: { approvals } }: GatherDeps,
@@ -293,7 +298,7 @@ const approvalsOf = async (
  */
 const documentsToReach = (powers: readonly PartyFacts['powers'][], terms: OrderTerms): string[] => {
   const documents = powers.flatMap((found) => {
-    // Declared representatives come with their contacts.
+    // Representatives declared in the request already include their contact details.
     if (!terms.consultsPowers || found === null || found === 'unavailable') return [];
     return naturalPeople(found);
   });
@@ -370,6 +375,9 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
       'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'precedence'
     >
   > & {
-    /** The contract version of rules that a request declares. A source's rules are always version 2. */
+    /**
+     * The engine contract version of signing rules that are declared in a request. Rules that are looked up
+     * are always version 2.
+     */
     version?: 2;
   };

@@ -7,7 +7,10 @@ import { grantorsOf, groupsOf, isLimited, withDelegators } from './period-limits
 
 type Decided = { input: QuorumInput; output: QuorumOutput };
 
-/** The grants under which these people could sign a party's act, with those that they are delegated from. */
+/**
+ * Returns the grants of signing power under which these people could sign for a party, including the grants
+ * that those were delegated from.
+ */
 const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map<string, Set<Group>> => {
   const rules = input.rules.filter((rule) => ruleApplies(rule, input));
   const [named, mandatory] = [namesIn(rules, ['group']), namesIn(rules, ['mandatory'])];
@@ -34,9 +37,9 @@ const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map
 type Charge = { company: string; person: string; power: string; at: Date };
 
 /**
- * Returns the people and companies whose limits an act by these people is charged to. An act under a person's
- * unlimited grant does not charge their limited one.
- * @param evenUnlimited also charges those who have no limit yet
+ * Returns the people and companies whose period limits are charged if `people` sign. Signing under an
+ * unlimited grant of power is not charged to the same person's limited grant. @param evenUnlimited also
+ * charges those who have no limit yet
  */
 const chargesOf = (
   decided: Decided,
@@ -94,7 +97,8 @@ export const insertUses = (
 ): Promise<void> => {
   const charges = decision.parties.flatMap(({ party, participants, output, input: text }) => {
     const input = JSON.parse(text) as QuorumInput;
-    // A company signs through others, so it is never among the signers.
+    // A company that acts as a representative signs through people, so it is never listed as a signer and is
+    // added here.
     const people = participants.flatMap(({ id, signer, enabled }) =>
       signer || (enabled && input.people.some((one) => one.id === id && one.company)) ? [id] : [],
     );
@@ -120,7 +124,7 @@ const actingIn = (input: QuorumInput, signers: readonly string[]): string[] => [
   ...withDelegators(seatedIn(input, signers), input.groups),
 ];
 
-/** A signature that counts for a party, with that party's powers when it was made. */
+/** A signature that counts for a party, with the party's signing powers at the time of the signature. */
 export type SignedAct = {
   person: string;
   reading: Decided;
@@ -132,10 +136,10 @@ export type SignedAct = {
 };
 
 /**
- * Charges the limits of the grants used by the signatures, even if the latest decision no longer has those
- * grants. Signers missing from that decision are charged even without a limit, because a limit entered later
- * would not find them otherwise.
- * @returns the ids that stay charged: the signers, the companies they signed for, and the delegators of both
+ * Charges the period limits of the grants of power that the signatures used, even if the latest decision no
+ * longer has those grants. Signers missing from that decision are charged even if they have no limit, because
+ * a limit added later would otherwise miss this order. @returns the ids that stay charged: the signers, the
+ * companies they signed for, and the delegators of both
  */
 export const chargeSigners = async (
   tx: Tx,
@@ -150,8 +154,8 @@ export const chargeSigners = async (
 };
 
 /**
- * Returns the people who stay charged according to the order's stored decision, for signatures that are restored
- * without a check.
+ * Returns the people whose limits stay charged for these signers, according to the order's stored decision.
+ * Used for signatures that are reapplied after a database restore without being checked again.
  */
 export const readActing = async (tx: Tx, orderKey: string, signers: readonly string[]): Promise<string[]> => {
   const { rows } = await tx.query<{ entrada: string }>('SELECT entrada FROM partes WHERE envelope_id = $1', [
@@ -171,9 +175,9 @@ export const peopleOverLimit = ({ parties }: OrderDecision): string[] => {
 };
 
 /**
- * Releases an order's limit usage, except for the people in `kept`, and queues a recheck of orders on hold
- * for those limits. Participants without a usage row count as released too, since an order decided before a
- * limit was entered consumes it without a row.
+ * Releases an order's usage of period limits, except for the people in `kept`, and queues a recheck of orders
+ * on hold for those limits. Participants without a usage row count as released too, because an order decided
+ * before a limit was added counts against that limit without a row.
  */
 export const releaseLimits = async (
   tx: Tx,

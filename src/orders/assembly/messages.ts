@@ -12,17 +12,18 @@ export type OrderMessage = {
   at: Date;
 };
 
-/** The identifiers that the area attached to the order. */
+/** The identifiers that the ordering bank department (area) attached to the order. */
 type Reference = { contractId?: string | null | undefined; metadata?: Record<string, unknown> | null };
 
 /** Adds the order's `contractId` and `metadata` to a message, so that its receiver needs no second request. */
 export const withReference = (message: OrderMessage, { contractId, metadata }: Reference): OrderMessage => {
   const added = JSON.stringify({ contractId: contractId ?? null, metadata: metadata ?? {} });
-  // Both are JSON objects with members. Joining their text avoids parsing the certificates again.
+  // `message.body` and `added` are both non-empty JSON objects. Joining their text avoids parsing the
+  // certificates again.
   return { ...message, body: `${message.body.slice(0, -1)},${added.slice(1)}` };
 };
 
-/** Posts a message about a stored order, with its reference. */
+/** Posts a message about a stored order, adding the order's `contractId` and `metadata`. */
 export const postOrderMessage = async (
   deps: OutboxDeps,
   tx: Tx,

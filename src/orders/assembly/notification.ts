@@ -12,7 +12,10 @@ import { insertEvidence } from '../store.ts';
 import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
 
-/** A repeated request to sign, or a notice of what prevents a quorum. Rounds count from 1. */
+/**
+ * A reminder: a repeated request to sign, or a notice of what prevents a quorum. `round` numbers an order's
+ * reminders from 1.
+ */
 export type Reminder = { round: number; template: Notice['template']; people: string[] };
 
 export type NotificationJob = {
@@ -26,7 +29,10 @@ export type NotificationJob = {
 /** The round number of the final notice, sent when an order is withdrawn or expires. */
 const endRound = -1;
 
-/** Queue of jobs that ask people to sign an order with quorum, or notify the area of a refused order. */
+/**
+ * Queue of jobs that ask people to sign an order with quorum, or tell the ordering bank department (area)
+ * that its order was refused.
+ */
 export const notificationQueue: Queue<NotificationJob> = {
   name: 'notification',
   retryLimit: 40,
@@ -50,7 +56,7 @@ export const notificationFailpoints = [
   'notification-noted',
 ] as const;
 
-/** Recipient id for the area that placed the order. */
+/** Recipient id for the bank department (area) that placed the order. */
 const areaRecipient = 'area';
 
 /** A notification to send. `to` is the person's opaque id, or `area`. */
@@ -264,8 +270,8 @@ export const notifyNow = async (
 ): Promise<boolean> => {
   const notices = noticesOf(order, decision, failureReason);
   if (notices.length === 0) return true;
-  // A term may have expired since the decision. In that case the notification queue re-decides the order
-  // before notifying.
+  // A signer's term of office may have expired since the decision. In that case the notification queue
+  // re-decides the order before notifying.
   const now = deps.clock();
   if (
     decision.parties.some(({ output }) => output.stableUntil !== null && now >= new Date(output.stableUntil))
@@ -325,8 +331,9 @@ const send = async (
 ): Promise<{ refused: PromiseRejectedResult | undefined }> => {
   const { db, partners, clock, reached } = deps;
   const { orderKey, areaId, redecided, terms } = order;
-  // An idempotency key must always have the same body. A new decision has a different text, so it gets new
-  // keys. Release 0.2 may already have sent an order's first round without a text.
+  // An idempotency key must always be sent with the same body. A re-decided order has a different
+  // notification text, so it gets new keys. Release 0.2 may already have sent an order's first notifications
+  // without a text, so those are retried without one.
   const keySuffix = `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
   const notices =
     keySuffix === '' && terms.powerName === undefined ? bare : await withMessages(deps, order, bare, call);

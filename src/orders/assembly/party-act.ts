@@ -6,15 +6,15 @@ import type { Act } from '../request/request.ts';
 
 type Order = { request: Pick<Act, 'power'>; terms: OrderTerms };
 
-/** Whether a party is a company whose power to give a guarantee is looked up. */
+/** Whether a party is a guarantor company whose power to give a guarantee must be looked up. */
 const givesGuarantee = ({ terms }: Order, { role, type }: OrderParty): boolean =>
   role === 'guarantor' && type === 'company' && terms.consultsPowers;
 
 const guarantorPowerOf = ({ guarantorPower }: OrderTerms): string => guarantorPower ?? defaultGuarantorPower;
 
 /**
- * Returns the power to look up for a party. If the guarantor power is not a valid key, the order's power is used to
- * find its representatives.
+ * Returns the signing power to look up for a party. If the configured `guarantorPower` is not in the
+ * reference data, the order's own power is used to find the guarantor's representatives.
  */
 export const partyPower = (order: Order, party: OrderParty): string =>
   givesGuarantee(order, party) && !order.terms.lacksGuarantorPower
@@ -22,8 +22,9 @@ export const partyPower = (order: Order, party: OrderParty): string =>
     : order.request.power;
 
 /**
- * Sends a guarantor to review if its power is not a valid key. Prohibitions of the borrower's act then need a review
- * too.
+ * Sends a guarantor to review if the configured `guarantorPower` is not in the reference data. The
+ * guarantor's rules were then looked up for the borrower's act, so any that forbid that act also go to
+ * review.
  */
 export const withGuarantorDoubt = (input: QuorumInput, order: Order, party: OrderParty): QuorumInput => {
   if (!givesGuarantee(order, party) || !order.terms.lacksGuarantorPower) return input;
@@ -47,8 +48,8 @@ const hasCeiling = ({ rules, people, groups }: QuorumInput): boolean =>
   namesIn([people, groups], ['kind']).some((kind) => kind === 'value_limit' || kind === 'period_limit');
 
 /**
- * Marks a missing amount as open if the act normally has one, because the engine lets an act without an
- * amount pass every limit.
+ * Marks a missing amount as unspecified (`openAmount`) if the act normally has an amount. Otherwise the
+ * quorum engine would let the act pass every amount limit.
  */
 export const withMissingAmountOpen = (input: QuorumInput, order: Order, party: OrderParty): QuorumInput => {
   const isWorthMoney =

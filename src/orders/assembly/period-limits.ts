@@ -9,11 +9,17 @@ import type { OrderFacts, PartyPowers } from './facts.ts';
  * (Monday), month, quarter, half year and year in São Paulo.
  */
 export type LimitUse = {
-  /** The company whose record has the grant, which may be a holding or the head office of the order's party. */
+  /**
+   * The company that granted the signing power. It may be a holding company or the head office of the order's
+   * party.
+   */
   company: string;
   person: string;
   power: string;
-  /** The second power of orders in which one grant served both the borrower and a guarantor. */
+  /**
+   * The second signing power, for orders in which one grant was used to sign for both the borrower and a
+   * guarantor.
+   */
   otherPower: string | null;
   channel: string;
   product: string | null;
@@ -30,7 +36,10 @@ type Limitable = { reservations?: readonly Reservation[] | undefined };
 export const isLimited = ({ reservations }: Limitable): boolean =>
   reservations?.some(({ kind }) => kind === 'period_limit') ?? false;
 
-/** The companies whose records have these groups. A partner's and declared groups are the party's own. */
+/**
+ * Returns the companies that granted these signing groups. Groups that come from a partner or are declared in
+ * the request count as granted by the party itself.
+ */
 export const grantorsOf = (
   { grantors }: Pick<PartyPowers, 'grantors'>,
   party: OrderParty,
@@ -40,7 +49,10 @@ export const grantorsOf = (
     ? [party.document]
     : [...new Set(groups.map(({ id }) => grantors?.[id] ?? party.document))];
 
-/** A person with a limit per period, named as in `groups`, and the company that granted it. */
+/**
+ * A person with a period limit, and the company that granted it. `person` is the identifier that `groups`
+ * uses.
+ */
 type Limit = { company: string; person: string; groups: readonly Group[] };
 
 /** The limits per period that an order's parties have; nearly always none. */
@@ -67,7 +79,10 @@ export const groupsOf = (person: string, groups: readonly Group[]): Group[] =>
 export const limitedCompanies = (facts: OrderFacts): string[] =>
   [...new Set(limitsOf(facts).map(({ company }) => company))].sort();
 
-/** The people and everyone whose grant they act under: a sub-delegate's orders count against the delegator's limit. */
+/**
+ * Returns the people plus everyone who delegated signing power to them, directly or indirectly, because a
+ * delegate's orders count against the delegator's limit.
+ */
 export const withDelegators = (people: Iterable<string>, groups: readonly Group[]): Set<string> => {
   const members = groups.flatMap((group) => group.members);
   const charged = new Set(people);
@@ -76,8 +91,8 @@ export const withDelegators = (people: Iterable<string>, groups: readonly Group[
   return charged;
 };
 
-// An order decided before a limit was entered has no usage row, so its usage is derived from its signers.
-// Among such orders that are still open, older ones take priority.
+// An order decided before a limit was added has no usage row, so its usage is derived from its signers. Among
+// such orders that are still open, older ones have first claim on the limit.
 const usesSql = prepared(
   'limits.uses',
   `WITH anterior AS (
@@ -148,7 +163,8 @@ export const readUses = async (
   });
   if (users.length === 0) return [];
   const given = [limitedCompanies(facts), at, orderKey ?? null, signedAt ?? null, JSON.stringify(users)];
-  // A lost order has no participants, so after a rotation of the key only the earlier id leads to its person.
+  // An order lost in a database restore has usage rows but no participant rows. After the person id key is
+  // rotated, its usage can be matched only by the person's earlier id.
   const currentIds = limitsOf(facts).flatMap(({ person }) =>
     (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
   );
@@ -167,7 +183,7 @@ export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<
 const matches = (list: readonly string[] | undefined, value: string | null): boolean =>
   !list || list.length === 0 || (value !== null && list.includes(value));
 
-/** Fills in `usedCents` if the reservation is a period limit. */
+/** Fills in `usedCents` if this restriction on a signer (reservation) is a period limit. */
 export const withUse = (
   reservation: Reservation,
   { company, person }: Pick<LimitUse, 'company' | 'person'>,
@@ -185,6 +201,6 @@ export const withUse = (
         matches(products, use.product),
     )
     .reduce((sum, use) => sum + use[period], 0);
-  // A request may declare what was used elsewhere.
+  // A request may declare usage of the limit outside Lastro, so take the larger amount.
   return { ...reservation, usedCents: Math.max(usedCents, reservation.usedCents ?? 0) };
 };

@@ -6,7 +6,10 @@ import { type Relative, relativeDoubts, withRelative } from '../review/relatives
 import { applyResolutions } from '../review/resolution.ts';
 import { type InputFacts, inputBase } from './quorum-input.ts';
 
-/** Civil records by CPF, including spouses and assistants. null if the people system did not respond. */
+/**
+ * Civil records by CPF, including those of spouses and legal assistants. null if the bank's register of
+ * people did not respond.
+ */
 export type CivilRecords = ReadonlyMap<string, CivilRecord> | null;
 
 const doubt = (text: string): Reservation => ({ kind: 'other', text });
@@ -116,7 +119,10 @@ const rulesFor = (
   return birthdays && !emancipated && hasAssistants(person) ? [own, assisted] : [own];
 };
 
-/** Returns a reservation that blocks a person until they are old enough to sign, even with assistance. */
+/**
+ * Returns a restriction (reservation) that blocks a person until the earliest age at which they can sign,
+ * alone or with assistance.
+ */
 const tooYoung = (person: CivilRecord): Reservation[] => {
   if (!person.birthdays) return [];
   const { sixteenth, eighteenth } = person.birthdays;
@@ -150,8 +156,8 @@ const spouseOf = (
 };
 
 /**
- * Returns the doubts about a spouse or assistant. They need not be clients of the bank, so an unknown one
- * leads to a review instead of a refusal.
+ * Returns the doubts about a spouse or legal assistant that a reviewer must resolve. Such people need not be
+ * clients of the bank, so a missing civil record leads to a review instead of a refusal.
  */
 const helperDoubts = (person: CivilRecord | undefined): Reservation[] => {
   if (!person) return [doubt(relativeDoubts.unlisted)];

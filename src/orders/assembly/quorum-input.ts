@@ -41,7 +41,8 @@ export const partyName = (party: OrderParty): string =>
 
 /** Returns the engine input fields shared by all parties of an order. */
 export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFacts) => ({
-  // Declared rules (`signing`) are version 1 unless they say otherwise.
+  // Signing rules declared in the request (`signing`) use version 1 of the engine's contract unless they
+  // state another.
   ...(terms.consultsPowers || request.openAmount ? { version: 2 as const } : {}),
   at: at.toISOString(),
   act: {
@@ -56,9 +57,10 @@ export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFa
 });
 
 /**
- * Builds the engine input for a company. It includes every representative, with reservations and operator
- * facts, because `all` and `majority` count the registered members. `operators` is null if the registry was
- * needed and did not respond. `contacts` holds only those that arrived in time.
+ * Builds the quorum engine's input for a company. It includes every representative, with their restrictions
+ * (reservations) and channel access, because `all` and `majority` rules count the registered members.
+ * `operators` is null if the operator registry was needed and did not respond. `contacts` holds only the
+ * contacts that arrived in time.
  */
 export const companyInput = (
   order: InputFacts,
@@ -79,7 +81,8 @@ export const companyInput = (
     reservations.map((reservation) => {
       if (reservation.kind !== 'period_limit') return reservation;
       const held = through.filter(({ members }) => members.some((member) => member.person === person));
-      // A mandatory person's limit is on the person, who may have grants of several companies.
+      // A mandatory signer's limit is attached to the person rather than to a group, so take the highest
+      // usage among the companies that granted them power.
       return grantorsOf(powers, party, held).reduce<Reservation>(
         (limit, company) => withUse(limit, { company, person }, facts.uses),
         reservation,
@@ -130,7 +133,10 @@ export const companyInput = (
   return withPrecedence(reuseAnswers(reviewed, approvals, facts), powers.precedence);
 };
 
-/** Lets the explanation tell a revocation from the end of a term. */
+/**
+ * Returns when each representative's powers were revoked, so that the decision's explanation can tell a
+ * revocation from the end of a term of office.
+ */
 const revocationsOf = ({ representatives }: PartyPowers, idOf: PersonIds): QuorumInput['context'] => {
   const revoked = representatives.flatMap(({ document, revokedAt }) =>
     revokedAt ? [[idOf(document), revokedAt]] : [],
@@ -138,13 +144,16 @@ const revocationsOf = ({ representatives }: PartyPowers, idOf: PersonIds): Quoru
   return revoked.length > 0 ? { revocations: Object.fromEntries(revoked) } : {};
 };
 
-/** Returns reservations for a representative whose personal record shows death or incapacity. */
+/**
+ * Returns the restrictions (reservations) that send a representative to review if their personal record shows
+ * death or legal incapacity.
+ */
 const doubtsAbout = (
   contact: PersonContact | CivilRecord | undefined,
   { id, own, at }: { id: string; own: readonly BoundResolution[]; at: Date },
 ): Reservation[] => {
-  // If the people system did not respond in time, restore the doubts that a reviewer has resolved, so that
-  // those resolutions still apply.
+  // If the register of people did not respond in time, add back the doubts about death or incapacity that a
+  // reviewer has resolved, so that those resolutions still apply.
   if (!contact) return [deceased, incapable].filter((doubt) => isReviewed(own, id, doubt));
   const from = capableFrom(contact);
   const isIncapable = from === null || (from !== undefined && at.getTime() < Date.parse(from));
@@ -161,7 +170,10 @@ const capableFrom = (contact: PersonContact | CivilRecord): PersonContact['capab
   return (capacity ?? 'full') === 'full' ? birthdays?.[emancipated ? 'sixteenth' : 'eighteenth'] : null;
 };
 
-/** The source's facts. One that a rule names and the source does not list is not on record. */
+/**
+ * Returns the facts that come with a company's signing powers. A fact that a rule names but that is not among
+ * them is added as unknown (`holds: null`).
+ */
 const factsOf = ({ facts = [], rules }: PartyPowers): Fact[] => [
   ...facts,
   ...namesIn(rules, ['needs', 'unless'])

@@ -7,18 +7,21 @@ export type RecordedResolution = {
   party: number;
   person?: string;
   outcome?: string;
-  /** The wording of the reservation, rule or fact. Absent in reviews made by releases up to 0.2. */
+  /**
+   * The text of the signer restriction (reservation), rule or fact that was reviewed. Absent in reviews made
+   * by releases up to 0.2.
+   */
   text?: string;
 };
 
 /**
- * A review in the form that certificates bind by the SHA-256 of its canonical JSON. It is rebuilt from
+ * A review record. Quorum certificates contain the SHA-256 of its canonical JSON, and it is rebuilt from
  * `revisoes` on demand, so its fields must never change for a stored review.
  */
 export type ReviewRecord = {
   id: string;
   orderKey: string;
-  /** The subject of the reviewer's token. */
+  /** The reviewer's user id: the subject claim of their access token. */
   reviewer: string;
   reviewedAt: string;
   reason: string;
@@ -35,13 +38,13 @@ export const reviewRecordsSql = `to_json(ARRAY(
     'settlements', ARRAY(SELECT s - '{cpf,name,email,phone}'::text[] FROM jsonb_array_elements(r.acertos) s))
   FROM revisoes r WHERE r.envelope_id = e.envelope_id ORDER BY r.revisao_id))`;
 
-/** The reviews that settled something for a party. */
+/** Returns the reviews that answered at least one question about the given party of an order. */
 export const reviewsOfParty = (reviews: readonly ReviewRecord[], party: number): ReviewRecord[] =>
   reviews.filter(({ settlements }) => settlements.some((settlement) => settlement.party === party));
 
 export const reviewHash = (review: ReviewRecord): string => `sha256:${hash('sha256', canonicalJson(review))}`;
 
-/** The entries of a certificate's `evidence` that bind a party's reviews. */
+/** Returns the hashes of a party's reviews, as entries for the `evidence` list of its quorum certificate. */
 export const reviewEvidence = (
   reviews: readonly ReviewRecord[],
   party: number,

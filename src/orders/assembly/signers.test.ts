@@ -101,7 +101,8 @@ describe('signer selection', () => {
       expect(asked, cnpj).toEqual(expected);
       if (party.participants.some(({ enabled, signer }) => enabled && !signer)) withOthers++;
     }
-    // Without such companies, an implementation that asks every enabled person would also pass.
+    // The sandbox must include companies where someone may sign but is in no valid combination. Otherwise an
+    // implementation that asks everyone who may sign would also pass.
     expect(withOthers).toBeGreaterThan(5);
   }, 300_000);
 

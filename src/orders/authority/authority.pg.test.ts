@@ -50,7 +50,10 @@ const ask = (company: string, reais: number, signers: Signer[], usesStoredPowers
 
 const [ana, bia] = [cpfNumber(1), cpfNumber(2)];
 let companies = 0;
-/** Stores a company in which either of two directors signs, with changes to Ana's entry and to the record. */
+/**
+ * Stores a company in which either of two directors may sign. The arguments override fields of the director
+ * Ana and of the company's record.
+ */
 const companyWith = async (anaEntry: object, record: object = {}): Promise<string> => {
   const cnpj = cnpjNumber(++companies);
   const people = [

@@ -31,7 +31,7 @@ export type Signer = Pick<
   'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource' | 'claimedAt'
 >;
 
-/** `client` is the key under which the engine schedules the work. */
+/** `client` identifies the caller for scheduling on the quorum engine's threads. */
 export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
 
 /** Returns why a signature cannot be attributed to a person, or null if it can. */
@@ -228,7 +228,7 @@ export const checkAuthority = async (
     if (!decided) throw new Error('the engine rejected an input built from a stored mandate');
     return decided.output;
   };
-  // The ids never leave this function, so the installation's key is not needed.
+  // These opaque person ids never leave this function, so a random key can replace the installation's key.
   const idOf = personIds(randomBytes(32));
   const { doubt, ...outcome } = await judgeAll({ decide, idOf, question, known });
   const people = new Map(

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type CheckCode, type PdfCheck, statusOfCode } from '../../platform/signed-pdf/contract.ts';
 
-/** The result of the PDF check, without the comparison with a contract. */
+/** The result of verifying a PDF's signatures, without the comparison of the PDF with a contract file. */
 export type PdfVerdict = Omit<PdfCheck, 'original'>;
 
 const outcome = {

@@ -10,7 +10,7 @@ import type { Reading } from '../signing/powers.ts';
 export type KnownPowers = NonNullable<Awaited<ReturnType<typeof readPowersAsKnown>>>;
 export type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 
-/** The act that is asked about. */
+/** The act for which signing authority is checked: a company, a power and an amount. */
 export type AskedAct = { company: string; power: string; amountCents: number };
 
 /** A platform and product on which the act may have been signed. A PDF names neither. */
@@ -46,8 +46,8 @@ const withUnknownUse = <Holder extends Limitable>(holder: Holder): Holder => {
 };
 
 /**
- * Marks every holder of a period limit as uncertain. Acts signed outside orders are not recorded, so the
- * remaining limit is unknown.
+ * Marks everyone who has a spending limit per period as uncertain. Acts signed without a Lastro order are not
+ * recorded, so the remaining amount is unknown.
  */
 export const withPeriodLimitsInDoubt = (powers: CompanyPowers): CompanyPowers => ({
   ...powers,
@@ -55,7 +55,7 @@ export const withPeriodLimitsInDoubt = (powers: CompanyPowers): CompanyPowers =>
   groups: powers.groups.map((group) => ({ ...group, members: group.members.map(withUnknownUse) })),
 });
 
-/** The retention and notification terms play no part in a decision. */
+/** The retention and notification settings are omitted, because they do not affect a decision. */
 const terms = { consultsPowers: true, requiresRegistry: false } as OrderTerms;
 
 /** Decides an act at one instant as an order would, without any reviewer's answer. */

@@ -8,8 +8,9 @@ const isUndecidedSql = `status_envelope IN ('rascunho', 'em_processamento')`;
 const isOpenSql = `(${isUndecidedSql} OR ${isInStateSql('awaiting_signatures')})`;
 
 /**
- * The keys of the orders in which one of the documents `$1` takes part. An order that is still being assembled has no
- * stored parties, so its request is read: it may have asked its source just before the change.
+ * SQL for the keys of the orders that involve one of the CPFs or CNPJs in `$1`. An undecided order is
+ * included because it may have read the signing powers just before they changed. Its parties are not stored
+ * yet, so they are read from its request.
  */
 const takingPartSql = `
   SELECT o.envelope_id FROM unnest($1::text[]) AS d (documento), LATERAL (
@@ -38,14 +39,14 @@ const markSql = (orders: string): string => `
 const documentsPerBatch = 500;
 
 /**
- * Marks the orders that the oldest recorded changes affect, and removes those changes in the same transaction.
- * @returns whether more changes may be waiting
+ * Marks for a recheck the orders affected by the oldest queued mandate and partner changes, and removes those
+ * changes from the queue in the same transaction. @returns whether more changes may be waiting
  */
 export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
   if ((await db.query('SELECT FROM mudancas_a_propagar LIMIT 1')).rowCount === 0) return false;
   return transaction(db, async (tx) => {
-    // Serialise the batches: two that share orders could deadlock, and a caller must see the marks that another is
-    // writing.
+    // Process one batch at a time: two batches that share orders could deadlock, and a caller must see the
+    // recheck marks that a concurrent caller is writing.
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('affected orders', 0))");
     const { rows } = await tx.query<{ documento: string }>(
       `DELETE FROM mudancas_a_propagar WHERE sequencia = ANY (ARRAY(
@@ -63,7 +64,10 @@ export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
 
 const maxListed = 50;
 
-/** The open orders that a change to these companies and people would decide again. Those that the caller may not read are only counted. */
+/**
+ * Returns the open orders that would be decided again if these companies or people changed. Orders that the
+ * caller may not read are counted but not listed.
+ */
 export const openOrdersOf = async (
   db: Db,
   principal: Principal,

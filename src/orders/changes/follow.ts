@@ -24,9 +24,10 @@ const claimSql = `
     (SELECT decidido_em IS NOT NULL FROM envelopes e WHERE e.envelope_id = r.envelope_id) AS "isDecided"`;
 
 /**
- * Handles a change that affects an undecided order. Assembly decides it, ignoring evidence older than the
- * recheck mark. A waiting order is retried twice, because an attempt that began before the change can still
- * write its result and invalidate the first retry. Any other order keeps its mark until it is decided.
+ * Handles a mandate or partner change that affects an undecided order. The assembly job decides the order,
+ * ignoring evidence from before it was marked for a recheck. A waiting order is retried twice, because an
+ * attempt that began before the change can still write its result and invalidate the first retry. Any other
+ * order stays marked until it is decided.
  */
 const followUndecided = ({ db, jobs, clock }: FollowDeps, orderKey: string): Promise<void> =>
   transaction(db, async (tx) => {
@@ -77,8 +78,8 @@ export const followChanges = async (deps: FollowDeps): Promise<boolean> => {
 };
 
 /**
- * Processes changes until `close` is called. It polls, because the command line and triggers record changes
- * without the job system.
+ * Processes mandate and partner changes until `close` is called. It polls, because the command line and
+ * database triggers record changes without the job system.
  */
 export const watchChanges = (deps: FollowDeps): { close: () => Promise<void> } => {
   const stopping = new AbortController();

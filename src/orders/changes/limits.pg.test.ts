@@ -35,8 +35,8 @@ const withdraw = async (order: OrderView): Promise<void> => {
 const holdOf = async (order: OrderView) => (await desk.read(order)).signing?.hold?.reason ?? null;
 
 /**
- * Creates two orders and then gives A a limit. The first order uses it up, so A is no longer a signer of the
- * second.
+ * Creates two orders and then gives director A a period limit. The first order exhausts the limit, so A is no
+ * longer a signer of the second.
  */
 const withSecondOverLimit = async (others: object[], rules: object[] = anyOne) => {
   const company = await desk.company([a, ...others], rules);

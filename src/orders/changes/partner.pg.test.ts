@@ -18,8 +18,8 @@ import { expireOverdue } from '../signing/close.ts';
 import type { OrderView } from '../view/view.ts';
 
 /**
- * The mock partner's data by CNPJ: each attorney's last day, or null to simulate an outage. Any one attorney
- * can sign alone.
+ * The mock partner's data by CNPJ: the last day of each attorney's term, or null to simulate an outage. Any
+ * one attorney can sign alone.
  */
 const attorneys = new Map<string, Record<string, string | undefined> | null>();
 

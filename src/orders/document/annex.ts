@@ -41,7 +41,10 @@ const writeRecord = (sheet: Sheet, party: PartyView, index: number): void => {
   }
 };
 
-/** The technical record: keys, hashes, the engine's full explanation and the attachments. */
+/**
+ * Writes the PDF's technical annex: identifiers, hashes, the quorum engine's full explanation and the
+ * attachments.
+ */
 export const writeAnnex = (sheet: Sheet, order: OrderView, attachments: readonly Attachment[]): void => {
   sheet.text('H1', 'Anexo: registro técnico', { font: 'bold', size: 13 });
   sheet.text(

@@ -38,7 +38,8 @@ export const attachmentsOf = async (
     json(`revisao-${index + 1}.json`, `Revisão ${index + 1}`, review),
   );
   const proofs = parties.map((party, index) => {
-    // The order's own certificate has no suffix, for compatibility with earlier documents.
+    // The file name of the order's main certificate has no numeric suffix, for compatibility with earlier
+    // PDFs.
     const suffix = party.certificate === certificate ? '' : `-${index + 1}`;
     return {
       certificate: jws(

@@ -68,7 +68,7 @@ type PartyRow = {
   estavel: string | null;
 };
 
-/** Finds the current or superseded decision whose document has this code. */
+/** Finds the current or superseded decision whose PDF has this verification code. */
 const findDecision = async (db: Pool, orderKey: string, code: string) => {
   const { rows } = await db.query<PartyRow>(
     `SELECT decisao, max(decisao) OVER () AS ultima, veredito, certificado, saida::json->>'stableUntil' AS estavel FROM (

@@ -53,7 +53,10 @@ const check = (
   code = codeOf(certificate ?? ''),
 ) => desk.call('GET', `/v1/orders/${orderKey}/verification/${code}`, { as: null, headers: { accept } });
 
-/** The order's PDF with changed attachments, signed with the document certificate in `home`. */
+/**
+ * Rebuilds the order's PDF with modified attachments, and signs it with the document certificate in the
+ * directory `home`.
+ */
 const reissued = async (
   one: OrderView,
   home: string,
@@ -165,7 +168,7 @@ it('binds a review into the certificate, and names its reservation, reviewer and
     status: 'verified',
     document: { reviews: 1 },
   });
-  // Certificates already issued hash exactly these fields, so they must not change.
+  // Certificates already issued contain a hash of exactly these review fields, so the fields must not change.
   expect(Object.keys(JSON.parse(attachmentOf(issued, 'revisao-1.json') ?? ''))).toEqual(
     'document evidence id orderKey reason reviewedAt reviewer settlements'.split(' '),
   );

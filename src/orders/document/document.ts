@@ -49,7 +49,8 @@ const decisionDocument = async (deps: DocumentDeps, reader: Reader, orderKey: st
     order,
     bank: deps.bank,
     at,
-    // If the domains partner is unavailable, the document prints keys instead of names.
+    // If the partner that serves reference data is unavailable, the PDF shows the keys of platforms,
+    // signature methods and powers instead of their names.
     domains: domains?.value ?? { platforms: [], signatureMethods: [], powers: [] },
     area: areas[0]?.name ?? order.areaId,
     verification: { url: deps.publicUrl + verificationPath(orderKey, code), code },

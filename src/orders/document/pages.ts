@@ -22,7 +22,7 @@ export type DecisionDocument = {
   readonly domains: Pick<ReferenceData, 'platforms' | 'signatureMethods' | 'powers'>;
   readonly area: string;
   readonly bank: string;
-  /** The address of the public check, and its code. */
+  /** The URL of the public verification page, and the document's verification code. */
   readonly verification: { readonly url: string; readonly code: string };
   readonly attachments: readonly Attachment[];
   readonly at: Date;
@@ -32,7 +32,7 @@ const words = orderWordings['pt-BR'];
 const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const qrSide = 72;
 
-/** Limits that keep one party on one page. The annex lists the rest. */
+/** Maximum list lengths, so that one party fits on one page. The annex lists the remaining items. */
 const max = { combinations: 6, people: 8, remedies: 3 };
 
 const tones = {
@@ -264,8 +264,8 @@ const writeFirstPage = (document: PDFKit.PDFDocument, sheet: Sheet, content: Dec
 };
 
 /**
- * The decision of an order on A4: a page that renders its presentation, then the technical annex. Tagged for screen
- * readers, with its attachments and a place for the signature.
+ * Renders an order's decision as an A4 PDF: a summary page, then the technical annex. The PDF is tagged for
+ * screen readers, and includes the attachments and a signature placeholder.
  */
 export const decisionPages = (content: DecisionDocument): Promise<Buffer> => {
   const { order, bank, verification, attachments, at } = content;
@@ -282,7 +282,7 @@ export const decisionPages = (content: DecisionDocument): Promise<Buffer> => {
   });
   const sheet = openSheet(document);
   writeFirstPage(document, sheet, content);
-  // Clauses can be long, so they follow what must stay on the first page.
+  // The cited clauses can be long, so they come after the content that must stay on the first page.
   writeGrounds(sheet, order);
   document.addPage();
   writeAnnex(sheet, order, attachments);

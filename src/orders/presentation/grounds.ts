@@ -14,10 +14,16 @@ type Party = {
   people: readonly { id: string; document: string; name: string | null; signer: boolean }[];
 };
 
-/** A seat that somebody can fill under a rule. `group` is null for a mandatory person. */
+/**
+ * A signer position (seat) that a person can fill under a rule. `group` is null if the rule requires that
+ * specific person.
+ */
 type Seat = { rule: Rule; person: string; group: string | null };
 
-/** The seats of the people who are asked to sign, of the companies that they sign for, and of their delegators. */
+/**
+ * Returns the signer positions (seats) filled by the people asked to sign, by the companies that they sign
+ * for, and by their delegators.
+ */
 const seatsOf = ({ input, output, people }: Party): Seat[] => {
   const members = usableMembers(input, output, ['eligible']);
   const signers = new Set(people.filter(({ signer }) => signer).map(({ id }) => id));

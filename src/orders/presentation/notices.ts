@@ -8,7 +8,7 @@ import { orderWordings } from './wording.ts';
 const words = orderWordings['pt-BR'];
 const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 
-/** Further combinations are counted, not listed. */
+/** Maximum number of signer combinations listed in a notification. Any others are only counted. */
 const maxCombinations = 20;
 
 type PresentedParty = Pick<StoredParty, 'role' | 'name' | 'verdict'> & { presentation: Presentation };
@@ -69,7 +69,7 @@ const bodyOf = (
         ...(deadline ? [words.deadline(words.moment(deadline.toISOString()))] : []),
       ];
     case 'quorum_missing':
-      // A representative learns nothing about the other parties.
+      // Describe only the recipient's own parties, so that a representative learns nothing about the others.
       return own
         .filter(({ verdict }) => verdict !== 'quorum')
         .flatMap((party) => about(party, refusalLines(party)));
@@ -93,8 +93,8 @@ const subjects: Record<Notification['template'], string> = {
 };
 
 /**
- * The text of one notification, rendered from the presentation. It depends on the decision alone, because a retry must
- * send the same body under its idempotency key.
+ * Renders the text of one notification from the order's human-readable summary. The text depends only on the
+ * decision, because a retry must send the same body under its idempotency key.
  */
 export const noticeMessage = (
   subject: NoticeSubject,

@@ -217,8 +217,8 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
 };
 
 /**
- * Builds the human-readable state of an order. An ending, such as a cancellation, takes precedence over the
- * parties' verdicts.
+ * Builds the human-readable state of an order. If the order has ended, for example by cancellation, that
+ * takes precedence over the parties' verdicts.
  */
 export const presentOrder = (
   order: PresentedOrder,

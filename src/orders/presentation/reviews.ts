@@ -11,7 +11,10 @@ type Facts = {
   names: Readonly<Record<string, string>>;
 };
 
-/** One sentence for each doubt that a reviewer settled, in this order or an earlier one, and for each approval on record. */
+/**
+ * Returns one sentence for each review question answered in this order or an earlier one, and one for each
+ * recorded approval.
+ */
 export const reviewSentences = ({ party, input, reviews, names }: Facts, words: OrderWording): string[] => {
   const { review: say } = words;
   const nameOf = (id: string): string | undefined => (Object.hasOwn(names, id) ? names[id] : undefined);

@@ -43,7 +43,7 @@ type SourceWords = { locale: string; clause: string; of?: string; issued: string
 const sourceIn = (words: SourceWords) => {
   const { day } = formats(words.locale);
   return (clause: string | undefined, instrument: Instrument): string | null => {
-    // "Art. 12" and "Cláusula 7ª" need no label.
+    // A clause reference such as "Art. 12" or "Cláusula 7ª" already has a label, so none is prefixed.
     const number = clause && (/^(art|cl[aá]us|item|§)/i.test(clause) ? clause : `${words.clause} ${clause}`);
     if (!instrument) return number ?? null;
     const { kind, title, issued, registry } = instrument;

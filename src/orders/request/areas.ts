@@ -51,8 +51,8 @@ export const areaStandards = async (
 };
 
 /**
- * Keeps only keys that the area allows and that exist in the reference data, since any other would be
- * rejected.
+ * Keeps only the platforms, signature methods and powers that the area allows and that exist in the reference
+ * data, since an order with any other would be rejected.
  */
 const standardsOf = (area: AreaParameters, domains: ReferenceData): AreaStandards => {
   const { areaId, name, active, requesterTypes, amount, guarantors, maxRepresentatives, callbackAllowed } =

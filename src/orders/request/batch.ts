@@ -42,7 +42,8 @@ export const checkOrders = (
   });
 
 /**
- * Derives a row's idempotency key. Keys from the header cannot contain spaces, so it cannot collide with one.
+ * Derives a batch row's idempotency key. It contains a space, which the `Idempotency-Key` header does not
+ * allow, so it cannot collide with a client's key.
  */
 const keyOfRow = (key: string, row: number): string => `${key} ${row}`;
 
@@ -70,8 +71,8 @@ export const placeOrders = async (
       throw new Problem('validation-failed', 'Nothing was created; see violations.', {
         violations: violations.slice(0, maxViolations),
       });
-    // Bind the key to these rows, so that a retry with different rows is rejected instead of creating more
-    // orders.
+    // Tie the idempotency key to these rows, so that a retry with different rows is rejected instead of
+    // creating more orders.
     await storeResponse(deps.db, key, { status: 201, location: '', body: '' }, now);
   }
   return mapSettled([...orders.entries()], concurrency, async ([row, order]) => {

@@ -39,7 +39,8 @@ export const readStandards = async (
   ]).catch((error: unknown) => {
     throw partnerProblem(error);
   });
-  // Cached responses were already stored by the request that fetched them.
+  // Skip the upsert if both partner responses came from the cache: the request that fetched them already
+  // stored their names.
   if (parameters.value && !(parameters.fromCache && domains.fromCache))
     await upsertDimensions(db, parameters.value, domains.value);
   return { parameters, domains };
@@ -48,9 +49,9 @@ export const readStandards = async (
 const readInThread = openFairThreads<Uint8Array, ThreadResult>(new URL('./read-order.ts', import.meta.url));
 
 /**
- * Parses and validates in a thread the large body of a route with `parsesInThread`, for `checkOrder`. Any other body is
- * returned as it is.
- * @throws Problem as `readJsonBody`
+ * Parses and validates a large request body in a worker thread, for `checkOrder`. Only routes with
+ * `parsesInThread` leave a body unparsed; any other body is returned unchanged. @throws Problem as
+ * `readJsonBody` does
  */
 export const readLargeBody = async ({ principal }: Caller, body: unknown): Promise<unknown> => {
   if (!Buffer.isBuffer(body)) return body;
@@ -106,7 +107,7 @@ const powerTerms = (
   }),
 });
 
-/** Returns the order terms for a power and platform under the area's parameters. */
+/** Returns the area's parameters that apply to an order with the given power and platform. */
 export const termsOf = (
   request: Pick<OrderRequest, 'power' | 'platform'>,
   parameters: AreaParameters,

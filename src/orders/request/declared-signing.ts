@@ -37,7 +37,10 @@ const usesVersion2 = (value: unknown): boolean =>
   value !== null &&
   Object.entries(value).some(([name, member]) => version2Members.has(name) || usesVersion2(member));
 
-/** Version 1 refuses these members, so reading such rules as version 2 changes no earlier result. */
+/**
+ * Whether declared rules use quorum contract version 2. Version 1 rejects the fields in `version2Members`, so
+ * treating rules that have them as version 2 changes no earlier result.
+ */
 const isVersion2 = (signing: Signing | undefined): boolean => signing?.version === 2 || usesVersion2(signing);
 
 /**
@@ -140,7 +143,10 @@ const violationsOf = async (
   return [...strangers, ...refused];
 };
 
-/** Stand-ins for the decision's opaque ids, which must not appear in violations. */
+/**
+ * Returns a function that maps CPFs and CNPJs to placeholder ids. The real opaque person ids must not appear
+ * in validation errors.
+ */
 const placeholders = (): ((document: string) => string) => {
   const known = new Map<string, string>();
   return (document) => {

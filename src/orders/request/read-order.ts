@@ -10,7 +10,10 @@ export type ReadOrder = {
   declared: FieldViolation[];
   /** The pointers of the fields that have a violation in one of their members, such as `/guarantors`. */
   wrongInside: string[];
-  /** The number of violations beyond those that a response lists. Copying them all from a thread would block the API. */
+  /**
+   * The number of violations beyond `maxViolations`. They are only counted, because copying them all from the
+   * worker thread would block the API.
+   */
   omitted: number;
 };
 

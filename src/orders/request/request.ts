@@ -17,7 +17,10 @@ const cnpj = document.refine(isCnpj, {
   message: 'expected a CNPJ: 14 characters, valid check digits, upper case',
 });
 
-/** Rules, groups and facts name people by document, in fields that only the quorum engine knows. */
+/**
+ * Strips punctuation from every CPF and CNPJ in a value. Rules, groups and facts contain them in fields that
+ * only the quorum engine knows.
+ */
 const withPlainDocuments = <Value>(value: Value): Value =>
   JSON.parse(JSON.stringify(value), (_, member) =>
     typeof member === 'string' ? withoutPunctuation(member) : member,

@@ -8,7 +8,7 @@ import { checkStandards } from './standards.ts';
 const [ana, bia, stranger] = [cpfNumber(1), cpfNumber(2), cnpjNumber(2)];
 const person = { type: 'person', document: ana } as const;
 
-/** An area in which orders declare their signers. */
+/** A bank department (area) whose orders declare their own signers. */
 const area = {
   active: true,
   platforms: [] as string[],

@@ -95,8 +95,8 @@ const checkParties = (
 };
 
 /**
- * Checks that a request declares representatives and signing rules exactly when the area does not consult
- * powers for the act.
+ * Checks that a request declares representatives and signing rules if and only if its bank department (area)
+ * does not look up signing powers for the act.
  */
 const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refuse: Refuse): void => {
   const { power, requester, guarantors = [], representatives, signing } = request;

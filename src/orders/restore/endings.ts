@@ -7,7 +7,7 @@ import { endWithoutVerdict } from '../cancellation.ts';
 import { type CloseDeps, closeSigning, type Ending } from '../signing/close.ts';
 import { readSigning, withdrawalCauses } from '../signing/state.ts';
 
-/** The journal's entry for the end of an order. People are named by their opaque ids. */
+/** The recovery journal entry that records how an order ended. People are identified by their opaque ids. */
 export const endedEntry = z.object({
   order: z.string(),
   area: z.string(),
@@ -23,7 +23,10 @@ export const stateOf = ({ event }: Ended): string => (event === 'not_signed' ? '
 
 export type ReplayDeps = CloseDeps & { readonly idOf: PersonIds };
 
-/** Names the signers by the ids of the restored decision, which may have been made with another PERSON_ID_KEY. */
+/**
+ * Translates the signers' ids in a journal entry to those in the restored database, which may have been
+ * derived with another PERSON_ID_KEY.
+ */
 const withRestoredIds = async (tx: Tx, idOf: PersonIds, ended: Ended): Promise<Ended> => {
   if (ended.signatures.length === 0) return ended;
   const { rows } = await tx.query<{ id: string; document: string }>(
@@ -42,7 +45,10 @@ const withRestoredIds = async (tx: Tx, idOf: PersonIds, ended: Ended): Promise<E
   return { ...ended, signatures };
 };
 
-/** Stores the signatures again, for the signers whom the restored decision knows. */
+/**
+ * Reinserts the signatures in a journal entry, for the signers who are participants of the order in the
+ * restored database.
+ */
 const restoreSignatures = async (tx: Tx, { order, signatures, endedAt }: Ended): Promise<Ending> => {
   const { rows } = await tx.query<{ person: string; document: string; signedAt: Date }>(
     `INSERT INTO assinaturas (envelope_id, pessoa_id, assinada_em, documento, nome, informada_em)
@@ -70,9 +76,9 @@ const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
 };
 
 /**
- * Reapplies an order's ending and sends its message. An order that is undecided in the restored database is
- * cancelled, so that it is not offered for signing again. Returns the order's resulting state, or undefined
- * if it does not exist.
+ * Ends an order again as the recovery journal recorded, and sends the corresponding message. An order that is
+ * undecided in the restored database is cancelled, so that it is not offered for signing again. Returns the
+ * order's resulting state, or undefined if it does not exist.
  */
 export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undefined> =>
   transaction(deps.db, async (tx) => {

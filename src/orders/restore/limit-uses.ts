@@ -7,14 +7,18 @@ import { recordAudit } from '../../platform/security/audit.ts';
 
 const uses = z.array(z.record(z.string(), z.unknown()));
 
-/** The journal's entry with all rows of `usos_de_limite` that some orders had. */
+/**
+ * The recovery journal entry that holds all `usos_de_limite` (period limit usage) rows of a set of orders, by
+ * order key.
+ */
 export const usesEntry = z.object({ orders: z.record(z.string(), uses) });
 
 const batch = 1_000;
 
 /**
- * Restores each order's limit usage from the journal, after the endings have been reapplied. An order that awaits
- * signatures also keeps the usage of its restored decision, and an undecided one is charged when it is decided.
+ * Restores each order's period limit usage from the recovery journal. Call it after the orders that had ended
+ * have been ended again. An order that awaits signatures also keeps the usage in the restored database, and
+ * an undecided order is charged when it is decided.
  */
 export const restoreUses = async (
   db: Pool,
@@ -47,8 +51,8 @@ export const restoreUses = async (
 };
 
 /**
- * Releases the limits that lost orders still use, all or none.
- * @throws ExpectedError for a key that is not such an order
+ * Releases, in one transaction, the period limit usage of orders that were lost in a database restore.
+ * @throws ExpectedError if a key is not that of a lost order with such usage
  */
 export const releaseLostUses = (
   db: Pool,

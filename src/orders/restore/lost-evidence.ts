@@ -22,7 +22,10 @@ const signaturesSql = `
     SELECT FROM assinaturas a WHERE (a.envelope_id, a.pessoa_id, a.assinada_em) = (e.envelope_id, person, "signedAt"))
   GROUP BY envelope_id, area_id`;
 
-/** Lists the files that existing orders have lost, and the open orders that have lost signatures. */
+/**
+ * Lists what a database restore has lost from orders that still exist: their files, and the signatures of
+ * open orders.
+ */
 export const listLostEvidence = async (db: Db, backlog: Backlog): Promise<Undone[]> => {
   const papers = await db.query<Lost & { sha256: string }>(papersSql, [
     JSON.stringify(entriesOf(backlog, 'desk.paper', paperEntry)),

@@ -5,7 +5,7 @@ import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './en
 import { restoreUses, usesEntry } from './limit-uses.ts';
 import { listLostEvidence } from './lost-evidence.ts';
 
-/** The areas of new orders, by their keys. */
+/** The recovery journal entry for newly placed orders: the area id of each, by order key. */
 const placedEntry = z.object({ orders: z.record(z.string(), z.string()) });
 
 const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
@@ -22,7 +22,8 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
  */
 export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const undone: Undone[] = [];
-  // Keep each order's first ending. Any later one was written by, or before, a previous reconciliation.
+  // If the journal records several endings for an order, keep the first. Any later ending was written during
+  // or before a previous reconciliation.
   const endings = new Map(
     entriesOf(backlog, 'desk.ended', endedEntry)
       .toReversed()

@@ -2,7 +2,10 @@ import { hash } from 'node:crypto';
 import type { Fact, Membership, Rule } from '../../quorum/contract.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 
-/** Hashes the subject that a reviewer saw. An answer applies only while its subject has this hash. */
+/**
+ * Hashes the item under review (such as a rule or fact) as the reviewer saw it. An answer applies only while
+ * the item still has this hash.
+ */
 export const hashOf = (subject: object): string => hash('sha256', canonicalJson(subject));
 
 export const aboutFact = ({ id, text }: Fact): string => hashOf({ id, text: text ?? null });
@@ -11,11 +14,14 @@ export const aboutTerm = (group: string, { person, to, extension }: Membership):
   hashOf({ group, person, to: to ?? null, until: extension?.to ?? null });
 
 /**
- * Hashes a rule. The version belongs to the whole mandate, so it is included only for a rule without text.
+ * Hashes a rule. Its `version` is that of the whole mandate, so it is included only if the rule has no text.
  */
 export const aboutRule = (rule: Rule): string => hashOf(rule.text ? { ...rule, version: null } : rule);
 
-/** The hashes by which answers may refer to a rule. Release 0.3 included its version, and earlier ones also left out its text. */
+/**
+ * Returns every hash by which a stored review answer may refer to a rule. Release 0.3 hashed the rule with
+ * its `version`; earlier releases hashed it with its `version` but without its `text`.
+ */
 export const hashesOfRule = (rule: Rule): string[] => {
   const { text: _, ...withoutText } = rule;
   return [aboutRule(rule), hashOf(rule), hashOf(withoutText)];

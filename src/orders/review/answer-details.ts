@@ -6,7 +6,7 @@ import { maskEmail } from '../../shared/mask.ts';
 import { type StoredParty, storedPartiesSql } from '../view/stored-parties.ts';
 import { alternativeSchema, type Resolution } from './review.ts';
 
-/** Whom a kept answer is about, and who may sign under it. People and groups are given by name. */
+/** Whom a stored review answer concerns, and who may sign under it. People and groups are given by name. */
 export const answerDetailsSchema = z.object({
   person: z.string().nullable().describe('Whose reservation or term was answered.'),
   group: z.string().nullable(),
@@ -44,7 +44,10 @@ const detailsOf = (
   };
 };
 
-/** Replaces the stored form of each answer with its details, named as in the reviewed order. */
+/**
+ * Replaces each stored review answer with its readable details, using the names of people and groups from the
+ * reviewed order.
+ */
 export const withAnswerDetails = async (db: Db, ceilings: readonly OpenCeiling[]) => {
   const { rows } = await db.query<{ orderKey: string; parties: StoredParty[] }>(
     `SELECT envelope_id AS "orderKey", coalesce(e.decisao_suspensa, ${storedPartiesSql}) AS parties

@@ -13,7 +13,7 @@ import type { reviewQuestions } from './questions.ts';
 
 type Questions = Awaited<ReturnType<typeof reviewQuestions>>;
 
-// As under `lastro up`: stored records first, then the sandbox.
+// As with `lastro up`, stored mandates are consulted first, then the sandbox partners.
 let desk: MandatesDesk;
 let reviewer: string;
 beforeAll(async () => {

@@ -8,7 +8,10 @@ import { applyResolutions, type BoundResolution } from './resolution.ts';
 
 type Order = { request: Act; at: Date };
 
-/** Whether an order is within an approval's term, ceiling and subject. */
+/**
+ * Whether an approval covers an order: its validity period, powers, maximum amount, contract and area must
+ * all match.
+ */
 export const covers = (terms: ApprovalTerms, { request, at }: Order): boolean => {
   const { powers, maxCents, contractId, areaId, from, to } = terms;
   const amount = request.openAmount ? Number.POSITIVE_INFINITY : request.amountCents;
@@ -16,8 +19,8 @@ export const covers = (terms: ApprovalTerms, { request, at }: Order): boolean =>
     (from === null || Date.parse(from) <= at.getTime()) &&
     (to === null || at.getTime() < Date.parse(to)) &&
     (powers === null || powers.includes(request.power)) &&
-    // An order without an amount cannot be shown to be within a ceiling. The exception is a ceiling of 0,
-    // which comes from reviewing such an order.
+    // An order without an amount cannot be shown to be within `maxCents`. The exception is `maxCents` = 0,
+    // the value stored when the reviewed order itself had no amount.
     (maxCents === null || (amount === null ? maxCents === 0 : amount <= maxCents)) &&
     (contractId === null || contractId === request.contractId) &&
     (areaId === null || areaId === request.areaId)
@@ -29,8 +32,8 @@ type KeptAnswer = Extract<Approval, { settlement: unknown }>;
 const isKeptAnswer = (approval: Approval): approval is KeptAnswer => 'settlement' in approval;
 
 /**
- * Returns comparable keys for a stored answer's question and content. The reservation index is left out,
- * because it may differ between orders.
+ * Returns comparable keys for a stored review answer and for the question that it answers. The index of the
+ * signer restriction (`reservation`) is left out, because it may differ between orders.
  */
 const contentOf = ({ settlement, areaId, powers }: KeptAnswer): { question: string; answer: string } => {
   const { about, person, group, outcome, alternatives, cpf } = settlement as Record<string, unknown>;
@@ -41,9 +44,9 @@ const contentOf = ({ settlement, areaId, powers }: KeptAnswer): { question: stri
 };
 
 /**
- * Filters a party's stored approvals (newest first) to those that an order may use. A stored answer is
- * dropped if a newer one contradicts it, regardless of ceilings. An order cannot rely on an answer that its
- * creator gave, or on a ceiling that its creator approved.
+ * Filters a party's stored approvals (newest first) to those that an order may use. A stored review answer is
+ * dropped if a newer answer contradicts it, whatever their amount limits. An order cannot rely on an answer
+ * that its creator gave, or on an amount limit that its creator approved.
  */
 export const approvalsFor = (
   { createdBy, request }: { createdBy: string; request: Pick<Act, 'contractId'> },
@@ -62,7 +65,10 @@ export const approvalsFor = (
   });
 };
 
-/** The approvals that decided an input, as recorded in its `context.approvals`. The certificate binds them. */
+/**
+ * Returns the approvals applied to a quorum engine input, as recorded in its `context.approvals`. The quorum
+ * certificate covers them.
+ */
 export const approvalsUsed = ({ context }: Pick<QuorumInput, 'context'>): Approval[] =>
   Array.isArray(context?.approvals) ? (context.approvals as Approval[]) : [];
 
@@ -72,11 +78,11 @@ const recorded = (input: QuorumInput, approval: Approval): QuorumInput => ({
 });
 
 /**
- * Records that a stored answer was used. Its expiry is added to the input as a fact, so that `stableUntil`
- * cannot exceed it.
+ * Records in the engine input that a stored review answer was used. The answer's expiry is added as a fact,
+ * so that the decision's `stableUntil` cannot be later.
  */
 export const withApprovalUsed = (input: QuorumInput, approval: Approval): QuorumInput => {
-  // The input is handed to third parties and must not name a relative.
+  // The engine input is given to third parties, so it must not identify a spouse or other relative.
   const shown =
     'settlement' in approval ? { ...approval, settlement: withoutContact(approval.settlement) } : approval;
   const term = { id: approval.id, holds: true, to: approval.to };
@@ -88,11 +94,17 @@ const withoutContact = (settlement: unknown): unknown => {
   return rest;
 };
 
-/** A missing or open amount may be within a refusal's ceiling, so the refusal applies. */
+/**
+ * Ignores the amount limit of a recorded refusal if the order's amount is missing or open: the amount may be
+ * within that limit, so the refusal applies.
+ */
 const termsFor = (entry: ApprovalTerms & { holds: boolean }, { request }: Order): ApprovalTerms =>
   !entry.holds && request.amountCents === null ? { ...entry, maxCents: null } : entry;
 
-/** Answers open facts with the approvals that cover the order. A refusal prevails over an approval. */
+/**
+ * Fills in the unknown facts of an engine input from the approvals that cover the order. A refusal prevails
+ * over an approval.
+ */
 export const withApprovedFacts = (
   input: QuorumInput,
   approvals: readonly Approval[],
@@ -119,13 +131,16 @@ export const storedAnswers = (
   order: Order,
 ): { approval: Approval; settlement: BoundResolution }[] =>
   approvals.flatMap((approval) =>
-    // The cast is safe: `reviewOrder` validated and bound the settlement before storing it.
+    // The cast is safe: `reviewOrder` validated the answer and made it a `BoundResolution` before storing it.
     'settlement' in approval && covers(approval, order)
       ? [{ approval, settlement: approval.settlement as BoundResolution }]
       : [],
   );
 
-/** Applies kept answers to what is still in doubt. Version 1 cannot carry an approval's term, so it reuses none. */
+/**
+ * Applies stored review answers to the questions that are still open. An input in quorum contract version 1
+ * cannot express an answer's expiry, so it is returned unchanged.
+ */
 export const reuseAnswers = (
   input: QuorumInput,
   approvals: readonly Approval[],

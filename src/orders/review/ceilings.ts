@@ -43,8 +43,8 @@ const ceilingSchema = z
 const exampleId = 'rev_01KAPZ3V9W7H2M5T8QXR4C6DNE';
 
 /**
- * Registers the routes by which a second person approves a stored answer's ceiling that exceeds the reviewed
- * amount.
+ * Registers the routes by which a second person approves the amount limit of a stored review answer, if that
+ * limit exceeds the reviewed order's amount.
  */
 export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>): void => {
   app.get(

@@ -5,8 +5,8 @@ import type { OrderView } from '../view/schema.ts';
 type Doubt = OrderView['parties'][number]['doubts'][number];
 
 /**
- * Lists the doubts in the form that `checkResolutions` accepts: people's free-text reservations, and the unread rules
- * that apply to the party's act.
+ * Lists what a reviewer must resolve, in the format that `checkResolutions` accepts: free-text restrictions
+ * on people (reservations), and the unreviewed free-text rules that apply to the party's act.
  */
 export const doubtsOf = (input: QuorumInput, output: QuorumOutput): Doubt[] => {
   if (output.verdict !== 'undetermined') return [];

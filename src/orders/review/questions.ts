@@ -76,8 +76,8 @@ type Question = z.output<typeof questionSchema>;
 type Party = OrderView['parties'][number];
 
 /**
- * A question without its earlier answer. `about` is the hash of its subject, and `formerly` lists hashes that
- * earlier releases used.
+ * A review question, without any earlier answer to it. `about` is the hash of the item in question, and
+ * `formerly` lists the hashes that earlier releases used for that item.
  */
 type Open = Question extends infer One
   ? One extends Question
@@ -160,7 +160,8 @@ const allQuestions = ({ decision, people, type }: Party, input: QuorumInput): Op
 const openQuestions = (party: Party, input: QuorumInput): Open[] => {
   if (party.decision.verdict !== 'undetermined') return [];
   const all = allQuestions(party, input);
-  // A person's spouse and assistants are added by the answers, and an incomplete source hides what matters.
+  // Ask every question if relevance cannot be determined: a natural person's spouse and legal assistants
+  // enter the input only through the answers, and data that was unavailable could make any question relevant.
   if (party.type === 'person' || input.unavailable?.length) return all;
   const matters = relevanceOf(input, party.decision);
   return all.filter((question) => {

@@ -3,7 +3,10 @@ import type { Reservation } from '../../quorum/contract.ts';
 import { hashOf } from './about.ts';
 import type { Resolution } from './review.ts';
 
-/** Doubts about a spouse or an assistant. Stored reviews refer to these texts by hash, so they must not change. */
+/**
+ * The texts of review questions about a spouse or a legal assistant (parent, guardian or curator). Stored
+ * reviews refer to these texts by hash, so they must not change.
+ */
 export const relativeDoubts = {
   maritalStatus: 'Estado civil não informado: a fiança de pessoa casada exige o cônjuge.',
   spouse: 'Pessoa casada, cônjuge não informado: a fiança exige o cônjuge.',
@@ -12,23 +15,24 @@ export const relativeDoubts = {
 
 type RelativeDoubt = keyof typeof relativeDoubts;
 
-/** Which doubt about a relative a reservation is, if any. */
+/** Returns the key in `relativeDoubts` whose text matches a free-text restriction (reservation), if any. */
 export const relativeDoubtOf = (reservation: Reservation): RelativeDoubt | undefined =>
   (Object.keys(relativeDoubts) as RelativeDoubt[]).find(
     (doubt) => reservation.kind === 'other' && reservation.text === relativeDoubts[doubt],
   );
 
-/** A spouse or assistant as a reviewer named them. */
+/** A spouse or legal assistant (parent, guardian or curator), as entered by a reviewer. */
 export type Relative = { name: string; email: string; phone: string | null };
 
 type Records = ReadonlyMap<string, CivilRecord>;
 
-// By naming the person, the reviewer vouches that they are of age.
+// Placeholder birthdays of an adult: a reviewer who names a relative vouches that the relative is of age.
 const ofAge = { sixteenth: '1900-01-01T00:00:00Z', eighteenth: '1900-01-01T00:00:00Z' };
 
 /**
- * The civil records with the relative that a settlement names. Undefined if it names none, or if the source no longer
- * lacks that information. The source's own record of the relative is never replaced.
+ * Adds the relative named in a review answer to the civil records. Returns undefined if the answer names no
+ * relative, or if the people system now has that information. That system's own record of the relative is
+ * never replaced.
  */
 export const withRelative = (
   records: Records,

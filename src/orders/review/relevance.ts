@@ -25,7 +25,10 @@ const isUsable = (
     memberships.find((one) => one.group === group && one.person === person)?.status ?? 'eligible',
   );
 
-/** Returns a function that lists the people of a group whose own status and membership are among `statuses`. */
+/**
+ * Returns a function that lists the members of a group whose personal status and membership status are both
+ * in `statuses`.
+ */
 export const usableMembers =
   (input: QuorumInput, output: QuorumOutput, statuses: Statuses) =>
   (group: string): string[] =>
@@ -62,7 +65,10 @@ export const liveAlternatives = (
 
 /** Predicates for whether the answer to a review question can change who may sign for a party. */
 export type Relevance = {
-  /** Whether a person's reservation is relevant or, if `group` is given, a reservation on that membership. */
+  /**
+   * Whether a restriction on a person is relevant. With `group`, the restriction is on the person's
+   * membership of that group.
+   */
   reservation: (person: string, group?: string) => boolean;
   term: (person: string, group: string) => boolean;
   fact: (fact: string) => boolean;
@@ -90,8 +96,8 @@ export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance
       requires: input.groups.map(({ id }) => ({ group: id, min: 'all' })),
     },
   ];
-  // Start with the party itself (`undefined`). Each company that can fill a seat is added during the loop, so
-  // its rules are visited too.
+  // Start with the party itself (`undefined`). Each company that can sign as a representative is added during
+  // the loop, so its rules are visited too.
   for (const party of people)
     for (const rule of applicable.filter((one) => one.for === party)) {
       rules.add(rule.id);
@@ -114,7 +120,8 @@ export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance
     return new Set(found.keys());
   };
   const usable = delegators(seats.values());
-  // "All" and "majority" also count those who are blocked, so the end of their term changes the number.
+  // Rules that require "all" or a "majority" of a group also count its blocked members, so the end of a
+  // blocked member's term changes the number of signatures required.
   const registered = delegators(
     input.groups.flatMap(({ id, members }) =>
       counted.has(id) ? members.map(({ person }) => ({ group: id, person })) : [],

@@ -8,16 +8,16 @@ import { relativeDoubtOf } from './relatives.ts';
 import type { Resolution } from './review.ts';
 
 /**
- * A resolution with the hash of what the reviewer saw. The source is queried again before the order is decided, and
- * anything that has changed since is in doubt again.
+ * A reviewer's answer with the hash of the item that the reviewer saw. Signing powers are read again before
+ * the order is decided, and any item that has changed since needs a new review.
  */
 export type BoundResolution = Resolution & {
   about: string;
-  /** The wording of the reservation, rule or fact, if it has one. */
+  /** The text of the signer restriction (reservation), rule or fact that was reviewed, if it has any. */
   text?: string | undefined;
 };
 
-/** Whether a reviewer has settled this reservation of a person. */
+/** Whether a reviewer has answered the question about this restriction (reservation) on a person. */
 export const isReviewed = (
   settlements: readonly BoundResolution[],
   person: string,
@@ -30,7 +30,10 @@ export const isReviewed = (
       settlement.about === hashOf(reservation),
   );
 
-/** Whether every group and person that a reviewer's reading of a rule names is still there. If not, the rule is unread again. */
+/**
+ * Whether all groups and people named in a reviewer's interpretation of a rule still exist in the engine
+ * input. If not, the rule counts as unreviewed again.
+ */
 export const namesOnlyKnown = ({ groups, people }: QuorumInput, settlement: BoundResolution): boolean => {
   if (settlement.kind !== 'rule') return true;
   const { alternatives = [] } = settlement;
@@ -112,8 +115,8 @@ const settledTerm = (
 };
 
 /**
- * Replaces a free-text reservation according to its review: a suspension if it applies, and no restriction
- * otherwise.
+ * Replaces a free-text restriction on a signer (reservation) according to its review: with a suspension if it
+ * applies, and otherwise with one that restricts nothing.
  */
 const settledReservation = (
   { text: _, kind: __, ...scope }: Extract<Reservation, { kind: 'other' }>,
@@ -121,8 +124,9 @@ const settledReservation = (
   { openAmount }: QuorumInput['act'],
 ): Reservation => {
   if (outcome === 'applies') return { ...scope, kind: 'suspended' };
-  // Later reservations must keep their indexes from the partner's response, so one that does not apply is not
-  // removed. It becomes the highest limit or, since an open amount exceeds every limit, a term without dates.
+  // A restriction that does not apply is neutralised instead of removed, because later ones must keep their
+  // indexes from the partner's response. It becomes the highest possible amount limit or, since an open
+  // amount exceeds every limit, a validity period without dates.
   return openAmount
     ? { ...scope, kind: 'validity' }
     : { ...scope, kind: 'value_limit', maxCents: Number.MAX_SAFE_INTEGER };
@@ -143,9 +147,9 @@ const settledRule = (rule: Rule, settlements: readonly BoundResolution[]): Rule[
 };
 
 /**
- * Validates a review against the last decision. Each resolution must name, once, something that the decision left open,
- * and a rule that the reviewer transcribed must be one that the engine can decide by. `inputs` are the parties' inputs.
- * `bound` is valid only if there is no violation.
+ * Validates a review against the order's last decision. Each answer must address a distinct question that the
+ * decision left open, and a rule that the reviewer transcribed must be valid for the quorum engine. `inputs`
+ * are the parties' engine inputs. The returned `bound` is valid only if there are no violations.
  */
 export const checkResolutions = (
   order: OrderView,
@@ -218,7 +222,10 @@ export const evaluatedMembership = (input: QuorumInput, owner: Owner): Membershi
     .toSorted((one, other) => instant(one.from, 0) - instant(other.from, 0))
     .at(-1);
 
-/** A reservation of a person or, with `group`, of that membership. */
+/**
+ * Returns the restriction (reservation) at `index` on a person or, with `group`, on the person's membership
+ * of that group.
+ */
 export const reservationAt = (input: QuorumInput, owner: Owner, index: number): Reservation | undefined =>
   (owner.group === undefined
     ? input.people.find(({ id }) => id === owner.person)
@@ -282,7 +289,7 @@ const bindRule = (
   };
 };
 
-/** Identifies the doubt that a settlement answers, within its party. */
+/** Identifies the review question that an answer addresses, within one party of the order. */
 export const doubtKey = (settlement: Resolution): string => {
   switch (settlement.kind) {
     case 'rule':

@@ -32,8 +32,8 @@ export const getOrderAwaitingReview = async (
 };
 
 /**
- * Binds resolutions to their subjects.
- * @throws Problem `conflict` if the questions are not those of `digest`; `validation-failed` if a resolution names nothing that is in doubt
+ * Attaches to each review answer the hash of the item that it answers. @throws Problem `conflict` if the
+ * order's questions no longer match `digest`; `validation-failed` if an answer matches no open question
  */
 export const bindResolutions = async (
   { db }: Pick<OrdersDeps, 'db'>,
@@ -119,7 +119,8 @@ export const reviewOrder = async (
     });
     if (attempt === null) throw new Problem('conflict', 'The order is no longer awaiting review.');
     if (document) await tx.query('UPDATE revisoes SET documento = $2 WHERE revisao_id = $1', [id, document]);
-    // A guarantor is asked about its own power, which may differ from the order's.
+    // Store each answer under its party's own power, because the power that a guarantor needs may differ from
+    // the order's.
     const answers = settlements.map((settlement) => ({
       party: order.parties[settlement.party]?.document ?? '',
       power: inputs[settlement.party]?.act.power ?? order.power,

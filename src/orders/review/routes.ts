@@ -40,7 +40,10 @@ const questionsExample = {
   documents: [{ party: 0, document: documentExample }],
 };
 
-/** HTTP routes for a review's questions, documents and ceilings. */
+/**
+ * HTTP routes for a review's questions and supporting documents, and for approving the amount limits of
+ * stored answers.
+ */
 export const reviewRoutes =
   (deps: DecidingDeps & { store: Store }): Routes =>
   (app) => {

@@ -7,7 +7,10 @@ import type { CellProblem, SheetRow } from './schema.ts';
 /** A cell's text for a form field, and the problem that makes it unusable, if any. */
 export type ReadCell = { readonly text: string; readonly problem?: CellProblem };
 
-/** The cell's text, with a problem if the spreadsheet has already lost its value. */
+/**
+ * Returns a cell's text, with a `problem` if the cell holds an error or a number that the spreadsheet has
+ * shortened.
+ */
 export const plainCell = (cell: Cell | undefined): ReadCell => {
   const text = cellText(cell).trim().slice(0, 500);
   if (typeof cell === 'object' && cell?.kind === 'error') return { text: '', problem: 'cell-error' };
@@ -15,8 +18,8 @@ export const plainCell = (cell: Cell | undefined): ReadCell => {
 };
 
 /**
- * Reads a CPF or CNPJ cell. `kind` comes from the column title. Without it, the check digits decide, if they
- * match only one kind.
+ * Reads a CPF or CNPJ cell. `kind` comes from the column title. Without it, the check digits determine the
+ * type, provided that they are valid for only one of CPF and CNPJ.
  */
 export const documentCell = (
   cell: Cell | undefined,
@@ -33,8 +36,8 @@ export const documentCell = (
 };
 
 /**
- * Detects a column's decimal mark. Defaults to a comma, as in Brazil, unless the column's values or a comma
- * separator imply a dot.
+ * Detects a column's decimal separator. Defaults to a comma, as in Brazil, unless the column's values or a
+ * comma-delimited file imply a dot.
  */
 export const decimalMarkOf = (
   cells: readonly (Cell | undefined)[],

@@ -12,7 +12,9 @@ export const noColumns: SheetColumns = {
   act: null,
 };
 
-/** Words that do not change what a title means: "Nº do CNPJ da empresa" is as good as "CNPJ". */
+/**
+ * Words that do not change the meaning of a column title: "Nº do CNPJ da empresa" is equivalent to "CNPJ".
+ */
 const fillers =
   /^(d[aeo]|e|ou|em|n[or]?|num|numero|cod|codigo|id|reais|total|ordem|operacao|empresa|cliente|requisitante)$/;
 const amountWords = /^(valor|vlr?|montante)$/;

@@ -99,7 +99,10 @@ const read = async ({
   };
 };
 
-/** The orders in a spreadsheet, as rows of the portal's form, with everything that was assumed. Nothing is stored. */
+/**
+ * Parses the orders in a spreadsheet into rows for the portal's form, and reports what it inferred, such as
+ * the sheet, encoding and columns. Nothing is stored.
+ */
 export const readOrderSheet = (request: SheetRequest): Promise<OrderSheet> =>
   read(request).catch((error: unknown) => {
     if (!(error instanceof FileError)) throw error;

@@ -14,8 +14,9 @@ export const usesElsewhere = async (
 };
 
 /**
- * Whether signatures may have been given for another act: another order has one of them, or one is undated. It locks
- * them until the commit, so that only one of two simultaneous uses is the first.
+ * Whether any of these signatures may have been given for another act, because another order has it or it is
+ * undated. Locks the signatures until the commit, so that only one of two orders that receive them
+ * concurrently counts as the first.
  */
 export const mayBeReused = async (
   tx: Tx,

@@ -25,7 +25,10 @@ const isValid = ({ status }: CheckedSignature): boolean => status === 'valid';
 const isWithdrawn = ({ code, revokedAt, certificate }: CheckedSignature, now: Date): boolean =>
   revokedAt !== undefined || (code === 'untrusted' && Date.parse(certificate?.expiresAt ?? '') > +now);
 
-/** Applies the revocations that stored verdicts record, since the CRL that showed them may be missing today. */
+/**
+ * Applies the certificate revocations recorded in earlier PDF verification results, since the CRL that listed
+ * them may no longer be available.
+ */
 export const withKnownRevocations = async (db: Db, check: PdfVerdict): Promise<PdfVerdict> => {
   const certificates = check.signatures
     .filter(isValid)
@@ -98,8 +101,8 @@ export const dropRevoked = async (
     isChanged = true;
   }
   if (!isChanged) return false;
-  // Clear the stored result here, because the signature check writes nothing for an order with no signatures
-  // left.
+  // Clear the stored result of the signature check here, because that check writes nothing for an order with
+  // no signatures left.
   await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
   await scheduleSignatureCheck(tx, orderKey);
   return true;

@@ -5,7 +5,7 @@ import { rejectionReasons } from '../signing/sufficiency.ts';
 import { orderExample } from '../view/examples.ts';
 import { orderSchema } from '../view/schema.ts';
 
-/** Why a signature of a PDF was not reported to the order. */
+/** Why a signature in an uploaded PDF was not recorded as a signature of the order. */
 export const omissions = [
   'not_valid',
   'company_certificate',

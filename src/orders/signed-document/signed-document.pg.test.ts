@@ -25,7 +25,10 @@ beforeEach(({ task }) => {
   contract = contractPdf([`CONTRATO ${task.id}`]);
   named = { sha256: hash('sha256', contract), length: contract.length };
 });
-/** Signs as another tool would, so that the bytes differ from those of a signature in the same second. */
+/**
+ * Signing options with a different `subFilter`, so that two signatures by one person in the same second have
+ * different bytes.
+ */
 const otherTool = { subFilter: 'adbe.pkcs7.detached' };
 const signedByBoth = (pdf: Buffer): Buffer => signPdf(signPdf(pdf, ana), bia);
 
@@ -177,7 +180,7 @@ describe('a signed PDF', () => {
   it('a signature needs a review if its signer lost the power after a claimed time, but not after a trusted timestamp', async () => {
     const cnpj = await storeCompany(cnpjNumber(++companies));
     const [claimed, stamped] = [await newOrder(undefined, cnpj), await newOrder(undefined, cnpj)];
-    // Signing times have whole seconds, and must follow the decisions.
+    // Wait a second, because signing times are in whole seconds and must be later than the orders' decisions.
     await new Promise((resolve) => setTimeout(resolve, 1_000));
     const timestamp = { by: authority.tsa, at: new Date() };
     const withTimestamps = signPdf(signPdf(contract, ana, { timestamp }), bia, { timestamp });

@@ -31,7 +31,10 @@ const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Pr
   return order;
 };
 
-/** Reports the signatures of a stored PDF that belongs to the order. Returns whether they must be checked. */
+/**
+ * Records the signatures in a stored PDF as signatures of the order, if the PDF is known to be the order's
+ * contract. Returns whether they must be checked.
+ */
 const reportStored = async (
   deps: CertifyingDeps,
   tx: Tx,

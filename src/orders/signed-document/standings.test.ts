@@ -7,7 +7,8 @@ const time = (clock: string): string => `2026-06-15T${clock}:00.000Z`;
 const period = { createdAt: new Date(time('09:00')), deadline: new Date(time('12:00')) };
 const stamped = { timeSource: 'timestamp' } as const;
 
-// The order has not judged any signature yet, so one that is reported to it is `unconfirmed`.
+// The order has not checked any signature yet, so a signature that is accepted for checking has the status
+// `unconfirmed`.
 it.each<[string, Partial<Signer>, string, string]>([
   ['claimed and received before the deadline', {}, '11:59', 'unconfirmed'],
   ['claimed before the deadline but received at it', {}, '12:00', 'after_deadline'],

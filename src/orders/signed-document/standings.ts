@@ -9,7 +9,7 @@ export type SigningPeriod = { createdAt: Date; deadline: Date | null };
 
 /**
  * Returns the earliest time that a signature states, so that a later timestamp cannot make it appear newer.
- * Falls back to the time of receipt.
+ * Falls back to the time at which the PDF was received.
  */
 export const signingTimeOf = ({ signedAt, claimedAt }: Signer, receivedAt: Date): string =>
   new Date(claimedAt ?? signedAt ?? receivedAt).toISOString();
@@ -23,7 +23,9 @@ export const provenTimeOf = (signer: Signer, receivedAt: Date): Date | undefined
   return signer.claimedAt === undefined ? undefined : new Date(signer.signedAt ?? receivedAt);
 };
 
-/** Why a signature of a PDF is not reported to the order, or null if it is. */
+/**
+ * Returns why a signature in a PDF is not recorded as a signature of the order, or null if it is recorded.
+ */
 export const omissionOf = (
   signer: Signer,
   receivedAt: Date,
@@ -39,7 +41,8 @@ export const omissionOf = (
 };
 
 /**
- * Returns the signatures of a PDF that can be reported to the order, provided that the file is its contract.
+ * Returns the signatures in a PDF that can be recorded for the order, provided that the PDF is the order's
+ * contract.
  */
 export const reportableOf = (
   { check, receivedAt }: Pick<StoredVerdict, 'check' | 'receivedAt'>,

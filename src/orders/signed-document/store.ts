@@ -7,11 +7,14 @@ export type StoredVerdict = {
   receivedAt: Date;
   check: PdfVerdict;
   matches: boolean;
-  /** The name of the person who confirmed the match, or else their subject. */
+  /**
+   * The name of the person who confirmed that the PDF is the order's contract, or their user id if the name
+   * is unknown.
+   */
   confirmedBy: string | null;
 };
 
-/** The verdicts on an order's signed PDFs, oldest first. */
+/** Returns the verification results of an order's signed PDFs, oldest first. */
 export const readVerdicts = async (db: Db, orderKey: string): Promise<StoredVerdict[]> => {
   const { rows } = await db.query<StoredVerdict>(
     `SELECT hash_sha256 AS sha256, recebido_em AS "receivedAt", verificacao AS check, confere AS matches,
@@ -30,7 +33,10 @@ export const readVerdict = async (
 ): Promise<StoredVerdict | undefined> =>
   (await readVerdicts(db, orderKey)).find((one) => one.sha256 === sha256);
 
-/** Inserts or updates a verdict. An update keeps the original time of receipt and any confirmation. */
+/**
+ * Inserts or updates a PDF's verification result. An update keeps the time at which the PDF was first
+ * received, and any confirmation by a person.
+ */
 export const writeVerdict = async (
   tx: Tx,
   orderKey: string,
@@ -44,7 +50,10 @@ export const writeVerdict = async (
   );
 };
 
-/** Records a person's confirmation. Returns false if the match was already established. */
+/**
+ * Records a person's confirmation that a PDF is the order's contract. Returns false if the PDF had already
+ * been matched or confirmed.
+ */
 export const writeConfirmation = async (
   tx: Tx,
   orderKey: string,
@@ -68,7 +77,10 @@ export const readContract = async (db: Db, orderKey: string): Promise<Contract |
   return rows[0]?.contract ?? undefined;
 };
 
-/** The earliest revocation that a verdict of any order records, by the certificate's SHA-256. */
+/**
+ * Returns each certificate's earliest revocation time in the PDF verification results of any order, keyed by
+ * the certificate's SHA-256.
+ */
 export const readRevocations = async (
   db: Db,
   certificates: readonly string[],

@@ -18,7 +18,10 @@ import { checkParty, type PartySufficiency, type RejectionReason, type Sources }
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 
-/** A stored signature, with the instant at which it is judged and the facts of that instant. */
+/**
+ * A stored signature, with the instant at which it is evaluated and the parties' signing powers and other
+ * data (`facts`) at that instant.
+ */
 export type ReportedSignature = {
   person: string;
   document: string;
@@ -27,7 +30,10 @@ export type ReportedSignature = {
   rejection: RejectionReason | null;
   at: Date;
   facts: Sources<OrderFacts>;
-  /** If `signedAt` is only claimed: when the signature was received or timestamped, and the facts then. */
+  /**
+   * Set if `signedAt` is only the signer's claim: when the signature was received or timestamped, and the
+   * parties' data at that time.
+   */
   receipt?: { at: Date; facts: OrderFacts };
 };
 
@@ -44,7 +50,8 @@ export const readSignatures = async (
   deps: HistoryDeps,
   history: SourceHistory,
 ): Promise<ReportedSignature[]> => {
-  // The signing platform's clock may differ a little from ours.
+  // The signing platform's clock may differ slightly from Lastro's, so `at` is clamped between the order's
+  // decision and the time at which the signature was reported.
   const { rows } = await deps.db.query<Omit<ReportedSignature, 'facts'> & { receivedAt: Date | null }>(
     `SELECT pessoa_id AS person, documento AS document, nome AS name, assinada_em AS "signedAt", motivo_recusa AS rejection,
        greatest(least(assinada_em, informada_em), e.decidido_em) AS at, recebida_em AS "receivedAt"
@@ -73,7 +80,7 @@ export type Checked = {
   signing: SigningRow;
   loaded: LoadedOrder;
   signatures: readonly ReportedSignature[];
-  /** The decision from current data, and its instant. */
+  /** The decision made from current data, and the instant (`at`) for which it was made. */
   decision: OrderDecision;
   at: Date;
 };
@@ -101,11 +108,17 @@ const readingOf = async (decide: Decide, party: PartyDecision): Promise<Reading>
 const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
   stableUntil === null || at < new Date(stableUntil);
 
-/** A limit is charged to the period of the decision, so orders that came after it do not count against this one. */
+/**
+ * Returns the instant at which to read period limit usage: no later than when the order was charged. The
+ * charge belongs to the period of the order's decision, so later orders do not count against this order.
+ */
 const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
   chargedAt && chargedAt < at ? chargedAt : at;
 
-/** Decides the parties from given facts at past instants, which must come in order. */
+/**
+ * Returns a function that decides the order's parties from given data at a past instant. Calls must be in
+ * chronological order.
+ */
 const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded }: Checked) => {
   const { order, settlements } = loaded;
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
@@ -132,7 +145,10 @@ const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded
 
 type PastReadings = Sources<Reading[]> & { atReceipt: Reading[] };
 
-/** The parties' readings for each signature. `atReceipt` equals `later` unless the signing time is only claimed. */
+/**
+ * Returns the parties' engine inputs and decisions (readings) for each signature. `atReceipt` equals `later`
+ * unless the signing time is only the signer's claim.
+ */
 const readingsOfSignatures = async (
   deps: CheckDeps,
   db: Db,
@@ -148,7 +164,8 @@ const readingsOfSignatures = async (
       later,
       current: await read(facts.current, at),
       listed: await read(facts.listed, at),
-      // Receipts are not in the order of the signatures, so they cannot share the cache.
+      // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
+      // receipt with a fresh cache.
       atReceipt: receipt ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at) : later,
     });
   }
@@ -179,7 +196,10 @@ const readDecisions = async (db: Db, orderKey: string): Promise<Recorded[]> => {
   return rows;
 };
 
-/** A signature counts if it does for any party. Otherwise the reason is that of a party that knows the signer. */
+/**
+ * Returns null if the signature counts for any party. Otherwise prefers the rejection reason from a party
+ * that has the signer as a representative.
+ */
 const rejectionOf = (results: readonly PartySufficiency[], index: number): RejectionReason | null => {
   const reasons = results.map(({ rejections }) => rejections[index] ?? null);
   if (reasons.includes(null)) return null;
@@ -236,7 +256,8 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       (one) => one.kind === 'fact' && one.party === party && one.fact === fact,
     );
     if (found?.kind === 'fact') return found.outcome === 'holds';
-    // Only a definite entry contradicts a signature of a signed order.
+    // On a signed order, a signature that counted is presumed valid: only data that definitely excludes the
+    // signer contradicts it.
     return signing.state === 'signed' && signature.rejection === null ? true : undefined;
   };
 
@@ -280,7 +301,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
   };
 };
 
-/** Stores the result of a check. A signed order keeps the results that it was signed with. */
+/** Stores the result of a signature check. A signed order keeps the results from when it became signed. */
 export const storeCheck = async (
   tx: Tx,
   { signing: { orderKey, state }, signatures }: Checked,
@@ -308,6 +329,7 @@ export const storeCheck = async (
       signatures.map(({ name }) => name),
     ],
   );
-  // Release 0.3.0 would judge these signatures again by the order's decision alone.
+  // Forbid a rollback, because release 0.3.0 would evaluate the rejected signatures again using only the
+  // order's decision.
   if (state !== 'signed' && rejections.some((reason) => reason !== null)) await forbidRollback(tx);
 };

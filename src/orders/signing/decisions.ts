@@ -18,8 +18,8 @@ type Deps = Pick<AssemblyDeps, 'jobs' | 'keys' | 'sqsUrl'>;
 export type Redecision = Checked & { facts: OrderFacts; actor: Actor };
 
 /**
- * JSON replacer that drops fields which differ between two decisions from the same powers, such as an approval's id,
- * which includes the mandate version.
+ * JSON replacer that drops the fields that can differ between two decisions even if the signing powers are
+ * the same. It also strips the mandate version from approval ids.
  */
 const withoutIncidentals = (key: string, value: unknown): unknown => {
   if (key === 'at' || key === 'version' || key === 'usedCents') return undefined;

@@ -21,8 +21,9 @@ const announce = (
 };
 
 /**
- * Puts a locked order on hold, or updates its hold. A new reason gets an event and a message.
- * @param parties the decision to show meanwhile; null for the last one with a quorum; undefined leaves it as it is
+ * Puts a locked order on hold, or updates its hold. A change of hold reason records an event and posts a
+ * message. @param parties the decision to show during the hold; null shows the last decision with a quorum;
+ * undefined changes nothing
  */
 export const holdOrder = async (
   deps: CloseDeps,
@@ -62,7 +63,10 @@ export const releaseHold = async (tx: Tx, { orderKey, hold }: SigningRow): Promi
   );
 };
 
-/** Sets or lifts the flag of a signed order whose signatures a later entry contradicts. */
+/**
+ * Sets or clears the flag that marks a signed order as contradicted: data recorded later shows that its
+ * signatures were insufficient.
+ */
 export const flagContradiction = async (
   deps: CloseDeps,
   tx: Tx,

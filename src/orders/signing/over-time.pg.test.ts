@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => timed.close());
 
-// In the past, so that the database's own clock also finds these decisions outdated.
+// The test clock starts in the past, so that the decisions are also outdated by the database's own clock.
 const start = Date.parse('2026-03-20T12:00:00-03:00');
 const day = 86_400_000;
 const onDay = (days: number): string => new Date(start + days * day).toISOString();
@@ -159,7 +159,8 @@ describe('random sequences of orders, withdrawals, signatures, reminders and out
     const lastAsked = new Map<string, string>();
     let requests = 0;
 
-    // The oracle: it knows only the terms, the amounts, what was sent, and which orders were withdrawn or expired.
+    // The test oracle. It uses only the terms of office, the amounts, the notifications sent, and which
+    // orders were withdrawn or expired.
     const check = async (): Promise<void> => {
       const { rows } = await timed.desk.db.query<{ key: string }>(
         `SELECT envelope_id AS key FROM envelopes WHERE requisitante_id = $1 AND desfecho_assinatura IN ('retirada', 'expirada')`,

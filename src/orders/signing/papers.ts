@@ -82,15 +82,15 @@ export const insertPaper = async (
   );
   if ((await listPapers(tx, orderKey)).length > maxPapers)
     throw new Problem('conflict', `The order already has ${maxPapers} papers, which is the limit.`);
-  // Cancel any pending deletion of the file. After a rollback, an earlier release would not see this table's
-  // reference and would delete it.
+  // Cancel any pending deletion of the file. After a rollback, an earlier release would not see the reference
+  // in `papeis_assinados` and would delete the file.
   await tx.query('DELETE FROM documentos_a_remover WHERE hash_sha256 = $1', [file.sha256]);
   return rowCount === 1;
 };
 
 /**
- * Stores a paper for an order that awaits signatures or is signed. Uploading the same content again has no
- * effect.
+ * Stores a scanned paper document for an order that awaits signatures or is signed. Uploading the same
+ * content again has no effect.
  */
 const storePaper = async (
   deps: PaperDeps,
@@ -115,7 +115,7 @@ const operation = operationsOf('desk');
 const problems = ['order-archived', 'too-much-work'] as const;
 const example = { ...documentExample, signers: [] };
 
-/** The routes of an order's signed papers. */
+/** HTTP routes for the scans of an order's signed paper documents. */
 export const paperRoutes =
   (deps: PaperDeps): Routes =>
   (app) => {

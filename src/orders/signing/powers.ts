@@ -1,7 +1,10 @@
 import type { Alternative, QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { ruleApplies } from '../../quorum/quorum.ts';
 
-/** A party's powers at one instant, as a version 2 input and its decision. */
+/**
+ * A party's signing powers at one instant: a quorum engine input (contract version 2) and the engine's
+ * decision on it.
+ */
 export type Reading = { input: QuorumInput; output: QuorumOutput };
 
 const groupsOf = ({ input, output }: Reading, person: string): string[] => {
@@ -17,8 +20,9 @@ const groupsOf = ({ input, output }: Reading, person: string): string[] => {
 };
 
 /**
- * Whether an applicable rule names the person or one of their groups, and its approval was not refused. A rule for a
- * representative company counts only while that company has power itself. `path` holds the companies on the way.
+ * Whether an applicable rule names the person or one of their groups, and needs no approval that was refused.
+ * The rule of a company that acts as representative counts only while that company has signing power itself.
+ * `path` holds the companies already visited in the chain of representation.
  */
 const isNamed = (reading: Reading, person: string, path: readonly string[] = []): boolean => {
   const { input, output } = reading;

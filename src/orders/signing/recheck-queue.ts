@@ -1,6 +1,9 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** Schedules a recheck of an order against its source at `at`. An earlier scheduled time is kept. */
+/**
+ * Schedules a recheck of an order against the current signing powers, at `at`. If a recheck is already
+ * scheduled earlier, that time is kept.
+ */
 export const scheduleRecheck = async (db: Db, orderKey: string, at: Date): Promise<void> => {
   await db.query(
     `INSERT INTO reconferencias (envelope_id, tentar_em) VALUES ($1, $2)
@@ -19,8 +22,8 @@ export const postponeRecheck = async (db: Db, orderKey: string): Promise<void> =
 };
 
 /**
- * The recheck mark that a check saw before reading the source. A later change replaces the mark, so its recheck is
- * not lost.
+ * The timestamp of the order's pending recheck (`markedAt`), as read before the signing powers were fetched.
+ * A later change replaces the timestamp, so the recheck for that change is not lost.
  */
 type Seen = { orderKey: string; markedAt: string | null };
 
@@ -33,7 +36,10 @@ export const finishRecheck = async (db: Db, { orderKey, markedAt }: Seen): Promi
   ]);
 };
 
-/** Postpones a recheck because the source is down, and records that its change has been seen. */
+/**
+ * Postpones a recheck because a partner is down, and clears the order's unprocessed-change flag unless a
+ * newer change has arrived.
+ */
 export const retryRecheck = async (db: Db, { orderKey, markedAt }: Seen): Promise<void> => {
   await db.query(
     `INSERT INTO reconferencias (envelope_id) VALUES ($1)

@@ -25,11 +25,14 @@ export type RevalidationDeps = Pick<
 
 type Options = Actor & {
   cause: Cause;
-  /** With the cause `request`: without a quorum, hold the order instead of withdrawing it. */
+  /**
+   * Applies only if `cause` is `request`: if the order has lost its quorum, put it on hold instead of
+   * withdrawing it.
+   */
   keepsOpen?: boolean;
 };
 
-/** What was read from the source before the order was locked. */
+/** The order, its signatures and its parties' data, as read before the order was locked. */
 type Gathered = {
   before: SigningRow;
   loaded: LoadedOrder;
@@ -39,7 +42,10 @@ type Gathered = {
   hasEvidence: boolean;
 };
 
-/** Maximum attempts of a check that conflicts with a concurrent one. After that, the worker takes over. */
+/**
+ * Maximum attempts of a check that conflicts with a concurrent check. After that, the background recheck
+ * worker takes over.
+ */
 const maxAttempts = 5;
 
 const isDue = (order: SigningRow, cause: Cause, now: Date): boolean => {
@@ -78,7 +84,10 @@ const missingPartner = ({ facts, signatures }: Gathered): PartnerName | undefine
     ({ missing }) => missing,
   )[0];
 
-/** A change or a signature that cannot be checked is retried, and an open order is on hold meanwhile. */
+/**
+ * Schedules a retry if a partner outage prevents checking a mandate change or a signature. An open order is
+ * put on hold until then.
+ */
 const awaitSource = async (
   deps: RevalidationDeps,
   tx: Tx,
@@ -99,7 +108,10 @@ const awaitSource = async (
   await holdOrder(deps, tx, signing, hold, actor);
 };
 
-/** The commit point of a check. Returns `stale` if the order changed since it was read, or the partner that is down. */
+/**
+ * Decides the order and writes the result of the check. Returns `stale` if the order has changed since it was
+ * read, or the name of a partner that is down.
+ */
 const commit = async (
   deps: RevalidationDeps,
   tx: Tx,
@@ -109,7 +121,7 @@ const commit = async (
   const { before, loaded, facts, signatures, hasEvidence } = gathered;
   const { order, settlements } = loaded;
   const { orderKey } = order;
-  // Limits first, then the order: assembly takes its locks in the same sequence.
+  // Lock the period limits before the order's row, because the assembly job takes its locks in that sequence.
   await lockLimits(tx, limitedCompanies(facts));
   const { rowCount } = await tx.query(
     `UPDATE envelopes SET conferencias = conferencias + 1
@@ -133,8 +145,8 @@ const commit = async (
   const settling = { signing: before, loaded, facts, signatures, decision, at, cause, keepsOpen, actor };
   if (before.state === 'signed') {
     const isDisputed = (hasEvidence || cause === 'signatures') && (await settleSigned(deps, tx, settling));
-    // Keep these responses as evidence of why the dispute flag was set or cleared, since the partner may
-    // later stop listing the signer.
+    // Keep these partner responses as evidence of why the order's contradiction flag was set or cleared,
+    // since the partner may later stop listing the signer.
     const responses = facts.evidence.filter((item) => !isOnlyFromMandates(item));
     if (isDisputed && hasEvidence) await appendEvidence(tx, orderKey, responses);
     return 'done';
@@ -148,10 +160,10 @@ const commit = async (
 };
 
 /**
- * Checks a decided order against its source's current data, and stores the result: which signatures count, a
- * new decision, the start or end of a hold, or the dispute flag of a signed order. An order past its deadline
- * expires instead. Safe to interrupt, retry and run concurrently.
- * @throws Problem `partner-unavailable`, unless the cause is a change or signatures, which are retried later
+ * Checks a decided order against the current signing powers, and stores the result: which signatures count, a
+ * new decision, the start or end of a hold, or the contradiction flag of a signed order. An order past its
+ * deadline expires instead. Safe to interrupt, retry and run concurrently. @throws Problem
+ * `partner-unavailable`, unless `cause` is `change` or `signatures`, in which case the check is retried later
  */
 export const revalidate = async (
   deps: RevalidationDeps,

@@ -28,7 +28,10 @@ export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'req
 
 export type Settling = Redecision & { cause: Cause; keepsOpen: boolean };
 
-/** Judges and stores the signatures, and signs the order if they are sufficient. Null if there are none. */
+/**
+ * Checks the order's signatures, stores the results, and marks the order as signed if they are sufficient.
+ * Returns null if there are no signatures.
+ */
 const applySignatures = async (
   deps: SettleDeps,
   tx: Tx,
@@ -53,7 +56,10 @@ const applySignatures = async (
   return check;
 };
 
-/** Whether a signer was erased from past mandate versions. Their absence there is not a contradiction. */
+/**
+ * Whether a signer's personal data was erased from past mandate versions. The signer's absence from those
+ * versions then does not contradict the signature.
+ */
 const hasErasedSigner = ({ signatures }: Settling): boolean =>
   signatures.some(
     ({ document, rejection, facts: { earlier } }) =>
@@ -89,7 +95,8 @@ const settleWithoutQuorum = async (
   const parties = isNew ? await keepRefusal(deps, tx, settling) : undefined;
   const questions = check?.questions ?? [];
   const needsReview = verdict === 'undetermined' || questions.length > 0;
-  // The signatures of a complete party stay valid, and the others can still complete the order.
+  // Do not withdraw the order if a party has finished signing: its signatures stay valid, and the other
+  // parties can still complete the order.
   const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null);
   if (!needsReview && !hasCompleteParty && withdraws(settling, isChanged)) {
     const ending = { state: 'withdrawn', cause: 'quorum_lost', reason: failureReason } as const;
@@ -105,7 +112,8 @@ const settleWithoutQuorum = async (
     { reason, verdict, failureReason, questions, overLimit, parties },
     actor,
   );
-  // A term or a limit's period that begins later may bring the quorum back. Every period starts at midnight.
+  // Schedule a recheck, because the quorum may return when a term of office begins or a period limit resets.
+  // Period limits always reset at midnight.
   const next = Math.min(
     overLimit.length > 0 ? Date.parse(endOfDay(dayInBrazil(at))) : Infinity,
     ...decision.parties.map(({ output }) => Date.parse(output.stableUntil ?? '') || Infinity),
@@ -114,9 +122,9 @@ const settleWithoutQuorum = async (
 };
 
 /**
- * Brings a locked order that awaits signatures in line with its source. Signatures come first: those made in time complete
- * the order whatever changed afterwards.
- * @returns whether a decision was stored or the order was signed
+ * Updates a locked order that awaits signatures to match the current signing powers. Signatures are checked
+ * first: those made in time complete the order, whatever changed afterwards. @returns whether a decision was
+ * stored or the order was signed
  */
 export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
   const { signing, decision, cause, at, actor } = settling;
@@ -135,7 +143,8 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
   }
   if (isNew) {
     await replaceDecision(deps, tx, settling);
-    // The new decision may have reserved a limit for somebody who has signed.
+    // Check the signatures again, because the new decision may have reserved the period limit of somebody who
+    // has already signed.
     check = await applySignatures(deps, tx, settling);
     if (check?.completedAt) return true;
   } else await updateContacts(tx, orderKey, decision);

@@ -43,7 +43,10 @@ export const signatureReportSchema = z.strictObject({
     .max(maxSignatures),
 });
 
-/** `receivedAt` marks a `signedAt` that is only the signer's claim: the signature is judged at both instants. */
+/**
+ * Reported signatures. `receivedAt` is set if `signedAt` is only the signer's claim; the signature is then
+ * evaluated at both instants.
+ */
 type Report = {
   signatures: (z.output<typeof signatureReportSchema>['signatures'][number] & {
     receivedAt?: Date | undefined;
@@ -147,7 +150,8 @@ export const recordSignatures = async (
   checkInstants(report, order.createdAt, at);
   await checkPapers(tx, orderKey, report);
   const count = await insertSignatures(deps, tx, orderKey, report);
-  // A repeated report finishes the check of one that was interrupted.
+  // No signature is new. If a check is still pending, the earlier request was interrupted, so this request
+  // runs the check.
   if (count === 0) return order.markedAt !== null;
   await recordEvent(tx, order, {
     type: 'signatures_reported',
@@ -161,9 +165,10 @@ export const recordSignatures = async (
 };
 
 /**
- * Records who signed and when, and checks against the source whether they had the power. A signature that was
- * reported before is ignored, so a report can be repeated. A signed order still accepts further signatures.
- * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or has expired
+ * Records who signed and when, and checks whether they had the signing power at that time. A signature that
+ * was reported before is ignored, so a report can be repeated. A signed order still accepts further
+ * signatures. @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is
+ * withdrawn or has expired
  */
 export const reportSignatures = async (
   deps: CertifyingDeps,

@@ -10,7 +10,10 @@ type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' |
 /** `asOf` reads stored mandates at a past instant. It is absent if stored mandates are not in use. */
 export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date) => Source } };
 
-/** The current data of an order's source, and its earlier responses. */
+/**
+ * The current data on an order's parties, and the earlier partner and stored-mandate responses kept as
+ * evidence.
+ */
 export type SourceHistory = {
   order: OpenOrder;
   current: OrderFacts;
@@ -39,8 +42,8 @@ const isUnchanged = ({ current, evidence }: SourceHistory): boolean => {
 };
 
 /**
- * Returns, for each query that a partner served, its responses before and after a signature, its current
- * response, and the last one that lists the signer.
+ * Returns, for each query that a partner answered, its responses just before and just after a signature, its
+ * current response, and the last response that lists the signer.
  */
 const responsesAround = (
   { current, evidence }: SourceHistory,
@@ -58,8 +61,9 @@ const responsesAround = (
   });
 
 /**
- * The facts of an order at a past instant, for each signer's CPF. Stored mandates are read as of that instant. A partner
- * has no history, so each of its responses in `Sources` gives a set of facts.
+ * Returns a function that gives, for a signer's CPF, the data on an order's parties at a past instant. Stored
+ * mandates are read as of that instant. A partner keeps no history, so one set of data is built from each of
+ * its responses in `Sources`.
  */
 export const factsAt = (
   { partners }: HistoryDeps,

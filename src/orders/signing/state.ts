@@ -29,7 +29,10 @@ export const signingStateSql = `CASE ${signingStates.map((state) => `WHEN e.${is
 export const holdReasons = ['changed', 'no_quorum', 'needs_review', 'source_unavailable'] as const;
 export type HoldReason = (typeof holdReasons)[number];
 
-/** A question to a reviewer about a signature, answered like one about a fact. */
+/**
+ * A question to a reviewer about a signature. It is answered in the same way as a review question of kind
+ * `fact`.
+ */
 export type SignatureQuestion = { party: number; fact: string; text: string };
 
 /** The value of `envelopes.suspensao`. `verdict` and `failureReason` are those of the latest decision. */
@@ -39,11 +42,17 @@ export type StoredHold = {
   verdict: Verdict;
   failureReason: FailureReason | null;
   questions: readonly SignatureQuestion[];
-  /** The ids of the people whom a limit per period blocks. The order is decided again when one of them is released. */
+  /**
+   * The ids of the people who are blocked by a period limit. The order is decided again when another order
+   * releases limit usage of one of these people.
+   */
   overLimit?: readonly string[];
 };
 
-/** SQL for the effective hold of order `e`. An unprocessed change takes precedence over the stored hold. */
+/**
+ * SQL for the effective hold of order `e`. If a mandate or partner change has not been processed yet, the
+ * reason `changed` overrides that of the stored hold.
+ */
 export const holdSql = `CASE WHEN e.${isInStateSql('awaiting_signatures')} THEN coalesce(
   (SELECT coalesce(e.suspensao, jsonb_build_object('since', r.marcada_em, 'verdict', 'quorum', 'failureReason', NULL, 'questions', '[]'::jsonb))
      || '{"reason": "changed"}' FROM reconferencias r WHERE r.envelope_id = e.envelope_id AND r.mudou), e.suspensao) END`;
@@ -74,7 +83,7 @@ export type SigningRow = {
   checks: number;
   /** Timestamp of the order's pending recheck in `reconferencias`, or null if there is none. */
   markedAt: string | null;
-  /** True if a change affects the order and has not been processed yet. */
+  /** True if a mandate or partner change affects the order and has not been processed yet. */
   isChanged: boolean;
 };
 

@@ -20,9 +20,9 @@ export const rejectionReasons = [
 export type RejectionReason = (typeof rejectionReasons)[number];
 
 /**
- * Source data for one instant: the responses before (`earlier`) and after it (`later`), and the `current`
- * one. They are the same object if the source keeps history. `listed` is the latest response since then that
- * still lists the signer, or else the current one.
+ * The signing powers data for one instant: the responses before it (`earlier`) and after it (`later`), and
+ * the `current` response. All are the same object for stored mandates, which keep history. `listed` is the
+ * latest response since that instant that still lists the signer, or else the current response.
  */
 export type Sources<T> = { earlier: T; later: T; current: T; listed: T };
 
@@ -31,8 +31,8 @@ export type Signature = {
   signedAt: Date;
   readings: Sources<Reading>;
   /**
-   * The reviewer's answer to whether the signer had the power, used if the readings disagree. Undefined if
-   * unanswered.
+   * The reviewer's answer to whether the signer had the power, used if the data from before and after the
+   * signature disagree. Undefined if unanswered.
    */
   answer: boolean | undefined;
 };
@@ -45,7 +45,7 @@ export type PartyNow = {
   signers: ReadonlySet<string>;
   /** The people whom any decision with a quorum asked to sign. Limits were reserved only for them. */
   asked: ReadonlySet<string>;
-  /** Whether any decision had the person as a representative. */
+  /** Whether any decision of the order listed the person as a representative. */
   isKnown: (person: string) => boolean;
   deadline: Date | null;
 };
@@ -59,7 +59,10 @@ export type PartySufficiency = {
   rejections: (RejectionReason | null)[];
   /** The indexes of the signatures that need a reviewer's answer. */
   doubts: number[];
-  /** The signatures whose signers had the power, with the reading that says so. */
+  /**
+   * The signatures whose signers had the power, each with the engine input and decision (`reading`) that
+   * shows it.
+   */
   accepted: readonly Accepted[];
 };
 
@@ -77,15 +80,18 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
   const groups = powersOf(reading, person);
   if (groups === null) return 'no_power';
   if (restsOnUnreadClause(reading, person)) {
-    // A free-text clause cannot empower someone who is out of office, and is not reviewed if the other rules
-    // give a quorum.
+    // Do not wait for a review: a free-text clause cannot empower someone who is out of office, and the
+    // clause is not reviewed if the other rules give a quorum.
     if (groups.length === 0 || reading.output.verdict === 'quorum') return 'no_power';
     if (now.reading.output.verdict === 'undetermined') return 'unconfirmed';
   }
   return !now.asked.has(person) && hasPeriodLimits(reading.input) ? 'limit_not_reserved' : null;
 };
 
-/** An earlier signature counts later only if the signer still has power, and through no group they joined since. */
+/**
+ * Whether an accepted signature still counts at a later instant: its signer must still have signing power,
+ * and must not act through any group that they joined after signing.
+ */
 const stillCounts = (reading: Reading, { person, groups }: Accepted): boolean =>
   powersOf(reading, person)?.every((group) => groups.includes(group)) ?? false;
 
@@ -110,7 +116,10 @@ const judge = async (
 
 const rank = ({ rejection, completes }: Judged): number => Number(rejection === null) + Number(completes);
 
-/** Judges one signature. Null if the source changed around it in a way that matters, and no reviewer has answered. */
+/**
+ * Evaluates one signature. Returns null if the data from before and after the signature give different
+ * results, and no reviewer has answered.
+ */
 const judgeSignature = async (
   judging: Judging,
   { person, readings, answer }: Signature,
@@ -128,7 +137,10 @@ const judgeSignature = async (
   return rank(before) > rank(after) === answer ? before : after;
 };
 
-/** The input in which only these people, and companies through them, are available to sign. */
+/**
+ * Returns a copy of the engine input in which everyone outside `available` is suspended. Companies that act
+ * as representatives can still sign through the available people.
+ */
 export const restrictedTo = (input: QuorumInput, available: ReadonlySet<string>): QuorumInput => ({
   ...input,
   people: input.people.map((person) =>
@@ -148,7 +160,10 @@ const completionsOf = async (
   return output.verdict === 'quorum' ? (output.signed?.completions ?? []) : [];
 };
 
-/** Whether these signatures were a combination under the mandate at the time of one of them. */
+/**
+ * Whether these signatures formed a valid combination under the mandate in force when any one of them was
+ * made.
+ */
 const wereSufficient = async (decide: Decide, valid: readonly Accepted[]): Promise<boolean> => {
   for (const reading of new Set(valid.map((one) => one.reading)))
     if (await isSufficient(decide, reading, signedIn(reading, valid))) return true;
@@ -192,9 +207,11 @@ export const checkParty = async (
   const valid = accepted.filter((one) => stillCounts(now.reading, one));
   for (const one of accepted) if (!valid.includes(one)) result.rejections[one.index] = 'power_ended';
   while (await isSufficient(decide, now.reading, signedIn(now.reading, valid))) {
-    // A correction has restored a signer's power.
+    // If the signatures were also sufficient when they were made, a mandate correction has restored a
+    // signer's power, so the party is complete.
     if (await wereSufficient(decide, valid)) return { ...result, completedAt: now.at, doubts: [] };
-    // The rule was relaxed since. The last signer could not have completed it then, and must sign again.
+    // Otherwise the signing rule was relaxed after these signatures. The last signature did not complete a
+    // combination when it was made, so that person must sign again.
     const last = valid.pop() as Accepted;
     result.rejections[last.index] = 'no_power';
   }

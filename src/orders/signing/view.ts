@@ -15,7 +15,10 @@ export const signingColumns = `e.prazo_assinatura, e.desfecho_em,
 export type SigningColumns = {
   prazo_assinatura: Date | null;
   desfecho_em: Date | null;
-  /** From `summaryColumns`, so that an order's page and the list always agree. */
+  /**
+   * Whether the decision is outdated. Taken from `summaryColumns`, so that an order's page and the order list
+   * always agree.
+   */
   decisao_vencida: boolean;
   suspensao_atual: StoredHold | null;
   contradita_em: Date | null;

@@ -10,7 +10,7 @@ export type AuditSearch = {
   from: Date;
   to: Date;
   /**
-   * Search text: a person's name or subject, an action prefix, an order key, a contract id, or another
+   * Search text: a person's name or user id, an action prefix, an order key, a contract id, or another
    * resource.
    */
   text?: string | undefined;

@@ -15,8 +15,8 @@ export const citingEvidenceSql = `to_json(ARRAY(
   FROM evidencias p WHERE p.envelope_id = e.envelope_id AND ${isFromStoredPowersSql}))`;
 
 /**
- * Returns the mandate records behind a party's decision, taken from the powers response that its certificate
- * names.
+ * Returns the mandate records on which a party's decision was based. They are cited by the stored signing
+ * powers response whose hash is in the party's certificate.
  */
 export const readCitedMandates = (
   db: Db,

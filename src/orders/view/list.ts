@@ -20,7 +20,7 @@ export type OrderFilter = {
   power?: string | undefined;
   minAmountCents?: number | undefined;
   maxAmountCents?: number | undefined;
-  /** The subject of the token that created it. */
+  /** The user or client that created the order: the subject claim of its access token. */
   createdBy?: string | undefined;
   /** CNPJ or CPF of the requester. */
   requester?: string | undefined;
@@ -131,7 +131,7 @@ const searchIn = async (
   return `SELECT * FROM envelopes WHERE envelope_id IN (${keys})`;
 };
 
-/** Counting stops here: beyond it, the exact number is of no use to a reader. */
+/** Maximum value of an order count. A larger exact number would be of no use to a user. */
 export const maxCount = 10_000;
 
 export type OrderCounts = z.output<typeof countsSchema>;

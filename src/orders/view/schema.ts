@@ -38,7 +38,10 @@ const namedParty = z.discriminatedUnion('type', [
   party.options[1].extend({ name }),
 ]);
 
-/** The author of an action: their token's subject, and their name if they have signed in to the portal. */
+/**
+ * The author of an action: the subject claim of their access token, and their name if they have signed in to
+ * the portal.
+ */
 const author = z.object({ id: z.string(), name: z.string().nullable() });
 
 const createdOrder = z.object({

@@ -25,7 +25,7 @@ export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
       FROM participantes q WHERE q.envelope_id = p.envelope_id AND q.parte = p.parte ORDER BY q.pessoa_id))
   FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;
 
-/** Converts a fresh decision to `StoredParty` form. */
+/** Converts the parties of a newly made decision to `StoredParty` objects. */
 export const partiesAsStored = ({ parties }: OrderDecision): StoredParty[] =>
   parties.map(
     ({ party: { index: _, ...party }, participants, name, verdict, failureReason, input, output }) => ({

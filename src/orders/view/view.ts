@@ -141,7 +141,7 @@ export const remindedPeople = ({
   const signers = new Set(
     open.flatMap(({ people }) => people.flatMap(({ id, signer }) => (signer ? [id] : []))),
   );
-  // A signature may count for one party, while another still needs that person to sign again.
+  // Include people whose signature counts for one party but who must sign again for another party.
   const needed = new Set(signing.missing.flatMap(({ anyOf }) => anyOf.flat()));
   return [...signers].filter(
     (id) => needed.has(id) || !signing.signatures.some(({ person, counts }) => counts && person === id),
@@ -150,7 +150,10 @@ export const remindedPeople = ({
 
 const inUtc = (instant: string): string => new Date(instant).toISOString();
 
-/** Cap on the count of other waiting orders. An exact larger number would not help the reader. */
+/**
+ * Cap on the count of other orders that wait for the same partner. A larger exact number would be of no use
+ * to a user.
+ */
 const maxOthers = 1_000;
 
 const waitingOf = (row: WholeRow): OrderView['waiting'] => {
@@ -172,7 +175,9 @@ type PartyContext = Voice &
   Pick<OpenOrder, 'request' | 'terms'> & {
     reviews: readonly ReviewRecord[];
     reviewers: Record<string, string>;
-    /** Absent for a simulation, which keeps no evidence. */
+    /**
+     * Loads the mandate records behind a party's decision. Absent for a simulation, which stores no evidence.
+     */
     mandatesOf?: (party: StoredParty, power: string) => Promise<MandateProvenance[]>;
   };
 

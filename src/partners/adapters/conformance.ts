@@ -5,7 +5,10 @@ import { PartnerUnavailable } from '../unavailable.ts';
 import { type Input, type Operation, type PartnerAdapter, partnerOf } from './adapter.ts';
 import { type Recorded, type RecordedResponse, runAdapter } from './run.ts';
 
-/** A way in which an adapter fails the conformance suite. A warning is a risk that the service may force on it. */
+/**
+ * A way in which an adapter fails the conformance suite. The severity is `warning` for a risk that the
+ * partner's API may make unavoidable.
+ */
 export type AdapterViolation = {
   readonly check:
     | 'contract'
@@ -39,7 +42,7 @@ const replay = <Name extends Operation>(
   });
 };
 
-/** Responses that an adapter must not turn into a business answer. */
+/** Faulty responses that an adapter must not turn into a valid result, such as "not found". */
 const faults = [
   {
     check: 'wrong-address',
@@ -72,7 +75,8 @@ const faultViolations = async <Name extends Operation>(
       if (!result || unavailable.length > 0) continue;
       // Skip responses that do not affect the result.
       if (original.status < 400 && isDeepStrictEqual(result.output, output)) continue;
-      // Only a warning if the service's own 404 has no body, because the adapter then has nothing to check.
+      // If the partner's genuine 404 has no body, the adapter cannot tell it from the fault, so report only a
+      // warning.
       const severity = original.status === 404 && original.body === '' ? 'warning' : 'error';
       violations.push({
         check,

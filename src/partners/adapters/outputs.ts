@@ -101,7 +101,10 @@ const domains = z.strictObject({
   powers: z.array(named.extend({ hasAmount: z.boolean().optional() })),
 });
 
-/** Groups, rules, reservations and facts are checked by the quorum contract's own reader. */
+/**
+ * Checks only the outline of a powers result. The quorum engine's input parser validates its groups, rules,
+ * signer restrictions (reservations) and facts.
+ */
 const powersShape = z.strictObject({
   name: text.default(null),
   representatives: z.array(

@@ -44,7 +44,10 @@ const exchangeOf = (
   return { method, path: `${path}${suffix}`, body, headers, allow, text };
 };
 
-/** A powers adapter may say which source it could not reach; the engine then decides nothing that depends on it. */
+/**
+ * Whether a powers adapter's output lists a data source that it could not reach. The quorum engine then
+ * decides nothing that depends on that data source.
+ */
 const admitsOutage = (output: unknown): boolean =>
   typeof output === 'object' &&
   output !== null &&
@@ -75,7 +78,8 @@ export const runAdapter = async <Name extends Operation>(
           'malformed',
           `the adapter exceeds ${limits.requests} requests or ${limits.bytes} bytes`,
         );
-      // Reserve a slot now, so that responses are recorded in request order.
+      // Reserve this response's position in the array before sending, so that responses are recorded in
+      // request order.
       const slot = slots.push(undefined) - 1;
       const { status, headers, json, raw } = await send(exchange);
       bytes += raw.length;

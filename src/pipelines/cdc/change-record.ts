@@ -15,7 +15,10 @@ export type ChangeRecord = { [column: string]: string | number | boolean | null 
 
 export type TransactionFacts = { readonly lsn: bigint; readonly xid: number; readonly committedAt: Date };
 
-/** An unsent value that has to be read from the table: of this record, in this column. */
+/**
+ * The record and column of a TOASTed value that an update did not send, and that must be read from the source
+ * table.
+ */
 export type MissingValue = { readonly record: ChangeRecord; readonly column: string };
 
 const facts = (
@@ -31,8 +34,8 @@ const facts = (
 });
 
 /**
- * Returns a tuple's known values and its unsent columns. An unsent value comes from the full old row, if
- * there is one.
+ * Returns a tuple's known values, and the TOASTed columns that PostgreSQL did not send. Such a column is
+ * filled from the old row if that was sent in full.
  */
 const valuesOf = (
   relation: Relation,

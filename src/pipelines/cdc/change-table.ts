@@ -36,7 +36,10 @@ export type StagedChanges = {
   readonly files: readonly DataFile[];
 };
 
-/** Writes the session's `mudancas` (see diffSnapshots) as files of the table. Not visible before `appendChanges` is committed. */
+/**
+ * Writes the rows of the DuckDB table `mudancas` (see diffSnapshots) as data files of the changes table. They
+ * are not visible until `appendChanges` is committed.
+ */
 export const stageChanges = async (
   { lake, session }: { lake: Lake; session: DuckSession },
   { pipeline, runId, key, at }: { pipeline: string; runId: string; key: readonly string[]; at: Date },
@@ -53,7 +56,10 @@ export const stageChanges = async (
   return { pipeline, runId, files };
 };
 
-/** Appends staged changes to their table. A run's changes are added once, however often it is repeated. */
+/**
+ * Appends the files written by `stageChanges` to the changes table. A run's changes are added once, however
+ * often the run is repeated.
+ */
 export const appendChanges = ({ pipeline, runId, files }: StagedChanges): Change => ({
   table: changesTable(pipeline),
   id: `changes:${runId}`,

@@ -69,14 +69,15 @@ const openPage = (table: SourceTable, cursor: LogCursor) => {
     changes: 0,
     bytes: 0,
     /**
-     * Between transactions, advances to the server's position, since no change of this table lies before it.
+     * Between transactions, advances to the WAL position that the server reports, since no unread change of
+     * this table lies before it.
      */
     atRest: (position: bigint): bigint | undefined => {
       if (transaction) return undefined;
       if (position > complete) complete = position;
       return complete;
     },
-    /** Handles a message. For a commit, returns the position reached. */
+    /** Handles a pgoutput message. For a commit message, returns the WAL position reached. */
     take: (message: Message): bigint | undefined => {
       switch (message.kind) {
         case 'begin':

@@ -128,7 +128,7 @@ const logPage = async (
 /**
  * Reads a PostgreSQL table by logical replication (`pgoutput`): every insert, update, delete and truncate,
  * once each, in commit order. The first window also reads a snapshot of the table. The watermark is a WAL
- * position, which is confirmed to the source only after it is committed here.
+ * position, which is confirmed to the source database only after Lastro has committed it.
  *
  * Requires `wal_level = logical`, a role with REPLICATION, a publication and a primary key. change-record.ts
  * describes the records.

@@ -46,8 +46,8 @@ export const readRows = async (
 const lookupsAtOnce = 500;
 
 /**
- * Reads the values that updates did not send from the current row. If the row has since been changed or
- * deleted, a later record reflects that.
+ * Fills in the TOASTed values that updates did not send, by reading them from the source table's current
+ * rows. If a row has since been changed or deleted, a later change record reflects that.
  */
 export const lookUp = async (db: Db, table: SourceTable, missing: readonly MissingValue[]): Promise<void> => {
   const key = keyColumns(table);

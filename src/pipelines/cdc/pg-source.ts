@@ -6,7 +6,10 @@ import { valueSettings } from './pg-value.ts';
 /** `urlFrom` names the environment variable that holds the source database's URL. */
 export type SourceDatabase = { readonly urlFrom: string };
 
-/** @throws Error naming the variable */
+/**
+ * Reads the source database's URL from the environment variable `urlFrom`.
+ * @throws Error naming the variable, if it is unset or not a URL
+ */
 export const sourceUrl = ({ urlFrom }: SourceDatabase, env: NodeJS.ProcessEnv): string => {
   const url = env[urlFrom];
   if (url === undefined || url === '' || !URL.canParse(url))

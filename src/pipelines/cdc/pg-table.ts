@@ -8,7 +8,7 @@ export type TableColumn = {
   readonly isKey: boolean;
 };
 
-/** A table of PostgreSQL as a source. */
+/** The name and columns of a PostgreSQL table that a pipeline reads. */
 export type SourceTable = {
   readonly schema: string;
   readonly table: string;

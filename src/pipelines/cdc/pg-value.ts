@@ -8,8 +8,9 @@ export const valueSettings =
   '-c TimeZone=UTC -c DateStyle=ISO -c IntervalStyle=iso_8601 -c extra_float_digits=1 -c bytea_output=hex';
 
 /**
- * A value as it goes into a record: booleans as JSON has them, timestamps as ISO 8601 (`Z` where they have a zone),
- * everything else as PostgreSQL writes it (`12.50`, `9007199254740993`, `NaN`, `\x00ff`, `{1,2}`).
+ * Converts PostgreSQL's text to a record value: booleans become JSON booleans, timestamps become ISO 8601
+ * (with `Z` if they have a zone), and everything else stays as PostgreSQL writes it (`12.50`,
+ * `9007199254740993`, `NaN`, `\x00ff`, `{1,2}`).
  */
 export const recordValue = (typeOid: number, text: string | null): string | boolean | null => {
   if (text === null) return null;

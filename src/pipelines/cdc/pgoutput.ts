@@ -17,7 +17,7 @@ export type Relation = {
   readonly columns: readonly RelationColumn[];
 };
 
-/** The row as it was: its key columns only (others are null), or all of it. */
+/** The row before an update or delete: either its key columns only (the others are null) or all columns. */
 export type OldRow = { readonly kind: 'key' | 'full'; readonly tuple: Tuple };
 
 export type Message =

@@ -166,8 +166,8 @@ export const retryWhileInUse = async <T>(work: () => Promise<T>, signal?: AbortS
 };
 
 /**
- * Advances the slot to a position committed here, so that the source can discard older WAL. Idempotent; an
- * older position has no effect.
+ * Advances the replication slot to a position that Lastro has committed, so that the source database can
+ * discard older WAL. Idempotent; an older position has no effect.
  */
 export const confirmSlot = async (db: Db, slot: string, { system, lsn }: LogPosition): Promise<void> => {
   if ((await currentPosition(db)).system !== system) return;

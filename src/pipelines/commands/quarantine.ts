@@ -64,7 +64,7 @@ export const showQuarantinedCommand = (context: CliContext, name: string, id: st
     const pipeline = pipelineNamed(deps.catalogue, name);
     const [row] = await listQuarantine(deps, pipeline, { id, all: true });
     if (!row) throw new ExpectedError(`entry ${id} not found in the quarantine of ${name}`, 1);
-    // For a stream, the record already is the whole event.
+    // A stream's quarantine entry already contains the whole event, so there is no bronze response to add.
     if (pipeline.source.kind === 'stream') return print(context, JSON.stringify(row));
     const found = await findCapture(deps.pool, String(row['captura_id']));
     if (!found) throw new ExpectedError(`response ${row['captura_id']} is not in the bronze index`, 1);

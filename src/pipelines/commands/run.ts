@@ -114,7 +114,10 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
     if (options.all && deps.catalogue.broken.length > 0) process.exitCode = 1;
   });
 
-/** Ends the command with the first failure's message, on one line: workers and incidents quote the last line. */
+/**
+ * If any run failed, throws the first failure's message as one line, because workers and incidents quote only
+ * the last line of a command's output.
+ */
 export const requireDone = (results: readonly (PipelineRun & { error?: string })[]): void => {
   const [first, ...others] = results
     .flatMap(({ error, windows }) => [error, ...windows.map((window) => window.error)])
@@ -177,8 +180,8 @@ export const statusCommand = (
 const staleShown = 20;
 
 /**
- * Formats the freshness of tables (a line per stale group, one for all others) and the WAL that the source
- * retains.
+ * Formats table freshness (one line per stale table or row group, and one summary line for the fresh ones)
+ * and the WAL that the source database retains.
  */
 const showTables = ({ tables, hold, holdError }: PipelineStatus): string[] => {
   const stale = tables.filter((each) => each.stale);

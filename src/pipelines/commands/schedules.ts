@@ -3,7 +3,7 @@ import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
 import { loadPipelines } from '../definition/registry.ts';
 import { cadencesOf } from '../definition/windows.ts';
 
-/** The cadences of all pipelines, from the definition files that workers read too. */
+/** Lists the cron schedule of each pipeline cadence, from the same definition files that workers read. */
 export const pipelineCadences = async (context: CliContext) => {
   const { listed, broken } = await loadPipelines(context.config().LASTRO_PIPELINES);
   for (const each of broken) context.stderr.write(`${formatBrokenFile(each)}\n`);

@@ -24,8 +24,8 @@ const hash = (value: unknown): string =>
     .slice(0, 24);
 
 /**
- * Hashes the parts of a pipeline that turn responses into silver rows. The source's address, schedule,
- * budgets and expectations are excluded, so changing them triggers no rebuild.
+ * Hashes the parts of a pipeline that turn responses into silver rows. The source URL, schedule, quarantine
+ * limit (`budget`) and minimum record count (`expects`) are excluded, so changing them triggers no rebuild.
  */
 export const silverHash = ({ silver, source, checks, zone }: Pipeline): string => {
   const { budget: _budget, expects: _expects, partition: _partition, ...model } = silver;
@@ -34,7 +34,8 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
 };
 
 /**
- * Hashes the parts of a gold model that determine its rows. Among the dialects, only `trino` can affect them.
+ * Hashes the parts of a gold model that determine its rows. The SQL dialect is included only if it is
+ * `trino`, since no other value can affect the rows.
  */
 export const goldQueryHash = ({ sql, key, incremental, dialect }: Gold): string =>
   hash({ sql, key, incremental: incremental ?? null, dialect: dialect === 'trino' ? dialect : undefined });

@@ -24,9 +24,15 @@ export type CsvFileOptions = Pick<
 > & {
   /** Name of the environment variable that holds the file's path. */
   readonly pathFrom: string;
-  /** Default: detected. It is also detected if the file's header does not contain this one. */
+  /**
+   * The field delimiter. It is detected automatically if unset, or if the file's header line does not contain
+   * it.
+   */
   readonly delimiter?: string;
-  /** Read no records, instead of failing, if the variable is not set. A file that it names must exist. */
+  /**
+   * If the `pathFrom` variable is not set, read no records instead of failing. If it is set, the file must
+   * exist.
+   */
   readonly optional?: boolean;
 };
 
@@ -85,7 +91,7 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
   return {
     kind: 'custom',
     name: `csv file of ${pathFrom}`,
-    // A retry would find the same file.
+    // Do not retry: a second attempt would read the same file and fail in the same way.
     retry: { tries: 1 },
     forSilver: (declared) => sourceOf(options, declared),
     version: async (env) => (env[pathFrom] ? versionOf(env[pathFrom]).catch(() => null) : null),

@@ -23,8 +23,8 @@ export type RecordColumn = {
 };
 
 /**
- * Returns the type used to detect a column's format. Epochs, and `timestamptz` without the common rules, stay
- * text for silver to parse.
+ * Returns the type used to detect a column's format. Epoch columns stay text for silver to parse, as do
+ * `timestamptz` columns unless `silver.rules` is `common`.
  */
 const readerType = (declared: Declared | undefined, isCommon: boolean): ColumnType =>
   declared && !declared.format?.startsWith('epoch') && (isCommon || declared.type !== 'timestamptz')
@@ -36,12 +36,16 @@ const declaredOrder = (column: Declared | undefined): SilverColumn['dateOrder'] 
 
 const isNumericType = (type: string): boolean => /^(int|long|float|double|decimal)/.test(type);
 
-/** The share of a column's numbers that may have a decimal comma by mistake. */
+/**
+ * Maximum fraction of a column's numbers that may have a decimal comma while the column is still read with
+ * decimal points.
+ */
 const maxOddCommas = 0.05;
 
 /**
- * Without the common rules, 5.077 is a rate in a column that can hold three decimals, whatever the rest of the file
- * suggests. That does not hold if the column's own values have decimal commas: 5,077 must not become 5077.
+ * Whether a column is read with a decimal point when `silver.rules` is unset. If its type can hold three
+ * decimals, the point in 5.077 is a decimal point, whatever the rest of the file suggests. The exception is a
+ * column whose own values have decimal commas: 5,077 must not become 5077.
  */
 const hasDefaultPoint = (column: Declared | undefined, { counts, marks }: Profile): boolean => {
   if (!/^(float|double|decimal\(\d+, ?([3-9]|\d\d)\))$/.test(column?.type ?? '')) return false;
@@ -51,17 +55,17 @@ const hasDefaultPoint = (column: Declared | undefined, { counts, marks }: Profil
 };
 
 /**
- * Returns the number that a text means in the file's notation. Silver could otherwise misread a value that
- * does not fit: 12.500 (12500, too large for its column) as 12.5. Given the intended number, silver rejects
- * it.
+ * Parses a number with the decimal mark detected in the file. Used for a value that does not fit its column,
+ * which silver could misread if given the original text: 12.500 (12500, too large) as 12.5. Given the parsed
+ * number, silver rejects it.
  */
 const meantNumber = ({ decimal }: Column, text: string): string | undefined =>
   decimal && readNumber(text)?.[decimal];
 
 /**
- * Creates a cell writer for the common rules, under which silver parses cells as written. It converts only
- * what was detected here and is unknown to silver: number and date formats (to JSON numbers and ISO 8601),
- * and the leading zeros of a CPF or CNPJ.
+ * Creates a cell writer for `silver.rules: 'common'`, under which silver parses the original cell text. The
+ * writer applies only what was detected from the file and is unknown to silver: it converts numbers and dates
+ * (to JSON numbers and ISO 8601), and restores the leading zeros of a CPF or CNPJ.
  */
 const commonWriter = (column: Column, rule: ColumnRule): RecordColumn['write'] => {
   const isNumeric = isNumericType(column.type);
@@ -94,8 +98,9 @@ const inFormat = (iso: string, format: string): string => {
 };
 
 /**
- * Without the common rules a cell is written as text in its column's declared notation: `silver.schema` and `json` of
- * existing definitions expect that. A cell that does not fit stays as it is, so that the contract deals with it.
+ * Creates the cell writer used when `silver.rules` is unset. It writes a cell as text in its column's
+ * declared format, which the `silver.schema` and `json` options of existing definitions expect. A cell that
+ * cannot be converted is left unchanged, for the data contract to handle.
  */
 const notationWriter = (column: Column, declared: Declared | undefined): RecordColumn['write'] => {
   const { format, decimal } = declared ?? {};
@@ -122,15 +127,16 @@ const notationWriter = (column: Column, declared: Declared | undefined): RecordC
 };
 
 /**
- * A record has one value for a cell, so a cell that columns of different types read cannot be resolved for one of them.
- * Without the common rules the first column decides, because existing tables depend on that.
+ * Whether a cell is passed on unconverted because silver columns of different types read it: a record holds
+ * only one value per cell. If `silver.rules` is unset, the first column's type decides the conversion
+ * instead, because existing tables depend on that.
  */
 const isSharedAsWritten = ([first, ...others]: readonly Declared[], isCommon: boolean): boolean =>
   others.some(({ type }) => type !== first?.type) && (isCommon || first?.type === 'string');
 
 /**
- * Creates the writer for a cell that several silver columns read. @throws FileError if one would mistake the
- * thousands separator for a decimal point
+ * Creates the writer for a cell that several silver columns read.
+ * @throws FileError if one of those columns would mistake the thousands separator for a decimal point
  */
 const sharedWriter = (column: Column, readers: readonly Declared[], where: Where): RecordColumn['write'] => {
   const undeclared = readers.find(({ type, decimal }) => isNumericType(type) && decimal === undefined);
@@ -143,7 +149,8 @@ const sharedWriter = (column: Column, readers: readonly Declared[], where: Where
   return (cell) => {
     if (cell === null || cell === undefined) return 'null';
     const text = cellText(cell);
-    // As text, a workbook's 1.250 would be 1250 in a column with decimal commas.
+    // Keep a numeric spreadsheet cell as a JSON number: a column with decimal commas would read the text
+    // 1.250 as 1250.
     const isNumber = typeof cell !== 'string' && cell.kind === 'number' && jsonNumber.test(text);
     return isNumber && readers.some(({ decimal }) => decimal === ',') ? text : JSON.stringify(text);
   };

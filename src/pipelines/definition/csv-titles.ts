@@ -13,7 +13,10 @@ const declaredFields = (silver: Silver | undefined): Declared[] =>
     return typeof from === 'string' ? [{ ...column, name, field: from }] : [];
   });
 
-/** @throws FileError */
+/**
+ * Returns the header after checking its column titles.
+ * @throws FileError if a title is empty or duplicated
+ */
 const requireDistinct = (header: readonly string[], where: Where): readonly string[] => {
   for (const [at, title] of header.entries()) {
     if (title === '')
@@ -29,8 +32,8 @@ const requireDistinct = (header: readonly string[], where: Where): readonly stri
 
 /**
  * Matches a CSV file's column titles to silver columns: by exact spelling, then by normalised spelling, then
- * (under the common rules) by derived column name. The common rules also name empty and duplicate titles, as
- * `lastro load` does.
+ * (if `silver.rules` is `common`) by the column name derived from the title. With `common`, empty and
+ * duplicate titles also get names, as in `lastro load`.
  * @throws FileError if no declared column is in the file
  */
 export const matchTitles = (
@@ -40,7 +43,8 @@ export const matchTitles = (
 ): { header: readonly string[]; readers: Declared[][] } => {
   const isCommon = silver?.rules === 'common';
   const header = isCommon ? distinctNames(titles) : requireDistinct(titles, where);
-  // Without the common rules, a field with a dot must be spelled as its title is.
+  // Unless `silver.rules` is `common`, a field name that contains a dot matches only a column title with
+  // exactly that spelling.
   const columns = declaredFields(silver).filter(
     ({ field }) => isCommon || !field.includes('.') || header.includes(field),
   );

@@ -284,10 +284,10 @@ const plain = (issue: Issue, above: readonly PropertyKey[] = []): string[] => {
   return [`${path.join('.')}: ${issue.message}`];
 };
 
-/** The validation errors in the shape of a declaration, each with its path. */
+/** Validates a pipeline declaration against its schema, and returns the errors, each with its path. */
 export const shapeErrors = (declaration: unknown): string[] =>
   (declarationSchema.safeParse(declaration).error?.issues ?? []).flatMap((issue) => plain(issue));
 
-/** The validation errors in the shape of one gold table, each with its path. */
+/** Validates a gold table's declaration against its schema, and returns the errors, each with its path. */
 export const goldErrors = (declaration: unknown): string[] =>
   (gold.safeParse(declaration).error?.issues ?? []).flatMap((issue) => plain(issue));

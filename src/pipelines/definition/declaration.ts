@@ -13,7 +13,7 @@ export type { Incremental, Pagination, ParentRequest };
 /** A value read from the environment at request time. Bronze stores the variable's name, never its value. */
 export type Secret = { readonly secret: string; readonly prefix?: string };
 
-/** A base URL that an environment variable can override, for example to use a stand-in. */
+/** A base URL that an environment variable can override, for example to use a mock server. */
 export type BaseUrl = { readonly env: string; readonly default: string };
 
 export type Retry = {
@@ -79,13 +79,21 @@ export type SourcePage = {
   readonly address: string;
   /** Cursor of the next page, stored between runs. Null on the last page. */
   readonly next: string | null;
-  /** The highest position read so far, if the source has its own (a log position, a cursor). */
+  /**
+   * The highest position read so far, if the source tracks one (such as a WAL position or a cursor value).
+   */
   readonly watermark?: string;
-  /** When the data was originally captured, if not now. It places an old capture correctly in the history. */
+  /**
+   * When the data was originally captured, if not now. It gives previously captured data the correct date in
+   * the silver history table.
+   */
   readonly takenAt?: Date;
 };
 
-/** Any other source: a function that gives one page at a time, for instance of a database table. */
+/**
+ * A source that is neither HTTP nor a stream: a function that returns one page of records at a time, for
+ * instance from a database table.
+ */
 export type CustomSource = {
   readonly kind: 'custom';
   /** Description of the source, for display and for identifying its requests. */
@@ -108,9 +116,15 @@ export type CustomSource = {
   readonly acknowledge?: (watermark: string, env: NodeJS.ProcessEnv) => Promise<void>;
   /** Reports the unread data that the source retains (null if none yet), for status and alerts. */
   readonly hold?: (env: NodeJS.ProcessEnv) => Promise<SourceHold | null>;
-  /** For a full list: the `watermark` that a read would give now. A change triggers a new read. */
+  /**
+   * For a full snapshot source: returns the `watermark` that a read would give now. A changed value triggers
+   * a new read.
+   */
   readonly version?: (env: NodeJS.ProcessEnv) => Promise<string | null>;
-  /** True if changes come in chronological order (a log). `newest` then ranks only within a response. */
+  /**
+   * True if changes arrive in chronological order, as in a change log. `silver.newest` then orders a key's
+   * versions only within one response.
+   */
   readonly inOrder?: boolean;
   /** This source, adapted to the pipeline's declared columns. `definePipeline` calls it. */
   readonly forSilver?: (silver: Silver) => CustomSource;
@@ -124,9 +138,15 @@ export type SourceHold = {
   readonly bytes: number;
   /** An alert is raised above this size. */
   readonly limitBytes: number;
-  /** The source's own state: `reserved`, `extended`, `unreserved` (about to be lost) or `lost`. */
+  /**
+   * The retention status that the source reports: `reserved`, `extended`, `unreserved` (the data is about to
+   * be lost) or `lost`.
+   */
   readonly state: string;
-  /** Seconds since it was last read. Null if it is being read now, or if the source does not report this. */
+  /**
+   * Seconds since the retained data was last read. Null if it is being read now, or if the source does not
+   * report this.
+   */
   readonly unreadSeconds: number | null;
 };
 
@@ -140,14 +160,14 @@ export type StreamSource = { readonly kind: 'stream'; readonly name: string; rea
 export type Source = HttpSource | CustomSource | StreamSource;
 
 /**
- * Fixed values, such as a series or a state, for each of which a window's requests are repeated. They are
- * part of a request's identity.
+ * One set of fixed request parameters, such as a series code or a Brazilian state. A window's requests are
+ * repeated for each slice, and the slice is part of a request's identity.
  */
 export type Slice = Readonly<Record<string, string>>;
 
 /**
- * Defines a pipeline's windows: whole minutes or hours, or calendar days in its time zone. Several cadences
- * of one pipeline may overlap in any order, because merging is commutative.
+ * Defines a pipeline's time windows: whole minutes or hours, or calendar days in its time zone. Windows of
+ * different cadences may overlap and be loaded in any order, because merging into silver is commutative.
  */
 export type Cadence = {
   readonly every: 'minute' | 'hour' | 'day';
@@ -158,13 +178,19 @@ export type Cadence = {
   readonly cron?: string;
   /** Date of the first window. Gaps are detected from this date on. */
   readonly from: string;
-  /** Windows that must have passed before one is due: 1 (default) is D-1, or the last full hour. */
+  /**
+   * Delay before a window is due, in windows. With the default of 1, the latest due window is yesterday
+   * (D-1), or the last full hour.
+   */
   readonly lag?: number;
   /** Number of earlier windows that each request reloads, to catch values published late. Default 0. */
   readonly lookback?: number;
   /** Max range of one request, in windows. Longer ranges are split. Default 366. */
   readonly requestSpan?: number;
-  /** Max number of missing windows that are loaded as one (first load, catch-up). Default 366. */
+  /**
+   * Max number of consecutive missing windows that are combined into one window, in a first load or a
+   * catch-up. Default 366.
+   */
   readonly catchUpSpan?: number;
 };
 
@@ -176,8 +202,8 @@ export type FullSnapshot = {
   readonly cron?: string;
   /**
    * True if the API returns the list as of a date in the request (`{last:date}`). The response for a past
-   * window is then dated at that window, so `backfill` can load old lists into the right place in the
-   * history.
+   * window then gets that window's date, so that `backfill` can load old lists into the silver history table
+   * with the correct dates.
    */
   readonly asOf?: boolean;
   /**
@@ -203,9 +229,15 @@ export type SilverColumn = {
   readonly zone?: string;
   /** Decimal mark. With `,`, numbers are written 1.234,56. Default `.`. */
   readonly decimal?: '.' | ',';
-  /** Day or month first in 05/03/2026, for the leniency `writtenDates`. If unset, such dates are invalid. */
+  /**
+   * Whether the day or the month comes first in dates such as 05/03/2026, if the column accepts
+   * `writtenDates`. If unset, such dates are invalid.
+   */
   readonly dateOrder?: 'dmy' | 'mdy';
-  /** The leniencies of this column, in place of those that `rules` gives it. */
+  /**
+   * The lenient parsing options of this column, such as `writtenDates`. They replace those implied by
+   * `silver.rules`.
+   */
   readonly accept?: readonly Leniency[];
   /** Whether a missing value violates the contract. Always true for key columns. Default false. */
   readonly required?: boolean;
@@ -250,8 +282,8 @@ export const reservedColumns: readonly string[] = [
 
 export type Silver = {
   /**
-   * `common`: values and the names of new fields follow the same rules as in `lastro load`. Default: no leniency, and
-   * ASCII names.
+   * With `common`, values are parsed and new fields are named as in `lastro load`. By default, values are
+   * parsed strictly and new column names are ASCII.
    */
   readonly rules?: 'common';
   readonly columns: Readonly<Record<string, SilverColumn>>;
@@ -274,8 +306,9 @@ export type Silver = {
    */
   readonly sql?: string;
   /**
-   * Identifies CDC delete records: those whose `field` equals `value`. If it equals `all` (a TRUNCATE), every
-   * earlier key is deleted; `newest` determines which records of the same response come after it.
+   * Identifies CDC delete records: those whose `field` equals `value`. A record whose `field` equals `all` (a
+   * TRUNCATE) deletes every earlier key; `newest` determines which records of the same response come after
+   * the truncation.
    */
   readonly deletes?: { readonly field: string; readonly value: string; readonly all?: string };
   /** For tables of many rows: how silver is partitioned, for instance `{ column: 'data', by: 'year' }`. */
@@ -299,22 +332,22 @@ export type Gold = {
   /** Columns that identify a row, used to compute differences. */
   readonly key: readonly string[];
   /**
-   * Recomputes only the changed groups. `column` is the group column of the result, and `of` is the
-   * expression that derives it from a silver row of this pipeline. Valid only if each group depends solely on
-   * its own rows.
+   * Recomputes only the groups of rows whose input changed. `column` is the result column that identifies a
+   * group, and `of` is the expression that derives its value from a silver row of this pipeline. Valid only
+   * if each group depends solely on its own rows.
    */
   readonly incremental?: { readonly column: string; readonly of: string };
   /** SELECTs over `result` (the new rows) that must return no row; otherwise the table stays as it was. */
   readonly tests?: readonly { readonly name: string; readonly sql: string }[];
   /** Who may read the table. Default: the pipeline's readers. */
   readonly readers?: Readers;
-  /** Personal columns besides those that it inherits from the tables that it reads. */
+  /** Columns with personal data, in addition to those that the table inherits from its input tables. */
   readonly personal?: Personal;
   /** Why the table does not inherit its inputs' masks and row filters. Recorded in the audit trail. */
   readonly declassify?: string;
 };
 
-/** A rule for the rows of a table, or for the table; see quality/. */
+/** A data quality check on each row of a table, or on the table as a whole; see quality/. */
 export type Check = { readonly name?: string; readonly onFail?: OnFail } & (
   | { readonly kind: 'not_null'; readonly column: string }
   | { readonly kind: 'unique'; readonly columns: readonly string[] }
@@ -360,11 +393,16 @@ export type PipelineDeclaration = {
    */
   readonly zone?: string;
   readonly windows: readonly Cadence[] | FullSnapshot;
-  /** The slices for which each request is repeated. Default: one empty slice. */
+  /**
+   * Sets of fixed request parameters (slices); each request is repeated once per set. Default: one empty set.
+   */
   readonly slices?: readonly Slice[];
   /** Who may read the silver tables, and the gold tables that declare no readers of their own. Default: administrators. */
   readonly readers?: Readers;
-  /** The personal columns of the silver table: how each is shown, and whether `lastro erase` may remove rows by it. */
+  /**
+   * The silver columns with personal data: how each is masked, and whether `lastro erase` may find the rows
+   * to remove by it.
+   */
   readonly personal?: Personal;
   readonly silver: Silver;
   readonly gold?: readonly Gold[];

@@ -2,7 +2,10 @@ import type { HttpSource, PipelineDeclaration, Slice } from './declaration.ts';
 import type { Pagination, ParentRequest } from './http-requests.ts';
 import { checkTemplate, hasPlaceholder } from './url-template.ts';
 
-/** The declared slices, each with the names that a parent record adds. */
+/**
+ * Returns the declared slices (sets of request parameters), each extended with the parameter names that
+ * `source.parent` fills from a parent record.
+ */
 export const requestSlices = ({ source, slices = [] }: PipelineDeclaration): readonly Slice[] =>
   source.kind === 'http' && source.parent
     ? (slices.length > 0 ? slices : [{}]).map((slice) => ({ ...slice, ...source.parent?.slice }))

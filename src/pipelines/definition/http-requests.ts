@@ -9,14 +9,17 @@ type ListEnd = {
 type Counted = ListEnd & {
   /** The number of records to request per page. The server may return fewer. */
   readonly size: number;
-  /** The API has no fixed order, so pages cannot be compared. */
+  /**
+   * Set to false if the API returns records in no fixed order, so that pages cannot be compared to detect
+   * moved rows.
+   */
   readonly ordered?: false;
 };
 
 type Linked = ListEnd & {
   /**
-   * The number of records to request per page. It is an error if the first page is full and `at` matches
-   * nothing.
+   * The number of records to request per page. It is an error if the first page is full and has no cursor or
+   * link at the path `at`.
    */
   readonly size?: number;
 };
@@ -24,21 +27,21 @@ type Linked = ListEnd & {
 /**
  * How further pages are requested. Placeholders of the template: `{page}`, `{offset}`, `{limit}`, `{cursor}`.
  *
- * - `none`: one response is all.
+ * - `none`: a single response contains all records.
  * - `page`: numbered from `first` (default 1).
  * - `offset`: by number of records.
- * - `cursor`: the next cursor is at the path `at`: `meta.next`, or `data.-1.id` for the last record's id. It fills
- *   `{cursor}`, or is added to the query as `param` from the second page on.
- * - `link`: the next address is at the path `at`, or else in the `Link` header (rel="next").
- * - `odata`: `$top` and `$skip` by `size`, or the response's `@odata.nextLink` if it has one.
+ * - `cursor`: the next cursor is at the path `at`: `meta.next`, or `data.-1.id` for the last record's id. It
+ *   fills `{cursor}`, or is added to the query as `param` from the second page on.
+ * - `link`: the next URL is at the path `at`, or else in the `Link` header (rel="next").
+ * - `odata`: `$top` and `$skip` in steps of `size`, or the response's `@odata.nextLink` if it has one.
  *
- * Without `total` or `hasMore`, a list by page or offset ends with an empty page, or with a 404 or a repeated page after
- * a short one.
+ * Without `total` or `hasMore`, page and offset pagination end at an empty page, or at a 404 or a repeated
+ * page that follows a short page.
  *
- * If a row is removed during pagination, later rows move, and one would be missed. Pages by offset therefore begin with
- * the last record of the page before. Numbered pages are compared by their `total`; without it, the page before is
- * requested again, which doubles the calls. So are links with a page number or an offset. If rows have moved, the window
- * is read again.
+ * If a row is removed during pagination, later rows shift, and one of them would be missed. To detect this,
+ * each offset page begins with the last record of the previous page. Numbered pages are compared by their
+ * `total`; without it, the previous page is requested again, which doubles the calls. Links with a page
+ * number or an offset are checked like numbered pages. If rows have shifted, the window is read again.
  */
 export type Pagination =
   | { readonly kind: 'none' }
@@ -48,7 +51,10 @@ export type Pagination =
   | ({ readonly kind: 'link'; readonly at?: string; readonly ordered?: false } & Linked)
   | ({ readonly kind: 'odata' } & Counted);
 
-/** A list whose records each become a slice of the source's request. It shares the source's address, headers and limits. */
+/**
+ * A request for a parent list, such as orders. The source's own request is repeated for each parent record,
+ * with `{slice.…}` values taken from that record. Both requests share the base URL, headers and limits.
+ */
 export type ParentRequest = {
   readonly path: string;
   readonly method?: 'GET' | 'POST';
@@ -60,7 +66,7 @@ export type ParentRequest = {
   readonly slice: Readonly<Record<string, string>>;
 };
 
-/** A cursor on the time of a record's last change. */
+/** Settings for incremental reads, which use the time of a record's last change as their cursor. */
 export type Incremental = {
   /**
    * The path of the change time in a record, such as `updated_at`. It refers to the parent record if the
@@ -69,6 +75,9 @@ export type Incremental = {
   readonly field: string;
   /** The time format; default `iso`. A time without an offset is in the pipeline's zone. */
   readonly format?: 'iso' | 'epoch' | 'epoch_ms';
-  /** `{since}` is this much before the latest change seen, for changes that become visible late. Default 60. */
+  /**
+   * Seconds subtracted from the latest change time seen to compute `{since}`, to catch changes that become
+   * visible late. Default 60.
+   */
   readonly overlapSeconds?: number;
 };

@@ -12,8 +12,8 @@ const builtIn = join(import.meta.dirname, '../sources');
 
 /**
  * Loads the built-in pipelines of `sources/` and those in the user's folder. A file's default export is a
- * pipeline, or a function that builds one from the kit. Files that fail to load, export no pipeline or reuse
- * a name are returned as `broken`.
+ * pipeline, or a function that builds one from the helpers passed to it (`kit`). Files that fail to load,
+ * export no pipeline or reuse a name are returned as `broken`.
  */
 export const loadPipelines = async (folder: string | undefined): Promise<Catalogue> => {
   const found = await load(builtIn, false);

@@ -127,7 +127,7 @@ describe('windows', () => {
     expect(await findHoles(database.pool, { pipeline: 'holes' })).toEqual([]);
     expect(await fixture.rows('silver.holes', 'count(*) AS n')).toEqual([{ n: '8' }]);
 
-    // If a ledger row is lost, the next run detects the gap and loads it.
+    // If a window's row is lost from the `intervals` table, the next run detects the gap and loads it.
     await database.pool.query(`DELETE FROM interval_history WHERE interval_id = $1`, [hole?.id]);
     await database.pool.query(`DELETE FROM intervals WHERE id = $1`, [hole?.id]);
     fixture.setClock('2024-01-03T03:00:00Z');
@@ -321,7 +321,7 @@ it('finds the windows of a rolled-back run among thousands of earlier ones', asy
   const pipeline = make('antiga');
   fixture.setClock('2024-01-02T02:00:00Z');
   const [window] = (await fixture.run(pipeline)).windows;
-  // Insert more ledger intervals than fit in one page.
+  // Insert more completed windows than one page of query results can hold.
   await database.pool.query(
     `INSERT INTO intervals (pipeline, source, window_from, window_to, state, max_attempts, finished_at)
      SELECT 'antiga', 'daily', at, at + interval '1 minute', 'done', 5, now()

@@ -8,9 +8,9 @@ export const dayMs = 24 * hourMs;
 
 /** Date arithmetic in the unit of a cadence: minutes, hours, or calendar days in a time zone. */
 export type Steps = {
-  /** Returns the start of the step that contains the instant. */
+  /** Returns the start of the minute, hour or day that contains the instant. */
   readonly floor: (at: Date) => Date;
-  /** Returns the start of the step that is `count` steps later. */
+  /** Returns the start of the minute, hour or day that is `count` units later. */
   readonly add: (at: Date, count: number) => Date;
 };
 
@@ -30,14 +30,14 @@ const days = (zone: string | undefined): Steps => {
 export const stepsOf = ({ zone }: Pick<Pipeline, 'zone'>, { every }: Pick<Cadence, 'every'>): Steps =>
   every === 'day' ? days(zone) : evenSteps[every];
 
-/** The names of the cadences in the ledger. */
+/** The cadence names under which windows are recorded in the interval ledger. */
 export const cadenceNames = ['minutely', 'hourly', 'daily', 'full'] as const;
 export type CadenceName = (typeof cadenceNames)[number];
 
 const cadenceName = ({ every }: Pick<Cadence, 'every'>): CadenceName =>
   (({ minute: 'minutely', hour: 'hourly', day: 'daily' }) as const)[every];
 
-/** Returns a pipeline's cadences with their ledger names and cron schedules. */
+/** Returns a pipeline's cadences, each with its name in the interval ledger and its cron schedule. */
 export const cadencesOf = ({
   windows,
 }: Pipeline): { name: CadenceName; every: Cadence['every']; cron: string }[] =>
@@ -68,7 +68,10 @@ export const snapshotWindow = (steps: Steps, now: Date): Window => ({
   to: steps.add(now, 1),
 });
 
-/** Splits a range into windows of at most `span` steps, aligned to step boundaries. */
+/**
+ * Splits a range into windows of at most `span` cadence units (minutes, hours or days), aligned to unit
+ * boundaries.
+ */
 export const cutRange = ({ from, to }: Window, steps: Steps, span: number): Window[] => {
   const windows: Window[] = [];
   for (let at = from; at < to; ) {
@@ -111,7 +114,8 @@ export const requestsOf = (pipeline: Pipeline, name: CadenceName, window: Window
   const slices = pipeline.slices && pipeline.slices.length > 0 ? pipeline.slices : [{}];
   const cadence = cadenceNamed(pipeline, name);
   const { source } = pipeline;
-  // A stream is read by window and an incremental source from its cursor, so one request per slice is enough.
+  // Streams and incremental sources need only one request per slice, without splitting the range: a stream is
+  // read for the whole window, and an incremental source from its cursor.
   if (!cadence || source.kind === 'stream' || (source.kind === 'http' && source.incremental))
     return slices.map((slice) => ({ slice, ...window }));
   const steps = stepsOf(pipeline, cadence);

@@ -70,7 +70,10 @@ const ensureBronze = async (lake: Lake, pipeline: string): Promise<Table> => {
   );
 };
 
-/** A capture with its position in the set. */
+/**
+ * A captured response with the request that it answers, and that request's index within the window's
+ * extraction (capture set).
+ */
 export type PositionedCapture = {
   readonly captureId: string;
   readonly request: number;
@@ -119,10 +122,13 @@ const toRow = (
   capture.detail,
 ];
 
-/** Files of bronze by the day on which their captures were fetched: more than one only around midnight. */
+/**
+ * Bronze data files, keyed by the day on which their responses were fetched. There is more than one only
+ * around midnight.
+ */
 export type BronzeFiles = ReadonlyMap<number, DataFile>;
 
-/** Writes captures as Parquet files of bronze. Nothing is visible before a commit. */
+/** Writes captured responses as Parquet files of the bronze table. Nothing is visible before a commit. */
 export const writeBronze = async (
   lake: Lake,
   facts: SetFacts,

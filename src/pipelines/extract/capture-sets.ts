@@ -5,17 +5,25 @@ import type { CadenceName } from '../definition/windows.ts';
 import { firstPage, type PageState } from './pagination.ts';
 
 /**
- * The position of a capture set: its next request, and the page within it. `plan` is the hash of the list of
- * requests.
+ * How far a window's extraction (capture set) has progressed: its next request, and the page within that
+ * request. `plan` is the hash of the list of requests.
  */
 export type Progress = PageState & {
   readonly request: number;
   readonly plan: string;
-  /** While child requests are read: the slices that are left of a parent page, and the parent's next page. */
+  /**
+   * While the child requests of a parent list are read: the parameters (slices) of those still to be sent for
+   * the current parent page, and the position of the next parent page.
+   */
   readonly children?: { readonly slices: readonly Slice[]; readonly parent: PageState | null } | undefined;
-  /** For an incremental source: the latest change that the set has seen, in milliseconds since 1970. */
+  /**
+   * For an incremental source: the latest change time seen in this extraction, in milliseconds since 1970.
+   */
   readonly latest?: number | undefined;
-  /** For a full list: the reason why it may be incomplete. If set, the list removes no rows. */
+  /**
+   * For a full snapshot: the reason why it may be incomplete. If set, rows missing from the snapshot are not
+   * deleted from silver.
+   */
   readonly partial?: string | undefined;
 };
 
@@ -100,7 +108,9 @@ const setsIn = async (db: Db, pipeline: string, states: string): Promise<Capture
 export const waitingSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete'`);
 
-/** Every set that belongs in silver: merged and waiting ones. */
+/**
+ * Returns every complete capture set, whether it is already merged into silver or still waiting to be merged.
+ */
 export const allSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete', 'merged'`);
 
@@ -112,8 +122,8 @@ export const mergeSets = async (tx: Tx, sets: readonly CaptureSet[], runId: stri
 };
 
 /**
- * Returns the page size of each request of the last merged set: the number of records on its first page, if
- * more pages followed. A first page of that size is therefore full.
+ * Returns the page size of each request in the capture set last merged into silver: the number of records on
+ * the request's first page, if more pages followed. A first page of that size is therefore full.
  */
 export const knownPageSizes = async (db: Db, pipeline: string): Promise<Map<number, number>> => {
   const { rows } = await db.query<{ request: number; size: number }>(
@@ -138,7 +148,10 @@ export type IndexedCapture = {
   readonly bodyHash: string;
   readonly bytes: number;
   readonly records: number;
-  /** The capture whose bronze row has the body, and the file that it was written to. */
+  /**
+   * The id of the capture whose bronze row stores the response body, and the data file that contains that
+   * row.
+   */
   readonly bodyOf: string;
   readonly file: string;
 };
@@ -161,7 +174,10 @@ export const capturesOf = async (
   return rows;
 };
 
-/** The merged captures with records that have one of these ids, or belong to one of these sets. */
+/**
+ * Returns the non-empty accepted captures that are merged into silver and are listed in `captureIds` or
+ * belong to one of `setIds`.
+ */
 export const mergedCaptures = async (
   db: Db,
   { captureIds, setIds }: { captureIds: readonly string[]; setIds: readonly string[] },

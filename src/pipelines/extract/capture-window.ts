@@ -73,8 +73,8 @@ export type CaptureRequest = {
 export type Captured = { readonly calls: number; readonly bytes: number; readonly resumed: boolean };
 
 /**
- * Hashes everything that selects the list and its pagination, since a stored position is valid only for the
- * same list.
+ * Hashes the requests and the pagination settings, since a stored page position is valid only while they are
+ * unchanged.
  */
 const planHash = (
   source: HttpSource | CustomSource,
@@ -135,7 +135,8 @@ export const captureWindow = async (deps: CaptureDeps, request: CaptureRequest):
       return await readWindow(deps, request, repeats);
     } catch (error) {
       if (!(error instanceof PaginationLostError)) throw error;
-      // The position is lost, so neither this run nor the next can resume the set.
+      // The page position is no longer valid, so abandon the capture set: neither this run nor the next can
+      // resume it.
       await transaction(deps.pool, async (tx) => {
         const open = await findOpenSet(tx, { pipeline: pipeline.name, source: cadence, ...window });
         if (open) await abandonSets(tx, [open]);
@@ -162,7 +163,8 @@ const readWindow = async (
     cadencesOf(pipeline).find(({ name }) => name === cadence) ?? { every: 'day' },
   );
   const facts: SetFacts = { pipeline: pipeline.name, setId: reading.setId, cadence, ...window };
-  // A historical list is dated at the end of its window, regardless of when it is fetched.
+  // A snapshot requested as of a past date (`asOf`) is timestamped at the end of its window, regardless of
+  // when it is fetched.
   const isOld = 'full' in pipeline.windows && pipeline.windows.asOf === true && window.to <= deps.clock();
   const clock = isOld ? () => new Date(window.to.getTime() - 1_000) : deps.clock;
   const read = openPageReader(source, { ...deps, clock: risingClock(clock) });

@@ -8,7 +8,10 @@ import { asRefusal, type Transport } from './http.ts';
  */
 export type Tokens = (signal: AbortSignal, refused?: string) => Promise<string>;
 
-/** Tokens for the `auth` of a pipeline's declaration. `lookUp` resolves its variables, at the first request. */
+/**
+ * Creates the OAuth token provider for a source's `auth` option. `lookUp` resolves the option's environment
+ * variables at the first request.
+ */
 export const openTokens = (
   { url, id, secret, scope }: ClientCredentials,
   {

@@ -50,8 +50,8 @@ export const asRefusal = (error: unknown): unknown => {
 };
 
 /**
- * Opens a transport that sends each request over the connection whose URL is a prefix of its address. `close`
- * ends the sockets.
+ * Opens an HTTP transport. Each request uses the configured connection whose URL is a prefix of the request's
+ * URL. `close` closes the sockets.
  */
 export const openTransport = (
   connections: readonly HttpConnection[] = [],

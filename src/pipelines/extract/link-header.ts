@@ -14,7 +14,10 @@ export const nextLink = (header: string): string | null => {
   return null;
 };
 
-/** The parameters of the link that begins before `from`, and where the link ends. */
+/**
+ * Parses one link's parameters, starting at index `from` of the header. Returns them and the index at which
+ * the link ends.
+ */
 const readParameters = (header: string, from: number): { parameters: string[]; end: number } => {
   const parameters: string[] = [];
   let begin = from;

@@ -1,12 +1,15 @@
 import { nextLink } from './link-header.ts';
 import { type ParsedResponse, valueAt } from './response.ts';
 
-// Detects common signs that a list has more pages. They apply even if undeclared, but their absence never
-// ends a list.
+// Detects common signs that an API has more pages, such as `has_more` or a next link. They are used even if
+// the pipeline does not declare them, but their absence never ends pagination.
 
 export type Page = ParsedResponse & { readonly headers: Readonly<Record<string, string>> };
 
-/** A link such as `?page=2` names a position, so rows can move as they do between numbered pages. */
+/**
+ * Matches links that select a page by position, such as `?page=2`. Rows can shift between such pages, as they
+ * do between numbered pages.
+ */
 export const numberedLink = /[?&](page|page_?number|page(\[|%5B)number(\]|%5D)|pagina|offset|skip)=\d+(&|$)/i;
 
 export const cursorLink = /[?&][^=&]*(cursor|token|after|scroll)[^=&]*=/i;
@@ -16,7 +19,10 @@ const usualLinks = ['next', 'next_page', 'links.next', '_links.next.href', 'pagi
 export const flagsMore = ({ json, records }: ParsedResponse): boolean =>
   records.length > 0 && ['has_more', 'hasMore'].some((name) => valueAt(json, name) === true);
 
-/** The path of a link to a next page. A link to anything else, such as the next day, does not count. */
+/**
+ * Returns the path of the response field that links to a next page. A link to anything else, such as the next
+ * day, does not count.
+ */
 const linkPath = ({ json, records }: ParsedResponse): string | undefined =>
   records.length === 0 || records[0] === json
     ? undefined

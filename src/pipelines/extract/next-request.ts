@@ -16,7 +16,10 @@ import { valueAt, withNumbersAsText } from './response.ts';
 
 const overlapMs = ({ overlapSeconds = 60 }: Incremental): number => overlapSeconds * 1_000;
 
-/** The value of `{since}`: shortly before the cursor of the last done window. A backfill starts no later than its window. */
+/**
+ * Returns the value of `{since}`: the watermark of the last completed window, minus `overlapSeconds`. A
+ * backfill uses the start of its window instead, if that is earlier.
+ */
 export const sinceOf = (
   source: HttpSource | CustomSource,
   { window, watermark, isBackfill }: { window: Window; watermark: string | null; isBackfill?: boolean },
@@ -30,8 +33,8 @@ export const sinceOf = (
 };
 
 /**
- * Determines the next page to fetch: the list's next page, a child request, or the set's next request. Also
- * returns the capture to store in bronze.
+ * Determines the next page to fetch: the current list's next page, the request for the next parent record, or
+ * the window's next request. Also returns the captured response to store in bronze.
  * @throws PaginationLostError if a record lacks a value that later requests need
  */
 export const nextStep = (
@@ -52,7 +55,8 @@ export const nextStep = (
   const goThrough = (slices: readonly Slice[], page: PageState | null): Progress =>
     slices.length > 0 ? go(firstPage, { slices, parent: page }) : go(page);
   const capture = cursor ? { ...read.capture, watermark: cursor.watermark } : read.capture;
-  // A parent's page is evidence only: its records are not rows of this pipeline.
+  // A page of the parent list is stored in bronze, but its records do not become silver rows, so it counts as
+  // 0 records.
   if (parent)
     return {
       capture: { ...capture, records: 0 },
@@ -67,7 +71,7 @@ const slicesOf = (parent: ParentRequest, { capture, response }: PageRead): Slice
   const records = listAt(withNumbersAsText(response), parent.records).slice(-capture.records);
   const idAt = (record: unknown, path: string): string => {
     const value = valueAt(record, path);
-    // In a URL's path, these would address another resource.
+    // Reject an empty id, `.` and `..`: in a URL's path, they would address another resource.
     if (typeof value === 'string' && !['', '.', '..'].includes(value)) return value;
     throw new PaginationLostError(
       `${capture.address}: a record has no id at "${path}" (source.parent.slice)`,
@@ -79,8 +83,9 @@ const slicesOf = (parent: ParentRequest, { capture, response }: PageRead): Slice
 };
 
 /**
- * The cursor after a page: the latest change seen, but never later than the start of the reading. A record that changes
- * after its page was read may be older than one on a later page, and would otherwise be skipped.
+ * Returns the incremental cursor after a page: the latest change time seen, but never later than the start of
+ * the extraction. Without that limit, a record that changes after its page was read could be older than a
+ * record on a later page, and the next run would skip it.
  */
 const advanceCursor = (
   { incremental, parent }: HttpSource,
@@ -93,8 +98,8 @@ const advanceCursor = (
   const hasField = isParent === (parent !== undefined && hasPlaceholder(parent, 'since'));
   const records = hasField ? (response?.records ?? []) : [];
   const times = records.map((record) => timeOf(valueAt(record, incremental.field), incremental, zone));
-  // A record without a time cannot move the cursor. If no record on a page has one, the field or format is
-  // wrong.
+  // A record without a change time cannot advance the cursor. If no record on a page has one,
+  // `incremental.field` or its format is wrong.
   if (times.length > 0 && times.every(Number.isNaN)) {
     throw new PaginationLostError(
       `${capture.address}: no record has a time in the format ${incremental.format ?? 'iso'} at "${incremental.field}" (source.incremental)`,

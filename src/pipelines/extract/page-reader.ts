@@ -144,7 +144,7 @@ export type PageRead = {
   readonly after: PageState | undefined;
   /** The parsed body, if an HTTP response was accepted. */
   readonly response?: ParsedResponse | undefined;
-  /** Why a full list may lack rows. */
+  /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
 };
 

@@ -11,9 +11,12 @@ export type PageState = {
   readonly page: number;
   /** Number of records on the earlier pages. */
   readonly offset: number;
-  /** Cursor, or absolute address of the page, as the last response gave it. */
+  /** The cursor or absolute URL of this page, as given by the previous response. */
   readonly next: string | null;
-  /** The value that the next page must match if no row was added or removed in between (see `markOf`). */
+  /**
+   * The record total or record hash that the next page must match if no row was added or removed in between
+   * (see `markOf`).
+   */
   readonly mark?: string | undefined;
   /**
    * True if the previous page must be reread to detect moved rows. `mark` is then the hash of its last
@@ -25,24 +28,32 @@ export type PageState = {
 
 /** Summary of the earlier pages of a request. */
 type PagesBefore = {
-  /** Records on the last page, and on the largest one. */
+  /** Number of records on the previous page (`count`), and on the largest page so far (`largest`). */
   readonly count: number;
   readonly largest: number;
-  /** Hashes of the records of the first and the last page. */
+  /** Hashes of the records of the first page and of the previous page. */
   readonly hashes: readonly string[];
-  /** The lowest total that a page has declared. */
+  /** The lowest total record count that any page has reported. */
   readonly total?: number | undefined;
-  /** Whether the last page announced another one, by its total or `hasMore`. */
+  /**
+   * Whether the previous page indicated that another page follows, by its total record count or `hasMore`.
+   */
   readonly announced: boolean;
-  /** The link that led to the last page. */
+  /** The URL from which the previous page was fetched, if a link led to it. */
   readonly link?: string | null;
-  /** Hashes of the previous page's last record: its `lastMark`, and a hash of its key alone. */
+  /**
+   * Two hashes of the previous page's last record: `mark` as computed by `lastMark`, and `key` over its key
+   * fields alone.
+   */
   readonly last?: { readonly mark: string; readonly key: string };
 };
 
 export const firstPage: PageState = { page: 0, offset: 0, next: null };
 
-/** Rows have moved, the next page cannot be requested, or the list ended too early. The capture must restart. */
+/**
+ * Rows shifted between pages, the next page cannot be requested, or the list ended too early. The window's
+ * extraction must restart.
+ */
 export class PaginationLostError extends PipelineError {
   constructor(message: string) {
     super(message);
@@ -86,13 +97,16 @@ const recordMark = (record: unknown): string =>
 const keyMark = (record: unknown, { keyPaths = [] }: PagingFacts): string =>
   recordMark(keyPaths.length > 0 ? keyPaths.map((path) => valueAt(record, path)) : record);
 
-/** Linked pages are compared by key, since their records may have fields that differ in every response. */
+/**
+ * Hashes a page's last record, to detect moved rows. With link pagination only its key is hashed, since such
+ * records may have fields that differ in every response.
+ */
 const lastMark = ({ kind }: Pagination, record: unknown, facts: PagingFacts): string =>
   kind === 'link' ? keyMark(record, facts) : recordMark(record);
 
 /**
- * After an interruption an unchanged total is weak evidence, so the previous page is reread and must end with
- * the same record.
+ * Adjusts a stored page position for resuming. After an interruption, an unchanged total record count does
+ * not show that no rows moved, so the previous page is reread and must end with the same record.
  */
 export const afterPause = <State extends PageState>(state: State): State =>
   state.readAgain === false && state.before?.last
@@ -105,7 +119,7 @@ const pageHashes = new WeakMap<ParsedResponse, string>();
 const pageHash = (page: ParsedResponse): string => {
   let found = pageHashes.get(page);
   if (found === undefined) {
-    // Records that differ only in an id above 2^53 are equal once parsed.
+    // Records that differ only in an id above 2^53 would be equal once parsed as JSON numbers.
     const long = page.text?.match(/[:[,]\s*-?\d{16,}/g) ?? [];
     found = digest([...page.records.map((record) => JSON.stringify(record)), ...long].sort().join());
     pageHashes.set(page, found);
@@ -132,7 +146,10 @@ const markOf = (
   return pagination.ordered === false ? {} : { mark: last, readAgain: true };
 };
 
-/** Whether the page is requested only to confirm the end: the page before was short, and announced no other. */
+/**
+ * Whether the page is requested only to confirm the end of the list: the previous page was short, and did not
+ * indicate that another follows.
+ */
 export const mayBePastEnd = (pagination: Pagination, { before, next }: PageState): boolean =>
   isCounted(pagination) &&
   next === null &&
@@ -146,7 +163,10 @@ export const mayBePastEnd = (pagination: Pagination, { before, next }: PageState
 const isRepeated = (pagination: Pagination, { before }: PageState, page: ParsedResponse): boolean =>
   isCounted(pagination) && page.records.length > 0 && before?.hashes.includes(pageHash(page)) === true;
 
-/** Whether a page only confirms the end. The last record's key then suffices: a signed URL in it may differ each time. */
+/**
+ * Whether a page has no new records and only confirms the end of the list. The overlapping record is then
+ * compared by key alone, since other fields, such as a signed URL, may differ in every response.
+ */
 const confirmsEnd = (pagination: Pagination, state: PageState, page: ParsedResponse): boolean =>
   mayBePastEnd(pagination, state) && newRecords(pagination, state, page) === 0;
 
@@ -223,13 +243,19 @@ export const pageValues = (
 
 /** Context of a request that helps to decide whether its list has ended. */
 export type PagingFacts = {
-  /** False: its template has no `{page}` or `{offset}`, so only a link can lead to another page. */
+  /**
+   * False if the request template has no `{page}` or `{offset}`, so that only a link can lead to another
+   * page.
+   */
   readonly canCount?: boolean;
-  /** The first page of the previous full list had this many records, and was not the last. */
+  /**
+   * The server's page size, known from the previous full snapshot: the number of records on its first page,
+   * which was not its last.
+   */
   readonly knownSize?: number | undefined;
   /** True for a full snapshot, where rows missing from the list are removed. */
   readonly isFullList?: boolean | undefined;
-  /** The paths of the fields that identify a record. Empty: only the whole record does. */
+  /** The paths of the fields that identify a record. If empty, the whole record is the key. */
   readonly keyPaths?: readonly string[] | undefined;
 };
 
@@ -328,7 +354,10 @@ const requireNoLink = (page: Page): void => {
 const cannotAdvance = ({ kind }: Pagination, { canCount }: PagingFacts): boolean =>
   canCount === false && (kind === 'page' || kind === 'offset');
 
-/** Why a response that ends its request may not be the whole list. Its records are loaded, but it removes no rows. */
+/**
+ * Returns the reason why a request's last response may not complete the list, if there is one. The records of
+ * such a list are loaded, but rows missing from it are not deleted from silver.
+ */
 export const whyPartial = (pagination: Pagination, page: Page, facts: PagingFacts): string | undefined => {
   if (cannotAdvance(pagination, facts))
     return `the request has no {${pagination.kind}}: add it, or declare pagination: { kind: 'none' } if one response is all`;
@@ -336,8 +365,8 @@ export const whyPartial = (pagination: Pagination, page: Page, facts: PagingFact
 };
 
 /**
- * Throws if a full first page has nothing at `pagination.at`: the path is more likely wrong than the list
- * complete.
+ * Throws if a full first page has no cursor or link at `pagination.at`: a wrong path is more likely than a
+ * list that ends exactly there.
  */
 const requireLastPage = (
   { at, size, total }: Linked,
@@ -370,7 +399,8 @@ const declaredBy = (
   if (pagination.hasMore === undefined) return { total, hasMore: flagsMore({ json, records }) || undefined };
   const hasMore = valueAt(json, pagination.hasMore);
   if (typeof hasMore === 'boolean') return { total, hasMore };
-  // A status from `emptyOn` has no body, so the previous page's announcement still applies.
+  // A response with a status listed in `emptyOn` has no body, so keep the previous page's indication of
+  // whether more pages follow.
   if (text === undefined && records.length === 0) return { total, hasMore: before?.announced };
   throw new PaginationLostError(
     `expected true or false at "${pagination.hasMore}" (pagination.hasMore), found ${hasMore === undefined ? 'nothing' : hasMore === null ? 'null' : typeof hasMore}`,

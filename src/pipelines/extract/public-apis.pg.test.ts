@@ -81,7 +81,8 @@ it("a pipeline loads GitHub's issues using the Link header, and later loads only
   const all = many(250, (n) => issue(n, n === 250 ? '2024-01-01T20:00:00Z' : '2024-01-01T10:00:00Z'));
   api.handler = github('k', all);
   expect(await run(issues, 2)).toMatchObject({ state: 'done', report: { calls: 3, added: 250 } });
-  // A change in the same second as the cursor, and one dated in the future, which must not move the cursor there.
+  // Change one issue in the same second as the cursor, and date another in the future. The cursor must not
+  // advance to the future date.
   all[0] = { ...issue(1, '2024-01-01T20:00:00Z'), state: 'closed' };
   all[1] = issue(2, '2030-01-01T00:00:00Z');
   expect(await run(issues, 3)).toMatchObject({ report: { calls: 1, records: 3, restated: 2 } });

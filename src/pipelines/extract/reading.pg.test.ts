@@ -44,7 +44,9 @@ const make = (name: string, source: Partial<HttpSource>, rest: Partial<PipelineD
 const parameter = (url: string, name: string): number => Number(new URL(url).searchParams.get(name));
 
 describe('rows removed during pagination', () => {
-  /** An API that removes its first row after each of the first `times` requests, ending with seven rows. */
+  /**
+   * A test API that removes its first row after each of the first `times` requests, until seven rows remain.
+   */
   const shrinking = (times: number, respond: (url: string, rows: { id: number }[]) => unknown): TestApi => {
     let left = times;
     let rows = Array.from({ length: 7 + times }, (_, id) => ({ id }));

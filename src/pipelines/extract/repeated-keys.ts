@@ -26,7 +26,7 @@ export const keyPathsOf = ({ source, silver: { key, columns } }: Pipeline, isPar
     : [];
 };
 
-/** A response stored in bronze. `records` is 0 for a parent's page. */
+/** A response stored in bronze. `records` is 0 for a page of the parent list. */
 export type StoredPage = { readonly slice: Slice; readonly records: number; readonly body: Uint8Array };
 
 /**
@@ -45,18 +45,24 @@ const storedResponse = (body: Uint8Array, path: string | undefined): ParsedRespo
 
 export type RepeatedKeys = {
   readonly begin: () => void;
-  /** Adds the pages that an interrupted run has read. They are loaded only if their keys matter. */
+  /**
+   * Adds the keys from the pages that an interrupted run has read. The pages are loaded only if this source
+   * is checked for repeated keys.
+   */
   readonly resume: (pages: () => AsyncIterable<StoredPage>) => Promise<void>;
   readonly add: (request: PageRequest, read: PageRead) => void;
-  /** @throws PaginationLostError if keys were repeated, unless the previous pass repeated the same ones */
+  /**
+   * @throws PaginationLostError if a key appeared on more than one page, unless the previous read of the
+   * window found the same repeated keys
+   */
   readonly requireStable: () => void;
 };
 
 /**
  * Detects keys that appear on two pages of a list within one window. A row that moves to a later page is read
- * twice and causes another row to be missed, so the count still equals the total. A full list would then
- * delete the missed row, and `{since}` would skip it. If two passes find the same repeats, they are real
- * duplicates in the source.
+ * twice and causes another row to be missed, so the record count still equals the API's total. A full
+ * snapshot would then delete the missed row, and an incremental read (`{since}`) would skip it. If two reads
+ * of the window find the same repeated keys, they are real duplicates in the source.
  */
 export const watchRepeatedKeys = (pipeline: Pipeline): RepeatedKeys => {
   const { source, windows } = pipeline;

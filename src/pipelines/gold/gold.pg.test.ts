@@ -31,7 +31,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Adds an order to `gold.envelopes`, as the desk's export does. */
+/** Adds an order to `gold.envelopes`, as the export of signature orders to the lake does. */
 const addOrder = async (id: number): Promise<void> => {
   const { lake } = fixture;
   const table = await ensureTable(lake, 'gold.envelopes', { columns: [{ name: 'id', type: 'int' }] });
@@ -132,7 +132,7 @@ it('restricts new tables unless their definition names the readers, and keeps th
   const asBefore = await configuredPolicies({ LAKE_POLICIES: undefined, LAKE_DEFAULT_READERS: 'lake' });
   expect(await readable('CRD01', asBefore)).toEqual(every);
 
-  // Remove the properties, to simulate tables created by release 0.2.
+  // Remove the readers and owner table properties, to simulate tables created by release 0.2.
   for (const name of all)
     await setProperties(fixture.lake, name, { 'lastro.readers': null, 'lastro.owner': null });
   await table.take([record(2)]);

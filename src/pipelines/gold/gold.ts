@@ -23,7 +23,10 @@ export type GoldDeps = ModelDeps & Pick<PipelineDeps, 'clock' | 'failpoint'>;
 
 export const goldTable = (name: string): string => `gold.${name}`;
 
-/** `waiting`: a table that it reads does not exist yet. */
+/**
+ * The result of refreshing a gold table. The state `waiting` means that one of its input tables does not
+ * exist yet.
+ */
 export type GoldOutcome = {
   readonly gold: string;
   readonly state: 'unchanged' | 'done' | 'current' | 'waiting';
@@ -36,8 +39,8 @@ export const goldModel = (pipeline: Pipeline, gold: Gold, reads: readonly string
   return {
     table,
     label: table,
-    // The owner is shared, so that a gold table can move to another pipeline. `goldGraph` rejects duplicate
-    // names.
+    // All pipelines use the same owner name, so that a gold table can move to another pipeline. `goldGraph`
+    // rejects duplicate table names.
     owner: 'pipelines',
     readers: gold.readers ?? pipeline.readers,
     personal: gold.personal,
@@ -53,7 +56,10 @@ export const goldModel = (pipeline: Pipeline, gold: Gold, reads: readonly string
   };
 };
 
-/** Whether any gold table may need a refresh, without parsing SQL: one is stale, or one that concerns this pipeline is new or changed. */
+/**
+ * Whether any gold table may need a refresh, decided without parsing SQL: some gold table is stale, or a
+ * model that belongs to or mentions this pipeline is new or changed.
+ */
 export const isGoldStale = async (
   db: Db,
   pipelines: readonly Pipeline[],
@@ -87,7 +93,7 @@ export const refreshGold = async (
   if (!rebuild && !(await readStaleness(pool, model))) return current;
   const sources = await sourceTables(deps, model);
   if (!sources) {
-    // Register the model, so that the first commit to the missing table triggers the build.
+    // Register the model, so that the first commit to its missing input table triggers the build.
     await registerModel(pool, model, model.reads);
     return { ...current, state: 'waiting' };
   }

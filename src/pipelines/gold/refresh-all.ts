@@ -7,7 +7,10 @@ import type { PipelineDeps } from '../types.ts';
 import { type GoldOutcome, goldTable, isGoldStale, refreshGold } from './gold.ts';
 import { downstream, type GoldNode, goldGraph } from './gold-graph.ts';
 
-/** A model that was not built, because it failed or because one that it reads did. `owner` is its pipeline. */
+/**
+ * A gold model that was not built, because it failed or because a model that it reads failed. `owner` is its
+ * pipeline.
+ */
 export type GoldFailure = { readonly gold: string; readonly owner: string; readonly error: string };
 
 export type RefreshedGold = {

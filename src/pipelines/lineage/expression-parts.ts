@@ -9,7 +9,7 @@ export type Parts = {
   readonly columns: string[][];
   /** Columns in the conditions of CASE and FILTER. */
   readonly conditions: string[][];
-  /** Columns in a window's PARTITION BY and ORDER BY. */
+  /** Columns in a window function's PARTITION BY and ORDER BY. */
   readonly windows: string[][];
   /** Subqueries of the expression. */
   readonly queries: Node[];

@@ -19,7 +19,7 @@ const influenceText = ({ influences }: Dataset): string[] => {
   );
 };
 
-/** One dataset with its columns, as branches of a tree. */
+/** Formats one dataset as a text tree, with one branch per column. */
 const datasetText = (dataset: Dataset): string => {
   const head = [dataset.name, ...(dataset.address === undefined ? [] : [dataset.address])].join('  ');
   const from = dataset.reads.length === 0 ? '' : `  ← ${dataset.reads.join(', ')}`;

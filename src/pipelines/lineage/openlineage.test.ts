@@ -21,7 +21,8 @@ beforeAll(async () => {
 afterAll(() => session.close());
 
 /**
- * The schemas below follow the OpenLineage specification: events 2-0-2, and the facet versions named there.
+ * The schemas below follow the OpenLineage specification: version 2-0-2 for events, and the facet versions
+ * that it names.
  */
 const facet = (properties: Record<string, unknown>, required: string[]) => ({
   type: 'object',

@@ -44,7 +44,10 @@ export type Locations = {
   readonly addressOf: (pipeline: string) => string | undefined;
 };
 
-/** The datasets' locations. A source's location comes from its effective address. */
+/**
+ * Returns the locations of the lake and of each pipeline's source. An HTTP source's location is its URL,
+ * after any override from the environment.
+ */
 export const locationsOf = (
   lake: string,
   pipelines: readonly Pipeline[],
@@ -119,7 +122,7 @@ const columnLineage = (dataset: Dataset, all: readonly Dataset[], places: Locati
   });
 };
 
-/** One execution of a step that produces a dataset. */
+/** One execution of a pipeline step, which produces one bronze, silver or gold dataset. */
 export type StepRun = {
   readonly eventType: RunEvent['eventType'];
   readonly at: Date;
@@ -155,7 +158,8 @@ export const runEvent = (step: StepRun, all: readonly Dataset[], places: Locatio
           step.error === undefined
             ? undefined
             : facet('1-0-1/ErrorMessageRunFacet', {
-                // Mask the message: it may quote a response, and an external system stores it.
+                // Mask personal data in the error message: it may quote an API response, and an external
+                // system stores it.
                 message: maskText(step.error),
                 programmingLanguage: 'TypeScript',
               }),

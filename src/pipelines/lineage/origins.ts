@@ -19,7 +19,10 @@ export type InfluencingColumn = {
 
 const strength: Record<Derivation, number> = { IDENTITY: 0, TRANSFORMATION: 1, AGGREGATION: 2 };
 
-/** Deduplicates origins, keeping the strongest derivation of each. */
+/**
+ * Deduplicates a column's origins. For each input column, it keeps the highest-ranking derivation:
+ * aggregated, then computed, then copied.
+ */
 export const mergeOrigins = (origins: readonly Origin[]): Origin[] => {
   const merged = new Map<string, Origin>();
   for (const origin of origins) {
@@ -36,7 +39,8 @@ export const atLeast = (origins: readonly Origin[], least: Derivation): Origin[]
   );
 
 /**
- * A relation in a FROM clause. `open` names a table whose columns are unknown, so any name may belong to it.
+ * A relation in a FROM clause. `open` is set to the table's name if its columns are unknown, in which case
+ * any column name may belong to it.
  */
 export type Source = {
   readonly alias: string;

@@ -27,7 +27,7 @@ export type Dataset = {
   readonly reads: readonly string[];
   readonly fields: readonly LineageField[];
   readonly influences: readonly InfluencingColumn[];
-  /** Columns that lineage could not follow. */
+  /** Column references whose origin could not be determined. */
   readonly unresolved: readonly string[];
 };
 

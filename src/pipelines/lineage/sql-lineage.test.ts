@@ -55,7 +55,7 @@ describe('sqlLineage', () => {
         WITH m (x, k) AS (SELECT max(z), k FROM s.u GROUP BY 2), n AS (SELECT x + 1 AS y, k FROM m)
         SELECT k, y, s.* FROM n JOIN (SELECT a AS primeiro, k FROM s.t) s USING (k)`),
     ).toEqual({
-      // `s.*` gives k again: the last of two columns with one name is the one kept here.
+      // `s.*` selects k a second time. Of two columns with the same name, this test's result keeps the last.
       k: 's.t.k IDENTITY',
       y: 's.u.z AGGREGATION',
       primeiro: 's.t.a IDENTITY',

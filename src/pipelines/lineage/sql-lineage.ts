@@ -86,7 +86,10 @@ const recordInfluence = ({ reading }: Place, origins: readonly Origin[], influen
 
 const inside = ({ place, scope }: Context): Place => ({ ...place, outer: scope });
 
-/** Returns the origins of an expression's value, and records its indirect influences. */
+/**
+ * Returns the input columns that an expression's value comes from, and records those that affect it only
+ * indirectly, such as in a CASE condition.
+ */
 const valueOrigins = (expression: Node, context: Context): Origin[] => {
   const { columns, conditions, windows, queries, isAggregate } = partsOf(expression);
   recordInfluence(context.place, originsOf(conditions, context), 'CONDITIONAL');
@@ -99,7 +102,7 @@ const valueOrigins = (expression: Node, context: Context): Origin[] => {
   return mergeOrigins(atLeast([...originsOf(columns, context), ...inner], least));
 };
 
-/** Records the columns of a condition, grouping or ordering as influences. */
+/** Records the columns of a condition, grouping or ordering as indirect inputs (influences) of the result. */
 const depend = (expression: unknown, influence: Influence, context: Context): void => {
   const { columns, conditions, windows, queries } = partsOf(expression);
   recordInfluence(context.place, originsOf([...columns, ...conditions, ...windows], context), influence);

@@ -108,7 +108,8 @@ describe('table freshness', () => {
       ),
     ]);
 
-    // Only changed groups are remeasured: one with new rows, and a series that appears for the first time.
+    // Add rows for an existing series and for one that had none. The next run must remeasure the changed
+    // table.
     rows = [
       { serie: 11, data: '2024-01-11', valor: 1 },
       { serie: 7, data: '2024-01-11', valor: 1 },

@@ -84,7 +84,8 @@ const newestOf = async (
   if (by !== undefined) typeOf(by);
   const { connection } = await session();
   using held = await scan(deps, table);
-  // As in the checks, a date counts from the end of the day, and a timestamp without a zone is UTC.
+  // As in the data quality checks, the age of a date counts from the end of that day, and a timestamp without
+  // a zone is UTC.
   const end = type === 'date' ? ` + INTERVAL '1' DAY` : '';
   const part = by === undefined ? `''` : `coalesce(CAST(${quoteName(by)} AS VARCHAR), 'null')`;
   const rows = await allRows(

@@ -16,8 +16,8 @@ export type GaugeDeps = {
 };
 
 /**
- * Min interval between queries to source databases, which belong to others, however often metrics are
- * scraped.
+ * Minimum interval between WAL retention queries, however often metrics are scraped. It limits the load on
+ * source databases, which other teams own.
  */
 const holdEveryMs = 60_000;
 

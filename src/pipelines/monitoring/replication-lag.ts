@@ -2,8 +2,8 @@ import { messageOf } from '../../shared/errors.ts';
 import type { Pipeline, SourceHold } from '../definition/declaration.ts';
 
 /**
- * Fetches how much the source retains for the pipeline. Never throws, because a source may be unavailable: `error` then
- * says why.
+ * Fetches how much WAL the source database retains for the pipeline. Never throws, because the source may be
+ * unavailable: `error` then says why.
  */
 export const fetchRetention = async (
   { source }: Pipeline,
@@ -17,7 +17,10 @@ export const fetchRetention = async (
   }
 };
 
-/** Whether the retained log endangers the source, or has been lost. */
+/**
+ * Whether the WAL that the source database retains exceeds its size limit, is about to be lost, or has been
+ * lost.
+ */
 export const isRetentionCritical = ({ bytes, limitBytes, state }: SourceHold): boolean =>
   bytes > limitBytes || state === 'unreserved' || state === 'lost';
 

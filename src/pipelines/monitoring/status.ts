@@ -50,7 +50,8 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
   return {
     pipeline: pipeline.name,
     cadences,
-    // Hours since the newest completed window ended, and the target.
+    // Hours since the newest completed window ended (`age`), and the maximum that the pipeline allows
+    // (`freshness`).
     age,
     freshness,
     stale: freshness !== null && (age === null || age > freshness),

@@ -49,9 +49,9 @@ const columnOf = ({ relation, columns }: CheckTarget, name: string): Column => {
 const numeric = /^(tinyint|smallint|integer|bigint|hugeint|real|double|decimal)\b/;
 
 /**
- * Formats a literal of the column's type that both engines accept. Numbers stay plain digits, because a cast
- * to the column's decimal would round a more precise bound. Instants become `TIMESTAMP '… UTC'`, which has a
- * zone in Trino and means the same in DuckDB, whose sessions are in UTC.
+ * Formats a literal of the column's type that both DuckDB and Trino accept. Numbers stay plain digits,
+ * because a cast to the column's decimal type would round a more precise range limit. Instants become
+ * `TIMESTAMP '… UTC'`, which has a zone in Trino and means the same in DuckDB, whose sessions are in UTC.
  */
 const literal = (column: Column, value: string | number): string => {
   const text = String(value);
@@ -84,7 +84,8 @@ const rangeCondition = (column: Column, { min, max }: Extract<Check, { kind: 'ra
     throw new CheckError(`range of ${column.name}: expected min, max or both, found neither`);
   }
   const name = quoteName(column.name);
-  // NaN compares differently in the two engines. With NOT (a AND b), it is outside a closed range in both.
+  // DuckDB and Trino compare NaN differently. With NOT (a AND b), both treat NaN as outside a range that has
+  // a minimum and a maximum.
   const holds = [
     ...(min === undefined ? [] : [`${name} >= ${literal(column, min)}`]),
     ...(max === undefined ? [] : [`${name} <= ${literal(column, max)}`]),

@@ -12,7 +12,7 @@ import {
 import { type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import type { QualityReport } from './run-checks.ts';
 
-/** One row for each check of each run. */
+/** The table of data quality results, with one row for each check of each run. */
 export const resultsTable = 'qualidade.resultados';
 /** The table of all rows that failed a check. */
 export const failingRowsTable = 'qualidade.linhas_reprovadas';
@@ -63,7 +63,10 @@ export type StagedQuality = {
   readonly results: DataFile[];
   readonly failing: DataFile[];
   readonly id: string;
-  /** Gives the failing rows the protection of the checked table, if they do not have it yet. */
+  /**
+   * Table properties that give the failing-rows table the access restrictions of the checked table. Undefined
+   * if they are already set.
+   */
   readonly properties: Readonly<Record<string, string>> | undefined;
 };
 
@@ -71,8 +74,9 @@ const textColumns = (names: readonly string[]): string =>
   `{${names.map((name) => `${name}: 'VARCHAR'`).join(', ')}}`;
 
 /**
- * Writes a report as data files of the two quality tables, outside any transaction. Calling it twice for one
- * run and table is harmless: the second call's files are never committed.
+ * Writes a quality report as data files of the results table and the failing-rows table, outside any
+ * transaction. Calling it twice for one run and table is harmless: the second call's files are never
+ * committed.
  */
 export const stageQuality = async (
   { lake, session }: { lake: Lake; session: DuckSession },
@@ -120,7 +124,10 @@ export const stageQuality = async (
   };
 };
 
-/** Appends a report to the two tables. Committing the same report again changes nothing. */
+/**
+ * Appends a quality report to the results table and the failing-rows table. Committing the same report again
+ * changes nothing.
+ */
 export const qualityChanges = ({ id, results, failing, properties }: StagedQuality): Change[] => [
   { table: resultsTable, id, append: results },
   { table: failingRowsTable, id, append: failing, properties },

@@ -73,7 +73,10 @@ export const runChecks = async (
   return { table, checkedAt, results, failing: { file, lines, longestLine } };
 };
 
-/** The results that stop the run. A check that would stop it on failure also stops it on an error. */
+/**
+ * Returns the check results that stop the pipeline run: those with `onFail: 'stop'` that failed or could not
+ * be evaluated.
+ */
 export const blockingResults = ({ results }: QualityReport): CheckResult[] =>
   results.filter(({ outcome, onFail }) => outcome !== 'pass' && onFail === 'stop');
 

@@ -5,7 +5,8 @@ import type { Query } from './run-checks.ts';
 
 /**
  * Creates a query function over a DuckDB session's uncommitted views and temporary tables. Results are first
- * materialised in a table that can spill to disk, because a stream that fails midway would look complete.
+ * materialised in a table that can spill to disk, because a streamed result that fails midway would look
+ * complete.
  */
 export const sessionQuery = (connection: DuckDBConnection): Query =>
   async function* (sql) {

@@ -37,7 +37,7 @@ const decimalFor = (texts: readonly string[]): SilverColumn => {
   const parts = texts.map((text) => text.replace('-', '').split('.'));
   const widest = (at: number): number =>
     parts.reduce((most, each) => Math.max(most, each[at]?.length ?? 0), 0);
-  // JSON drops trailing zeros, so a sample shows fewer places than later records may have.
+  // JSON numbers omit trailing zeros, so a sample may show fewer decimal places than later records have.
   const scale = widest(1) <= 2 ? 2 : Math.max(6, widest(1));
   const digits = widest(0) + scale;
   if (digits > 38 || texts.some((text) => /e/i.test(text))) return { type: 'string' };

@@ -6,7 +6,10 @@ import type { Pagination } from '../definition/declaration.ts';
 import { textOf } from '../extract/records.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
 
-/** Settings inferred from a saved response. `records` is undefined if the root is the list or record. */
+/**
+ * Settings inferred from a saved response. `records` is the path to the records, or undefined if the JSON
+ * root is itself the list or the only record.
+ */
 export type Proposal = {
   readonly records: string | undefined;
   readonly count: number;
@@ -24,7 +27,7 @@ export const readSample = async (file: string): Promise<Proposal> => {
     if ((await stat(file)).size > maxBytes) throw new Error('it is larger than 16 MiB');
     json = parseExact(textOf(await readFile(file)));
   } catch (error) {
-    // The parser's message may quote the data.
+    // Omit the JSON parser's message, which may quote the data.
     const reason =
       error instanceof SyntaxError
         ? `it is not JSON${/ at position \d+/.exec(error.message)?.[0] ?? ''}`
@@ -42,7 +45,10 @@ export const readSample = async (file: string): Promise<Proposal> => {
 
 type Member = { readonly path: string; readonly value: unknown };
 
-/** The members of a response outside its lists, outermost first. */
+/**
+ * Lists the object members of a JSON response with their paths, outermost first, without descending into
+ * arrays.
+ */
 const membersOf = (json: unknown, above = '', depth = 3): Member[] => {
   if (!isObject(json) || depth === 0) return [];
   const own = Object.entries(json).map(([name, value]) => ({ path: `${above}${name}`, value }));

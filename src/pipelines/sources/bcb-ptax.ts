@@ -42,7 +42,8 @@ export default definePipeline({
     newest: ['publicada_em'],
     partition: { column: 'data', by: 'year' },
   },
-  // No quote on weekends and holidays; Carnival is five days.
+  // The freshness limit allows for weekends and holidays, which have no quote. Carnival makes a gap of five
+  // days.
   freshness: { hours: 48, tables: [{ table: 'silver.bcb_ptax', column: 'data', hours: 168 }] },
   checks: [
     { kind: 'sql', name: 'compra acima da venda', sql: 'SELECT * FROM silver.bcb_ptax WHERE compra > venda' },

@@ -61,8 +61,9 @@ export default definePipeline({
   freshness: {
     hours: 48,
     tables: [
-      // A day's Selic comes the next business day; Carnival is five days. The IPCA of a month is dated its first day
-      // and comes around the tenth of the next one, so the newest is at most 70 days old.
+      // The freshness limits allow for publication delays. A day's Selic is published the next business day,
+      // five days later at Carnival. A month's IPCA is dated the first of that month and published around the
+      // tenth of the next, so the newest value is at most 70 days old.
       { table: 'silver.bcb_sgs', column: 'data', by: 'serie', hours: 168, except: { '433': 1_800 } },
       { table: 'gold.selic_mensal', column: 'mes', hours: 960 },
     ],
@@ -75,9 +76,9 @@ export default definePipeline({
   gold: [
     {
       name: 'selic_mensal',
-      // Logarithms are summed as decimals, so that the sum does not depend on row order. They have 14 digits,
-      // four more than the rate needs: engines differ in the last bit of a double's logarithm, which is the
-      // 19th digit here.
+      // Logarithms are summed as decimals, so that the sum does not depend on row order. They are rounded to
+      // 14 decimal places, four more than the rate needs, because SQL engines differ in the last bit of a
+      // double's logarithm (here the 19th place).
       sql: `SELECT CAST(date_trunc('month', data) AS DATE) AS mes,
        count(*) AS dias_uteis,
        CAST((exp(CAST(sum(CAST(ln(1 + CAST(valor AS DOUBLE) / 100) AS DECIMAL(38, 14))) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS taxa_mes,

@@ -4,9 +4,10 @@ const years = Array.from({ length: 16 }, (_, n) => String(2020 + n));
 
 /**
  * BrasilAPI: national holidays, one list per year. A law may move or add a holiday even in the current year,
- * so all lists are reloaded daily. One day can be two holidays (in 2030, Easter falls on Tiradentes).
+ * so all lists are reloaded daily. One day can be two holidays (in 2030, Easter falls on Tiradentes Day).
  *
- * The API lists both days of Carnival, but no state holidays: `dias_uteis_uf` reads those from `feriados_uf`.
+ * The API lists both days of Carnival, but no state holidays: the gold table `dias_uteis_uf` reads those from
+ * `feriados_uf`.
  */
 export default definePipeline({
   name: 'brasilapi_feriados',

@@ -4,7 +4,8 @@ import { definePipeline } from '../definition/define.ts';
  * IBGE: the full list of municipalities with their states. It has no dates, so changes are found by comparing
  * each response with the previous one; a missing row counts as removed.
  *
- * The newest municipality has no `microrregiao`, so the state comes from the região imediata, which all have.
+ * The newest municipality has no `microrregiao`, so the state is read from the immediate region (região
+ * imediata), which every municipality has.
  */
 export default definePipeline({
   name: 'ibge_localidades',

@@ -150,7 +150,7 @@ describe('Banco Central, SGS', () => {
       { dias_uteis: '3', taxa_mes: '0.051287' },
     ]);
 
-    // An empty successful response and a value of another type both fail the window.
+    // The window fails if a successful response is empty, and also if a value has the wrong type.
     const before = await fixture.rows('silver.bcb_sgs');
     sandbox.faults.add({ partner: 'sgs', kind: 'empty' });
     const empty = await run(sgs, '2020-02-21T05:00:00Z');
@@ -291,8 +291,8 @@ describe('IBGE and BrasilAPI', () => {
 
     const file = join(fixture.folder, 'feriados-uf.csv');
     const own = { LASTRO_STATE_HOLIDAYS: file };
-    // The cases: a Tuesday, a Sunday, a holiday only in 2024 and 2025, and a date that is also a national
-    // holiday.
+    // The state holidays in the file: one on a Tuesday, one on a Sunday, one only in 2024 and 2025, and one
+    // that is also a national holiday.
     const lines = [
       'SP,07-09,Revolução Constitucionalista,1997,',
       'RS,2026-09-20,Revolução Farroupilha,,',

@@ -104,9 +104,8 @@ export type EventWindow = {
 };
 
 /**
- * Records the stream's commits in a window as a capture set for silver.
- * @throws PipelineError
- * @throws FenceLostError
+ * Registers the stream's commits within a time window as a set of captured responses, ready to merge into
+ * silver. @throws PipelineError @throws FenceLostError
  */
 export const captureEvents = async (
   deps: ReadDeps & Pick<PipelineDeps, 'pool' | 'clock' | 'sleep'>,

@@ -16,7 +16,10 @@ export type ConsumeDeps = {
   readonly gatherMs?: number;
   /** Lease timeout: how long a dead consumer blocks the next one. Default: the same as for runs. */
   readonly leaseTtlMs?: number;
-  /** Called in the transaction that commits events, with their keys. `at` is when they count as read. */
+  /**
+   * Called with the events' keys, inside the transaction that commits the events. `at` is the read time
+   * recorded for them.
+   */
   readonly inCommit?: InCommit | undefined;
   /** Called with the number of events after each non-empty commit. */
   readonly onCommit?: (events: number) => void;

@@ -57,7 +57,8 @@ const decodeKey = async (
   if (format === 'long' && key.length === 8) return Buffer.from(String(key.readBigInt64BE()));
   if (format === 'int' && key.length === 4) return Buffer.from(String(key.readInt32BE()));
   if (isUtf8(key) && (format === 'text' || (format === 'auto' && !key.includes(0)))) return key;
-  // Schema ids start at 1; a small 64-bit number starts with five zero bytes.
+  // A schema id of 0 means that the key is not in the Schema Registry format: ids start at 1, but a small
+  // 64-bit integer also starts with five zero bytes.
   if (format !== 'auto' || !isFramed(key) || key.readUInt32BE(1) === 0) return hex(key);
   const json = await unframe(key, registry);
   if ('problem' in json || !isUtf8(json)) return hex(key);

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => kinesis.close());
 
-/** Starts a reader, reads twice, and returns the losses that it reported and its positions. */
+/** Starts a Kinesis reader, reads twice, and returns its count of lost events and its shard positions. */
 const resume = async (from: ReadonlyMap<string, string>, hoursLater = 0) => {
   const clock = (): Date => new Date(Date.now() + hoursLater * 3_600_000);
   const source = openKinesisStream({ kind: 'kinesis', region: 'sa-east-1', stream: 'cards' }, clock);

@@ -23,8 +23,9 @@ const shardsAtOnce = 4;
 const readingBytes = 16 * 1024 ** 2;
 
 /**
- * A shard's read position. `count` numbers its events, because Kinesis sequence numbers are too long for a
- * column. Child shards continue their parents' count, so a later event of a key always has a greater number.
+ * A shard's read position. `count` numbers the shard's events, because Kinesis sequence numbers are too long
+ * for an integer column. Child shards continue their parents' count, so a later event of a key always has a
+ * greater number.
  */
 type Place = {
   readonly count: bigint;
@@ -227,7 +228,7 @@ export const openKinesisStream = (
     const reached = new Map<string, PartitionProgress>();
     for (const [name, state] of known) {
       const { place, readUntil, hasLoss } = state;
-      // Kinesis does not say how many events expired, so each gap counts as one.
+      // Kinesis does not say how many events expired, so each gap is counted as one lost event.
       const lost = hasLoss ? 1n : 0n;
       reached.set(name, { next: writePlace(place), readUntil: place.ended ? clock() : readUntil, lost });
       state.hasLoss = false;

@@ -18,7 +18,7 @@ const pageSize = 5_000;
 
 /**
  * Reads the order desk's outgoing messages as a stream, in the same stable order as `readMessages`. The key
- * is the order's id; the headers carry the message id, type and area.
+ * is the order's id; the headers carry the message id, the message type and the bank department (area).
  */
 export const openOutbox = (db: Db, clock: () => Date): EventSource => ({
   read: async (positions, waitMs) => {

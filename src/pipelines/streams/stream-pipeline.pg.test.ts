@@ -45,7 +45,7 @@ const pipeline = definePipeline({
 type Event = readonly [key: string, document: string | null];
 const log: Event[] = [];
 
-/** Commits events at an instant, in one commit. */
+/** Sets the clock to `at` and writes the events to bronze in one commit. */
 const publish = async (at: string, ...events: Event[]): Promise<void> => {
   fixture.setClock(at);
   log.push(...events);

@@ -86,7 +86,7 @@ it('quarantines both rows if a full list has two different rows for one key', as
   expect(await reasons(pipeline)).toEqual(['linha  chave_repetida', 'linha  chave_repetida']);
 });
 
-// any-response.crash.test.ts runs 50 cases of each.
+// any-response.crash.test.ts runs this property test with 50 cases per variant.
 it.each([false, true])('keeps the pipeline working after arbitrary JSON responses (full list: %s)', (full) =>
   answers.surviveAll(full, 2),
 );

@@ -46,8 +46,8 @@ const liveFiles = async (lake: Lake, pipeline: string): Promise<Set<string>> => 
 };
 
 /**
- * Groups captures by the files to search: their own file if it is still live, otherwise (after compaction)
- * all live files.
+ * Groups captures by the bronze files to search for their bodies: the file that they were written to if it is
+ * still in the table, otherwise (after compaction) all of the table's files.
  */
 const byPlaces = (
   captures: readonly IndexedCapture[],
@@ -72,7 +72,7 @@ const storedBodies = async (
   return found;
 };
 
-/** Bronze's metadata of the response that has a capture's body, for display: everything except the body. */
+/** Returns, for display, the bronze row that stores a capture's body, with every column except the body. */
 export const responseOf = async (
   deps: ReadDeps,
   { name }: Pipeline,

@@ -20,8 +20,8 @@ const failingFile = ({ session }: CheckDeps): string =>
   join(session.folder, `failing-${randomUUID()}.ndjson`);
 
 /**
- * Runs the quarantine checks on the new rows, and moves failing rows from `lines` to `faults`. Returns
- * undefined if there are no such checks.
+ * Runs the quarantine checks on the new rows, and moves failing rows from the `lines` relation to `faults`.
+ * Returns undefined if there are no such checks.
  */
 export const quarantineByChecks = async (
   deps: CheckDeps,
@@ -78,8 +78,8 @@ export const checkSilver = async (
     file: failingFile(deps),
   };
   const references = checks.flatMap((check) => (check.kind === 'reference' ? [check.table] : []));
-  // SQL checks run locally: they use DuckDB's dialect, and only there can silver's name refer to its
-  // uncommitted rows.
+  // SQL checks run in the local DuckDB session: they use its dialect, and only there can the silver table's
+  // name refer to the uncommitted rows.
   if (merged.remoteRows && !checks.some(({ kind }) => kind === 'sql') && !references.includes(table)) {
     await deps.lake.cluster?.publish(references);
     const { query, relation } = await merged.remoteRows();

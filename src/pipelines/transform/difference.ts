@@ -54,8 +54,8 @@ export const differenceOf = async (
     changed: updated,
     removed: deleted,
     same: (await count(session, after)) - inserted - updated,
-    // A few examples of each kind. A changed row shows its key and the old and new values of the changed
-    // columns.
+    // A few examples of added, changed and removed rows. A changed row shows its key and the old and new
+    // values of the changed columns.
     examples: {
       added: await examplesOf('insert'),
       changed: await examplesOf('update'),

@@ -121,7 +121,7 @@ it.each([
     expect(await loaded('fast', 'records.csv', 0)).toEqual(expected);
     expect(await loaded('json', 'records.ndjson', 0)).toEqual(expected);
     expect(await piped('fast', serving(json))).toEqual(expected);
-    // A name with an escape sends a record to the parser.
+    // An escape in a member name makes the record take the full JSON parser instead of the fast scanner.
     expect(
       await piped('careful', serving(json.map((record) => record.replace('"id"', '"\\u0069d"')))),
     ).toEqual(expected);

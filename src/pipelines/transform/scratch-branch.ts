@@ -18,15 +18,15 @@ import type { PipelineDeps } from '../types.ts';
 import { exposeAs } from './workspace.ts';
 
 /**
- * Max age of a scratch branch, longer than any plan takes. An older branch was left by a killed plan, and is
- * dropped by the table's next plan or by any engine's snapshot expiry.
+ * Max age of a scratch branch, longer than any pipeline plan (dry run) takes. An older branch was left by a
+ * killed plan, and is dropped by the table's next plan or by any engine's snapshot expiry.
  */
 export const scratchMaxAgeMs = 6 * hourMs;
 
-/** The proposed new content of a table in a plan. */
+/** The content that a table would have after the run that a plan (dry run) previews. */
 export type Proposed = {
   readonly name: string;
-  /** The rows, as a SELECT of the session. */
+  /** The proposed rows, as a SELECT in the DuckDB session. */
   readonly select: string;
   /** Returns the schema changes that the table would need. @throws the error with which a run would fail */
   readonly schema: (table: Table) => readonly SchemaChange[];
@@ -49,8 +49,9 @@ export type Scratch = {
 };
 
 /**
- * Opens the scratch branches of one plan. A changed model's rows are committed to branches exactly as a run
- * would commit them, and any engine can read them there. The main branches are not changed.
+ * Opens the Iceberg scratch branches of one plan (dry run). A changed model's rows are committed to these
+ * branches exactly as a run would commit them, and any engine can read them there. The main branches are not
+ * changed.
  */
 export const openScratch = (deps: PipelineDeps, session: DuckSession): Scratch => {
   const { lake, failpoint } = deps;
@@ -72,7 +73,7 @@ export const openScratch = (deps: PipelineDeps, session: DuckSession): Scratch =
   const put: Scratch['put'] = async ({ name, select, schema }) => {
     const table = await findTable(lake, name);
     if (!table) {
-      // A copy that outlives the tables behind `select`.
+      // Copy the rows, because the tables that `select` reads may be dropped before the rows are used.
       const copy = quoteName(`proposed ${name}`);
       await session.connection.run(`CREATE OR REPLACE TEMP TABLE ${copy} AS ${select}`);
       await show(name, `SELECT * FROM ${copy}`);

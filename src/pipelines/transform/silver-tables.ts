@@ -84,12 +84,15 @@ export const quarantineColumns: TableDefinition['columns'] = [
 
 const shown = (type: Type): string => (typeof type === 'string' ? type : type.type);
 
-/** `now` is applied at once. `withRows` replaces or removes columns, and is committed together with all rows. */
+/**
+ * Schema changes. Those in `now` are applied at once. Those in `withRows` replace or remove columns, so they
+ * are committed together with a rewrite of all rows.
+ */
 type Changes = { readonly now: SchemaChange[]; readonly withRows: SchemaChange[] };
 
 /**
- * The changes that give a table at least these columns or, with `reshape`, exactly these. Columns keep their order.
- * @throws ContractError the contract or the stored rows do not allow them
+ * Returns the schema changes that give a table at least these columns or, with `reshape`, exactly these.
+ * Columns keep their order. @throws ContractError if the contract or the stored rows do not allow the changes
  */
 const changesFor = (
   pipeline: Pipeline,
@@ -139,7 +142,10 @@ const changesFor = (
 
 const ownerOf = ({ name }: Pipeline): string => `pipeline ${name}`;
 
-/** Whether a table without an owner is one of a pipeline's three. `a_historico` could also be the name of a pipeline. */
+/**
+ * Whether a table with no recorded owner has the columns of a pipeline's silver, history or quarantine table.
+ * The name cannot tell: `a_historico` may be the history of pipeline `a`, or another pipeline's silver table.
+ */
 const looksLike =
   (required: TableDefinition['columns']) =>
   ({ metadata }: Table): boolean => {
@@ -219,7 +225,8 @@ const withPersonal = async (
   const missing = Object.keys(personal).filter((column) => !known.includes(column));
   if (missing.length > 0)
     throw new ContractError(name, `personal: ${silverTable(name)} has no column ${missing.join(', ')}`);
-  // An erasure finds the person's records in bronze by the source's name of the column.
+  // Record each column's field name in the source, because erasing a person's data searches bronze by that
+  // name.
   const declared = Object.entries(personal).map(([column, each]) => {
     const field = silver.columns[column]?.from;
     return [column, typeof each === 'object' && typeof field === 'string' ? { field, ...each } : each];

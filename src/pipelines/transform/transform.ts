@@ -36,20 +36,21 @@ export class ExpectationError extends PipelineError {
   }
 }
 
-/** `deferred`: the responses wait in bronze for a later merge of the same run. */
+/** `deferred`: the responses stay in bronze, to be merged with a later window of the same run. */
 export type MergeSilverResult = {
   readonly state: 'done' | 'skipped' | 'deferred';
   readonly report: RunReport;
 };
 
 /**
- * Brings silver up to date with bronze. All waiting capture sets are merged in one transaction, with the watermark, the
- * ledger's windows, the quarantine and the invalidation of gold.
+ * Brings silver up to date with bronze. All waiting capture sets are merged in one transaction, with the
+ * watermark, the ledger's windows, the quarantine and the invalidation of gold.
  *
- * If a waiting response or a version in it is older than what silver has, or the code has changed, silver is rebuilt from
- * all responses, so the result does not depend on their order.
- * @throws PipelineError if an expectation, the contract, the budget, the guard of a full list or a check stops the
- *   merge. The sets are abandoned so that they are captured again, and silver is unchanged.
+ * If a waiting response or a row version in it is older than what silver has, or the code has changed, silver
+ * is rebuilt from all responses, so the result does not depend on their order. @throws PipelineError if
+ * `silver.expects`, the contract, the limit on quarantined rows, the size guard of a full list or a check
+ * stops the merge. The capture sets are then abandoned so that they are fetched again, and silver is
+ * unchanged.
  */
 export const mergeSilver = async (
   deps: PipelineDeps,
@@ -108,8 +109,9 @@ const requireExpected = async (
 };
 
 /**
- * Applies the snapshot guard to each slice of a full list. A slice that is empty or has lost most of its rows
- * would delete them, even if the other slices are complete. @throws PipelineError
+ * Applies the size guard of a full list to each slice (one combination of request parameters). A slice that
+ * is empty or has lost most of its rows would delete them from silver, even if the other slices are complete.
+ * @throws PipelineError
  */
 const requireSlices = async (
   { pool }: PipelineDeps,
@@ -125,7 +127,8 @@ const requireSlices = async (
          SELECT set_id FROM pipeline_sets WHERE pipeline = $1 AND state = 'merged' AND completed_at < $3
          ORDER BY completed_at DESC LIMIT 1))
        GROUP BY 1 ORDER BY 1`,
-      // Ignore the parent's slice values, since all children of a parent may legitimately disappear with it.
+      // Do not group by the parameters taken from the parent request: when a parent record disappears, all of
+      // its child records legitimately do too.
       [name, setId, completedAt, Object.keys((source.kind === 'http' && source.parent?.slice) || {})],
     );
     for (const { slice, ...counts } of rows)
@@ -145,7 +148,7 @@ const merge = async (
   const captures = await capturesOf(deps.pool, waiting);
   const first = captures[0]?.fetchedAt;
   const isLate = hasLateVersion || (first !== undefined && state?.seenTo != null && first <= state.seenTo);
-  // Once a window waits for a rebuild, the following ones join it.
+  // Once one window's merge is deferred until a rebuild, the following windows are deferred too.
   if (request.mayDefer && (isLate || waiting.length > 1))
     return { state: 'deferred', report: request.report };
   const reshape = request.rebuild === true || (state !== undefined && state.codeHash !== codeHash);
@@ -204,10 +207,9 @@ export type Proposal = {
 };
 
 /**
- * Computes the merged silver without committing it, and applies the contract, the snapshot guard, the budget
- * and the checks. Plans and runs both use it, so they agree. The caller enforces blocking checks
- * (`requireQuality`).
- * @throws PipelineError
+ * Computes the merged silver without committing it, and applies the contract, the size guard of full lists,
+ * the limit on quarantined rows and the checks. Plans (dry runs) and runs both use it, so they agree. The
+ * caller enforces blocking checks (`requireQuality`). @throws PipelineError
  */
 export const withProposal = async <T>(
   deps: SilverDeps & Pick<PipelineDeps, 'clock' | 'failpoint'>,
@@ -295,8 +297,8 @@ const hashInputs = (bodies: readonly string[]): string =>
   createHash('sha256').update(bodies.toSorted().join(' ')).digest('hex').slice(0, 32);
 
 /**
- * Whether every response repeats one that is already merged, and silver has not changed since that one was
- * fetched. The merge would then change nothing and can be skipped.
+ * Whether every new response repeats an already merged response, and silver has not changed since the merged
+ * one was fetched. The merge would then change nothing and can be skipped.
  */
 const saysNothingNew = async (
   { pool }: PipelineDeps,
@@ -317,8 +319,8 @@ const saysNothingNew = async (
 };
 
 /**
- * Whether a full list lacks pages that an earlier one had. It can shrink with its remaining bodies unchanged,
- * if only a header announced more pages.
+ * Whether a full list lacks pages that an earlier list had. If the next page is announced only in an HTTP
+ * header, the list can lose pages while the remaining bodies stay identical.
  */
 const lacksPages = async (
   { pool }: PipelineDeps,
@@ -377,7 +379,10 @@ const stageSnapshotChanges = async (
   return stageChanges(tools, { pipeline: pipeline.name, runId, key, at });
 };
 
-/** The groups that a merge touches, for each incremental gold table that reads this silver table alone. */
+/**
+ * Returns the aggregation groups that a merge changes, for each incremental gold table that reads only this
+ * silver table.
+ */
 const changedGroups = async (
   session: DuckSession,
   graph: readonly GoldNode[],

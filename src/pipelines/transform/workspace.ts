@@ -5,7 +5,10 @@ import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/
 
 declare const holds: unique symbol;
 
-/** A relation of the session, typed by what it holds, so that a step cannot be given one in place of another. */
+/**
+ * The name of a DuckDB table or view, with a branded type for its contents, so that a merge step cannot be
+ * passed the wrong one.
+ */
 export type Relation<What extends string> = string & { readonly [holds]: What };
 
 /**
@@ -23,12 +26,14 @@ export type Relation<What extends string> = string & { readonly [holds]: What };
 export type Workspace = {
   /**
    * One row per capture: `capture` (an index), `captura_id`, `_set` and `_seen_at`. Identical captures share
-   * a `response` (an index), which was typed once, in `batch`, as the capture `typed_as`.
+   * a `response` index and are parsed only once: `batch` is the batch that parsed them, and `typed_as` is the
+   * capture that stood for them.
    */
   readonly captures: Relation<'captures'>;
   /**
-   * Every record of every capture: the typed columns, `hash_linha`, `captura_id`, `posicao`, `_set`, `_seen_at`, `_outcome`,
-   * `_registro` (its id in its response), `_line` (its id in its capture) and `_copy` (it was typed as another capture).
+   * Every record of every capture: the typed columns, `hash_linha`, `captura_id`, `posicao`, `_set`,
+   * `_seen_at`, `_outcome`, `_registro` (the record's id, shared by identical captures), `_line` (an id that
+   * differs per capture) and `_copy` (true if the record was parsed from another, identical capture).
    */
   readonly typed: Relation<'typed'>;
   /** The validation errors, as rows of `Fault`. */
@@ -48,7 +53,7 @@ export type Workspace = {
 
 export type Tables<What extends keyof Workspace> = Pick<Workspace, What>;
 
-/** Creates a table that is named after what it holds. */
+/** Creates a DuckDB table named `what` from a SELECT. */
 export const fill = async <What extends string>(
   { connection }: DuckSession,
   what: What,
@@ -68,7 +73,7 @@ export const view = async <What extends string>(
   return (prefix + what) as Relation<What>;
 };
 
-/** Columns for a SELECT, of `table` if it is given. */
+/** Formats column names as a SELECT list, qualified by `table` if it is given. */
 export const list = (columns: readonly string[], table?: string): string =>
   columns.map((column) => (table === undefined ? '' : `${table}.`) + quoteName(column)).join(', ');
 

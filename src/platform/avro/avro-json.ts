@@ -191,7 +191,7 @@ const compile = (schema: Schema | undefined, outer: string, named: Map<string, A
   if (type === 'array' || type === 'map')
     return collectionOf(compile(type === 'map' ? given.values : given.items, outer, named), type === 'map');
   if (type === 'record' || type === 'error') {
-    // Registered before its fields, which may refer to it.
+    // Register the record type before compiling its fields, which may refer to it recursively.
     const fields: { label: string; read: AvroReader }[] = [];
     const read = recordOf(fields);
     named.set(fullName, read);

@@ -22,7 +22,7 @@ export type CliContext = {
   readonly postgres: () => Promise<Pool>;
 };
 
-/** Adds a capability's commands to the program. Each capability's `cli.ts` exports one. */
+/** Adds a feature's commands to the CLI program. Each feature's `cli.ts` exports one such function. */
 export type RegisterCommands = (program: Command, context: CliContext) => void;
 
 /**

@@ -13,7 +13,7 @@ export type Declared<Declaration> = { readonly declared: Declaration; readonly f
 export type DeclaredFiles<Kit, Declaration> = {
   /** Name of the setting that points to the folder, for error messages. */
   readonly setting: string;
-  /** The argument of a file whose default export is a function. */
+  /** The argument passed to a file's default export, if that export is a function. */
   readonly kit: Kit;
   readonly isDeclared: (value: unknown) => value is Declaration;
   /** Description of the expected default export, for error messages. */
@@ -25,7 +25,7 @@ export type DeclaredFiles<Kit, Declaration> = {
 
 /**
  * Loads the declarations from a folder's TypeScript and JavaScript files, sorted by file name. A file's
- * default export is the declaration, or a function that builds it from the kit.
+ * default export is the declaration, or a function that receives `about.kit` and returns the declaration.
  */
 export const loadDeclared = async <Kit, Declaration>(
   folder: string,
@@ -38,7 +38,8 @@ export const loadDeclared = async <Kit, Declaration>(
     const reason = messageOf(error);
     return [{ file: folder, error: `${about.setting}: cannot read the folder: ${reason}` }];
   }
-  // The configuration folder ignores hidden files, and its definitions may import modules from its other subfolders.
+  // Under `LASTRO_CONFIG_ROOT`, hidden files are ignored, and definitions may import modules from sibling
+  // folders.
   const isConfigured = dirname(folder) === process.env['LASTRO_CONFIG_ROOT'];
   const files = names
     .filter((name) => /\.(ts|mts|js|mjs)$/.test(name) && !/\.(test|d)\.[mc]?ts$/.test(name))

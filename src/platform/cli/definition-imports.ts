@@ -3,21 +3,24 @@ import { extname } from 'node:path';
 
 const library = new URL('../../library/', import.meta.url);
 
-/** `.ts` in a checkout, `.js` in the package. */
+/** The extension of Lastro's own modules: `.ts` in a source checkout, `.js` in the published package. */
 const extension = extname(import.meta.filename);
 
 const folders = new Set<string>();
 
 let generation = 0;
 
-/** From now on, definition files and the files that they import by path are evaluated again, as in a new process. */
+/**
+ * Makes the next import evaluate definition files, and the files that they import by path, again, as a new
+ * process would.
+ */
 export const reloadDefinitions = (): void => {
   generation++;
 };
 
 /**
- * Adds the reload generation to a definition file's URL, to bypass Node's module cache. URLs of packages and
- * of Lastro's own modules are unchanged.
+ * Adds a reload counter to a definition file's URL, to bypass Node's module cache. URLs of packages and of
+ * Lastro's own modules are unchanged.
  */
 const inGeneration = (url: string, specifier: string, parent = ''): string => {
   const isOwn = [...folders].some((each) => url.startsWith(each)) || /[?&]generation=/.test(parent);

@@ -6,7 +6,10 @@ import { ExpectedError } from './errors.ts';
 
 const homeName = '.lastro';
 
-/** A folder with none of these holds only caches and temporary files, and is not an installation. */
+/**
+ * The entries that identify a Lastro installation. A data folder with none of them holds only caches and
+ * temporary files.
+ */
 const contents = ['postgres', 'database-created', 'store', 'signing-keys.json', 'person-id-key'];
 
 /** Whether a folder holds the database, the object store or the keys of an installation. */
@@ -16,8 +19,9 @@ const isOwn = (folder: string): boolean =>
   process.getuid === undefined || statSync(folder).uid === process.getuid();
 
 /**
- * The absolute path of the home: `LASTRO_HOME`, else the nearest `.lastro` in the working directory or above it, else
- * `./.lastro`. Like git, it skips one above that belongs to another user, who could otherwise plant keys and cached code.
+ * Returns the absolute path of Lastro's data folder: `LASTRO_HOME`, else the nearest `.lastro` in the working
+ * directory or above it, else `./.lastro`. Like git, it skips a folder in a parent directory that belongs to
+ * another user, who could otherwise plant keys and cached code.
  */
 export const findHome = (env: NodeJS.ProcessEnv): string => {
   if (env['LASTRO_HOME']) return resolve(env['LASTRO_HOME']);
@@ -30,8 +34,8 @@ export const findHome = (env: NodeJS.ProcessEnv): string => {
 };
 
 /**
- * The mode of folders that hold the embedded parts: closed to others. Root's PostgreSQL runs as another user,
- * which must be able to pass through.
+ * The file mode of the folders that hold the embedded services' data: closed to other users. Under root,
+ * PostgreSQL runs as another user, who must be able to traverse them.
  */
 export const homeMode = (): number => (process.getuid?.() === 0 ? 0o711 : 0o700);
 
@@ -44,7 +48,10 @@ export const isDedicated = (home: string): boolean => {
   }
 };
 
-/** Keeps keys and personal data out of git. Does nothing if the home is missing or read-only, or has a `.gitignore`. */
+/**
+ * Writes a `.gitignore` that keeps keys and personal data out of git. Does nothing if the data folder is
+ * missing or read-only, or already has one.
+ */
 export const ignoreInGit = (home: string): Promise<void> =>
   writeFile(join(home, '.gitignore'), '*\n', { flag: 'wx' }).catch(() => {});
 

@@ -1,11 +1,20 @@
 import type { Db } from '../postgres/pool.ts';
 
-/** How `lastro quarantine` reads the quarantine tables of one capability. Each capability keeps its own columns. */
+/**
+ * How `lastro quarantine` reads the quarantine tables of one feature (consolidation, pipelines, streams or
+ * loads). Each feature's tables have different columns.
+ */
 export type QuarantineKind = {
   readonly name: 'consolidate' | 'pipeline' | 'stream' | 'load';
-  /** Matches the name of a quarantine table. The first group is the table that the input was meant for. */
+  /**
+   * Matches the name of a quarantine table. The first capture group is the table that the rejected input was
+   * meant for.
+   */
   readonly tablePattern: RegExp;
-  /** Columns that tell this kind's tables from other tables with such a name. */
+  /**
+   * Columns that a table must have to count as this kind of quarantine table, since other tables may match
+   * the name pattern.
+   */
   readonly requiredColumns: readonly string[];
   /** A DuckDB expression for each field of an entry. `content` is a BLOB. `runId` is absent if it is not recorded. */
   readonly fields: Readonly<

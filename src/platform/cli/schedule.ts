@@ -8,7 +8,10 @@ export type Schedule = {
   readonly name: string;
   readonly cron: string;
   readonly timeZone: string;
-  /** Null if the schedule expires first, or is not a cron expression. In the past if no worker has picked it up yet. */
+  /**
+   * The next run's time. Null if the schedule expires before then, or is not a cron expression. In the past
+   * if the run is due and no worker has picked it up yet.
+   */
   readonly nextRunAt: Date | null;
   readonly lastRun: Pick<Run, 'runId' | 'state' | 'startedAt' | 'error'> | null;
   /** Why the last trigger did not start a run. Only report schedules record this. */

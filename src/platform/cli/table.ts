@@ -19,7 +19,7 @@ export const table = (rows: readonly Row[]): string => {
 /** Replaces control characters, so that text from a file or a client cannot drive the terminal. */
 export const printable = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
 
-/** A `table` of untrusted text. */
+/** Formats rows like `table`, but replaces control characters in the cells, for untrusted text. */
 export const printableTable = (rows: readonly Row[]): string =>
   table(
     rows.map((row) =>

@@ -78,7 +78,10 @@ const hasEnded = ({ pid, started }: ProcessIdentity): boolean => {
   return found !== undefined && (found.started !== started || found.state === 'Z');
 };
 
-/** Names this process so that `isProcessRunning` does not mistake a later one with the same id for it. */
+/**
+ * Returns a name for this process that lets `isProcessRunning` tell it from a later process with the same
+ * pid.
+ */
 export const processName = (): string => nameOf(thisProcess());
 
 /** Whether the process with this `processName` is running on this machine. */
@@ -113,7 +116,7 @@ export const emptyWorkFolders = async (): Promise<void> => {
 
 const foldersToRemove = new Set<string>();
 
-/** One listener serves all folders: a process can use many homes. */
+/** One exit listener removes all folders, since a process can use many `LASTRO_HOME` folders. */
 const removeAtExit = (folder: string): void => {
   if (foldersToRemove.size === 0)
     process.once('exit', () => {

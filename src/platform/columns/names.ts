@@ -1,4 +1,7 @@
-/** A title as a column name: `Nº do Contrato` is `no_do_contrato`, and `dataEmissão` is `data_emissao`. May be empty. */
+/**
+ * Converts a column title to snake case: `Nº do Contrato` becomes `no_do_contrato`, and `dataEmissão` becomes
+ * `data_emissao`. The result may be empty.
+ */
 export const snakeCase = (title: string): string =>
   title
     .normalize('NFKD')
@@ -29,15 +32,18 @@ export const distinctNames = (names: readonly string[]): string[] => {
   });
 };
 
-/** The common rule for column names: lower-case snake case that does not start with a digit. May be empty. */
+/**
+ * The default naming rule: converts a title to a lower-case snake case column name that does not start with a
+ * digit. The result may be empty.
+ */
 export const columnName = (title: string): string => snakeCase(title).replace(/^(?=\d)/, 'c_');
 
 /** Titles as distinct lower-case snake case names that do not start with a digit. */
 export const columnNames = (titles: readonly string[]): string[] => distinctNames(titles.map(columnName));
 
 /**
- * The legacy naming rule, for pipelines that do not use the common rules. Their tables depend on it: `Nº
- * Contrato` is `n__contrato`.
+ * The legacy naming rule, for pipelines without `rules: 'common'`. Their existing tables depend on it: `Nº
+ * Contrato` becomes `n__contrato`.
  */
 export const asciiName = (field: string): string =>
   field

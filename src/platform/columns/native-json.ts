@@ -53,8 +53,9 @@ export const closingQuote = (text: string, opening: number): number => {
 };
 
 /**
- * Replaces each number with its token. Returns false if the values may not be in the order of the text: a member was
- * duplicated, or has a name such as "1", which JavaScript moves to the front of its object.
+ * Replaces each parsed number with its exact digits from the text. Returns false if the values may not be in
+ * the order of the text: a member was duplicated, or has a name such as "1", which JavaScript moves to the
+ * front of its object.
  */
 const restoreNumbers = (root: unknown[], { numbers, members }: Tokens): boolean => {
   let [next, visited] = [0, 0];
@@ -69,7 +70,8 @@ const restoreNumbers = (root: unknown[], { numbers, members }: Tokens): boolean 
       const object = value as Record<string, unknown>;
       for (const name in object) {
         visited++;
-        // Node 24's parser can return the name "\\" of an earlier object in place of an escaped name such as "\u0061".
+        // Distrust member names with a backslash: Node 24's `JSON.parse` can wrongly return an earlier
+        // object's name "\\" for an escaped name such as "\u0061".
         if (isDigit(name.charCodeAt(0)) || name.includes('\\')) isUsable = false;
         const member = object[name];
         if (typeof member !== 'string') object[name] = restore(member, depth + 1);

@@ -2,7 +2,10 @@ import { dateOfSerial, readDate } from '../../shared/written/date.ts';
 import { plainNumber } from './json.ts';
 import { type ColumnRule, isEpoch, type ReadValue } from './rule.ts';
 
-/** Days that exist in every year, and times that need no further check. Valid in JavaScript and in DuckDB. */
+/**
+ * Regular expressions for dates that are valid in every year (so not 29 February), and for times that need no
+ * further check. They work in both JavaScript and DuckDB.
+ */
 const plainDay = String.raw`[1-9]\d{3}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31)`;
 export const plainTime = String.raw`[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6})?`;
 export const plainOffset = String.raw`(?:Z|[-+](?:0\d|1[0-4])(?::[0-5]\d)?)`;

@@ -54,7 +54,7 @@ const exactFit = ({ type }: ColumnRule): ((number: string) => string | undefined
 
 const significantDigits = (number: string): string => number.replace(/e.*|\D/g, '').replace(/^0+|0+$/g, '');
 
-/** Whether a float prints with the digits of the integer that it was read from. */
+/** Whether an integer survives conversion to a float: the float equals it, or prints with the same digits. */
 const keepsDigits = (integer: string, value: number, round: (value: number) => number): boolean => {
   if (BigInt(integer) === BigInt(value)) return true;
   for (let digits = 1; digits <= 17; digits++) {

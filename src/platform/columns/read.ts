@@ -47,8 +47,8 @@ const typeReader = (rule: ColumnRule): ReadValue => {
 };
 
 /**
- * Returns the JavaScript parser for a rule. It rounds, truncates or guesses only as the rule's leniencies
- * allow.
+ * Returns the JavaScript parser for a column rule. It rounds, truncates or guesses only as the rule's
+ * `accept` options allow.
  */
 export const ruleReader = (rule: ColumnRule): ReadValue => {
   const read = typeReader(rule);

@@ -15,8 +15,8 @@ afterAll(() => session.close());
 const misfit = undefined;
 type Result = string | null | typeof misfit;
 /**
- * A test case: a text, its strict value, the leniency that changes it, and its lenient value. `plain` means
- * that SQL parses it too.
+ * A test case: a text, its value under strict parsing, the lenient option that changes the result, and its
+ * value with that option. `plain` instead of an option means that the SQL parser must handle the text too.
  */
 type Case = readonly [text: string, value: Result, how?: 'plain' | Leniency, lenient?: Result];
 
@@ -179,7 +179,8 @@ const cases: readonly (readonly [Omit<ColumnRule, 'accept'>, readonly Case[]])[]
 ];
 
 /**
- * Parses the texts with the rule's JavaScript and SQL forms, and returns both results as DuckDB prints them.
+ * Parses the texts with the rule's JavaScript parser and its SQL parser, and returns both results as DuckDB
+ * prints them.
  */
 const bothForms = async (rule: ColumnRule, texts: readonly string[]) => {
   const literal = (text: Result): string =>

@@ -1,7 +1,8 @@
-// How a text becomes a value of a column, for `lastro load`, pipelines and `csvFile` alike. A rule has two forms:
-// - JavaScript (read.ts) decides every text, and returns the value as canonical text.
-// - SQL (sql.ts) decides only the plainest spellings, for bulk reading, and leaves the others to JavaScript.
-// rule.test.ts holds both forms to one table of cases.
+// How a text becomes a value of a column, for `lastro load`, pipelines and `csvFile` alike. A rule has two
+// implementations:
+// - JavaScript (read.ts) handles every text, and returns the value as canonical text.
+// - SQL (sql.ts) handles only the simplest formats, for bulk reading, and leaves the others to JavaScript.
+// rule.test.ts checks both against one table of cases.
 
 import type { DateOrder } from '../../shared/written/date.ts';
 import type { DocumentKind } from '../../shared/written/document.ts';
@@ -21,8 +22,8 @@ export type ColumnType =
   | 'timestamptz';
 
 /**
- * The formats that a rule may accept beyond plain numbers, `true`, `false` and ISO 8601. The common defaults
- * enable all of them.
+ * The lenient options: formats that a rule may accept beyond plain numbers, `true`, `false` and ISO 8601. The
+ * default (`common`) rules enable all of them.
  */
 export const commonLeniencies = [
   /** An empty text is null. */

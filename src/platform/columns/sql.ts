@@ -25,7 +25,10 @@ export const canonicalSql = (rule: ColumnRule, text: string): string => {
   return rule.type === 'timestamptz' ? instant : `CAST(${instant} ${inZone} AS ${sqlType(rule.type)})`;
 };
 
-/** A condition on a text, and the value if it holds. The value is null if the text has the shape but does not fit. */
+/**
+ * A pair of SQL expressions: a condition that recognises a text's format, and the parsed value for that
+ * format. The value is null if the text has the format but does not fit the type.
+ */
 export type PlainForm = readonly [when: string, value: string];
 
 const temporalForms = (rule: ColumnRule, text: string, cast: string): PlainForm[] => {
@@ -35,7 +38,8 @@ const temporalForms = (rule: ColumnRule, text: string, cast: string): PlainForm[
     const offset = type === 'timestamp' ? '' : zone === undefined ? `${plainOffset}?` : plainOffset;
     return [[matches(text, String.raw`[1-9]\d{3}-\d\d-\d\d${plainTime}${offset}`), cast]];
   }
-  // The cast checks the digits, but also accepts other lengths, separators and spaces.
+  // DuckDB's date cast validates the digits, but also accepts other lengths, separators and spaces, so check
+  // that the date prints back as the same text.
   const iso: PlainForm = [
     `${cast} >= DATE '1000-01-01' AND ${cast}::VARCHAR = ${text} AND strlen(${text}) = 10`,
     cast,
@@ -55,11 +59,13 @@ const numberForms = ({ type, decimal }: ColumnRule, text: string, cast: string):
   const grouped = decimal === ',' ? String.raw`|[1-9]\d{0,2}(\.\d{3}){1,${Math.floor(digits / 3) - 1}}` : '';
   const padded = decimal === ',' && scale > 0 ? String.raw`|\d{1,${digits}},\d{1,${scale}}` : '';
   const shape = matches(text, String.raw`-?(0|[1-9]\d{0,${digits - 1}}${grouped})${fraction}${padded}`);
-  // Whether a float keeps the sign of a zero depends on the notation.
+  // Leave negative zero to the JavaScript parser: whether a float keeps its sign depends on how it is
+  // written.
   const when = isFloat ? `${shape} AND NOT ${matches(text, '-[0.,]+')}` : shape;
   if (decimal === ',')
     return [[when, `TRY_CAST(replace(replace(${text}, '.', ''), ',', '.') AS ${sqlType(type)})`]];
-  // Printing the number again is several times faster than a regular expression. DuckDB prints DECIMAL(2,2) as `.50`.
+  // Comparing the text with the number cast back to text is several times faster than a regular expression.
+  // It is skipped for types such as DECIMAL(2,2), which DuckDB prints as `.50`.
   const isPrinted = !isFloat && decimalDigits(type)?.precision !== scale;
   return [...(isPrinted ? [[`${cast}::VARCHAR = ${text}`, cast] as const] : []), [when, cast]];
 };

@@ -51,11 +51,11 @@ export const connectionsOf = (config: Partial<Pick<Config, 'LASTRO_CONNECTIONS'>
   return connections;
 };
 
-/** Whether an address has the origin of `base` and its path or one below it. */
+/** Whether a URL has the same origin as `base`, and a path equal to or below the path of `base`. */
 export const isBelow = (base: string, { origin, pathname }: URL): boolean => {
   const root = new URL(base);
   const prefix = root.pathname.replace(/\/+$/, '');
-  // Some servers resolve `..%2f` and `..;/` after the check here.
+  // Reject `..%2f` and `..;/`, which some servers resolve to a parent path, outside `base`.
   const escapes = /(?:^|\/|%2f|%5c)(?:\.|%2e){2}(?:%2f|%5c|;|\/|$)/i.test(pathname);
   return origin === root.origin && !escapes && `${pathname}/`.startsWith(`${prefix}/`);
 };

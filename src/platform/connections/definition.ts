@@ -41,7 +41,7 @@ export const connectionSchemas = (folder: string) => {
     type: z.literal('oauth'),
     tokenUrl: address,
     clientId: secret,
-    /** Absent: the client certificate authenticates the client (RFC 8705). */
+    /** If absent, the client authenticates with its TLS certificate instead (RFC 8705). */
     clientSecret: secret.optional(),
     clientAuth: z.enum(['basic', 'post']).optional(),
     scope: z.string().optional(),
@@ -78,7 +78,8 @@ export const connectionSchemas = (folder: string) => {
       healthPath: z.string().startsWith('/').optional(),
     }),
     webhook: http.extend({ signingSecrets: z.array(secret).min(1).max(3).optional() }),
-    // Certificates name the addresses, so this has no URL and no credentials, and must limit the networks.
+    // Revocation checks call the URLs written in certificates, so this connection has no URL and no
+    // credentials, and must list the allowed networks.
     revocation: http
       .pick({ timeoutMs: true, connectTimeoutMs: true, allowedNetworks: true })
       .required({ allowedNetworks: true }),

@@ -6,7 +6,10 @@ import { codeOf, messageOf } from '../../shared/errors.ts';
  */
 export type FailureKind = 'timeout' | 'connection' | 'credentials' | 'too_large' | 'bad_encoding';
 
-/** A request failed below HTTP's status codes. The message names the cause and contains no secret. */
+/**
+ * A request failed without a usable HTTP response, as opposed to getting an error status. The message names
+ * the cause and contains no secret.
+ */
 export class ConnectionError extends Error {
   readonly kind: FailureKind;
 

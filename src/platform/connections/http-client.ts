@@ -42,7 +42,7 @@ export type ClientOptions = {
   readonly sockets?: number;
   /** Which IP addresses may be reached, if the connection lists no networks. Default: all. */
   readonly isAllowed?: ((address: string) => boolean) | undefined;
-  /** Trusts the public certificate authorities beside `tls.ca`. */
+  /** If true, the public certificate authorities are trusted in addition to `tls.ca`. */
   readonly publicToo?: boolean;
 };
 
@@ -60,7 +60,7 @@ const openConnector = (
   let current: { connect: buildConnector.connector; until: number } | undefined;
   return (target, callback) => {
     try {
-      // Node resolves no IP literal, so `lookup` would not see it.
+      // Check an IP address here: Node does no DNS lookup for it, so the check in `lookup` would not run.
       const host = target.hostname.replace(/^\[|\]$/g, '');
       if (isAllowed && isIP(host) !== 0 && !isAllowed(host)) throw new AddressRefused(host);
       if (!current || performance.now() > current.until)
@@ -75,7 +75,10 @@ const openConnector = (
   };
 };
 
-/** Tokens for a connection. The token endpoint gets its client certificate, but not its headers or network limits. */
+/**
+ * Opens the OAuth token source of a connection. Token requests use the connection's client certificate, but
+ * not its headers or network limits.
+ */
 export const openConnectionTokens = (
   auth: OAuthSettings,
   tls: TlsSettings | undefined,

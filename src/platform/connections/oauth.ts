@@ -26,8 +26,9 @@ const marginMs = 30_000;
 const forcedRenewalPauseMs = 1_000;
 
 /**
- * Authenticates a client with its secret (RFC 6749, section 2.3.1). The library's own Basic encoding also escapes `-`, `_`
- * and `.`, which servers that do not decode refuse.
+ * Authenticates a client with its secret (RFC 6749, section 2.3.1). The OAuth library's own Basic encoding is
+ * not used: it also percent-encodes `-`, `_` and `.`, so servers that do not decode the credentials reject
+ * them.
  */
 export const secretAuth = (secret: string, method: OAuthSettings['clientAuth']): oauth.ClientAuth => {
   if (method === 'post') return oauth.ClientSecretPost(secret);
@@ -78,7 +79,8 @@ const requestToken = async (
           const reply = await post({ url, headers, body: String(body) });
           const given = objectIn(reply.body);
           if (reply.status !== 200 || !given.access_token) throw refusal(reply.status, given);
-          // Gateways omit `token_type` or invent one (`BearerToken`); only these two members matter here.
+          // Some API gateways omit `token_type` or send a non-standard one (`BearerToken`), so keep only
+          // `access_token` and `expires_in` from the response.
           const lifetime = Number(given.expires_in) > 0 ? Number(given.expires_in) : undefined;
           return Response.json({
             access_token: given.access_token,

@@ -31,9 +31,9 @@ export const maskSql = (value: string): string => {
 };
 
 /**
- * The rules of a `masked` column, where a value that matches none of them as a whole is hidden. A CNPJ stays, because it
- * names a company; one that starts with 000 may be a padded CPF. The patterns end in `\z`, because Trino's `$` also
- * matches before a final line break.
+ * The masking rules of a `masked` column. A value is hidden unless one rule matches all of it. A CNPJ stays
+ * visible, because it identifies a company, unless it starts with 000 and so may be a zero-padded CPF. The
+ * patterns end in `\z`, because Trino's `$` also matches before a final line break.
  */
 export const columnMaskRules = [
   ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'] as const,

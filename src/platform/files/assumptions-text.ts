@@ -38,7 +38,7 @@ export const formatText = ({
   return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')})` : ''}, ${header}`;
 };
 
-/** The result of comparing one number of a total with the rows. */
+/** Describes how one value in a file's totals row compares with the sum of the data rows. */
 export const totalText = (check: TotalCheck): string => {
   const { line, column, stated, sum, agrees, isData, isUnexplained, rowBelow } = check;
   if (rowBelow) return `line ${rowBelow} may be data or a summary: it is below the total on line ${line}`;
@@ -53,7 +53,10 @@ export const totalText = (check: TotalCheck): string => {
     : `the total on line ${line} DISAGREES: it ${sums}`;
 };
 
-/** One line for each total that was compared with the rows, and for each of the format's own notes. */
+/**
+ * Returns one line for each total that was compared with the rows, and for each remark from the file format's
+ * reader.
+ */
 export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
   ...totals.map(totalText),
   ...notes,

@@ -11,10 +11,14 @@ export type Decoder = {
   readonly end: () => string;
 };
 
-// Loaded on demand: nearly every file is UTF-8, and every command reads some.
+// iconv-lite is loaded on demand: every command reads some files, but nearly all are UTF-8 and do not need
+// it.
 const iconv = (): typeof Iconv => createRequire(import.meta.url)('iconv-lite');
 
-/** Excel's "CSV", "CSV (MS-DOS)" and "CSV (Macintosh)". The first wins a tie. */
+/**
+ * The encodings of Excel's "CSV", "CSV (MS-DOS)" and "CSV (Macintosh)". If they fit a file equally well, the
+ * first is chosen.
+ */
 const legacyEncodings = ['windows-1252', 'cp850', 'macintosh'] as const;
 const usualCharacters = /[áàâãçéêíóôõúüñèëîïöÁÀÂÃÇÉÊÍÓÔÕÚÜÑºª°§€‘’“”–—…\u00a0]/g;
 
@@ -23,12 +27,15 @@ const guessLegacy = (bytes: Buffer): string => {
     (name) => iconv().decode(bytes, name).match(usualCharacters)?.length ?? 0,
   );
   const best = Math.max(...scores);
-  // A lone ½ or ¢ is no evidence: another encoding must explain clearly more.
+  // A single odd character such as ½ or ¢ is no evidence against Windows-1252: another encoding must yield
+  // clearly more of the usual characters.
   const isClear = best >= 2 && best >= 1.5 * (scores[0] ?? 0);
   return (isClear ? legacyEncodings[scores.indexOf(best)] : undefined) ?? 'windows-1252';
 };
 
-/** From a byte order mark, or from the zero bytes that Latin text has in UTF-16. */
+/**
+ * Detects UTF-16 or UTF-32 from a byte order mark, or UTF-16 from the zero bytes that Latin text has in it.
+ */
 const wideEncoding = (head: Buffer): string | undefined => {
   const start = head.subarray(0, 4).toString('hex');
   if (start === 'fffe0000') return 'utf-32le';
@@ -89,7 +96,8 @@ export const openDecoder = (name: string, given?: string): Decoder => {
       { name },
       `unknown encoding "${given}"; try utf-8, utf-16 or windows-1252`,
     );
-  // As in browsers, Latin-1 means Windows-1252: files that claim the first often have the second's quotes and dashes.
+  // As in browsers, Latin-1 is read as Windows-1252: files labelled Latin-1 often contain Windows-1252 quotes
+  // and dashes.
   let encoding = given
     ?.toLowerCase()
     .replace(/^utf8$/, 'utf-8')

@@ -137,7 +137,7 @@ export const addReaderOptions = (command: Command, without: readonly string[] = 
   return command;
 };
 
-/** The reader's options among a command's. */
+/** Extracts the file reader's options from a command's parsed flags. */
 export const readerOptions = (flags: ReaderFlags): TypedOptions => {
   const { encoding, separator, quote, sheet, columns, decimal, dateOrder, centuryStart } = flags;
   const { hiddenRows, keepTotals, skipTotals, shortRows, scientific, timeZone, errorsAsNull, records } =

@@ -39,8 +39,8 @@ export const scopes = [
 export type Scope = (typeof scopes)[number];
 
 /**
- * The authenticated caller: its OAuth client, the token's subject, and its scopes and areas. `clients` holds
- * the CPFs or CNPJs of the bank customers that it may act for.
+ * The authenticated caller: its OAuth client, the token's subject, its scopes and its bank departments
+ * (areas). `clients` holds the CPFs or CNPJs of the bank customers that it may act for.
  */
 export type Principal = {
   readonly clientId: string;
@@ -55,13 +55,16 @@ export type Principal = {
   readonly kind?: CallerKind;
   /** The subject's user names and e-mail addresses, in lower case. */
   readonly names?: readonly string[];
-  /** Present if the scopes come from several roles, each with its own areas; see `forScope`. */
+  /**
+   * Present if the scopes come from several roles, each with its own bank departments (areas); see
+   * `forScope`.
+   */
   readonly grants?: readonly Grant[];
   /**
    * True if a right in the token was withdrawn and has been removed from this principal (`withdrawals.ts`).
    */
   readonly withdrawn?: boolean;
-  /** The ids of the withdrawals that concern the caller. */
+  /** The ids of the access withdrawals (rights revoked by an operator) that apply to the caller. */
   readonly withdrawalIds?: readonly string[];
   /** The principal that report routes use, if rights were withdrawn for reports only. */
   readonly forReports?: Principal;
@@ -192,7 +195,8 @@ export const openVerifier = (
         ],
       });
       const { isAccessToken }: Preset = presets[found.trusted.preset ?? 'generic'];
-      // A session holds what the issuer returned as its access token. Dex gives that the claims of an ID token.
+      // Session tokens skip this check: the issuer returned them as access tokens, and Dex's access tokens
+      // have the claims of an ID token.
       if (!session && !isAccessToken(payload, found.trusted.portalClientId))
         throw refused('it is not an access token');
       checkAudience(payload, found.trusted);
@@ -214,7 +218,10 @@ export const openVerifier = (
   };
 };
 
-/** Authenticates bearer tokens of some issuers. Every route still checks the scope that it needs (`requireScope`). */
+/**
+ * Authenticates bearer tokens from the given issuers. Every route still checks the scope that it needs
+ * (`requireScope`).
+ */
 export const openAuthentication = (...issuers: readonly TrustedIssuer[]): Authenticate => {
   const verify = openVerifier(issuers);
   const [ofBearers, ofSessions] = [verifiedTokens(), verifiedTokens()];
@@ -238,8 +245,9 @@ export const openAuthentication = (...issuers: readonly TrustedIssuer[]): Authen
 };
 
 /**
- * Guards a step that only a person may take: the second pair of eyes, or the human review of an automated decision.
- * It needs positive evidence, a portal session or a sign-in claim in the token (docs/operations/identity.md).
+ * Guards an action that only a person may take: a four-eyes approval, or the human review of an automated
+ * decision. It needs positive evidence: a portal session or a sign-in claim in the token
+ * (docs/operations/identity.md).
  * @param action completes "Only a person can …"
  * @throws Problem `forbidden`
  */
@@ -259,16 +267,19 @@ export const isLimitedToCustomers = ({ clients }: Pick<Principal, 'clients'>): b
 /** Scopes whose routes filter responses by the token's customers, or read no stored data. */
 const customerScopes = /^(reports|mandates|consorcios|quorum):/;
 
-/** Whether a scope would show other customers' data to a token that is limited to some. Orders need an area. */
+/**
+ * Whether a scope would show other customers' data to a token that is limited to certain customers. `orders:`
+ * scopes do so only if the token also names a bank department (area).
+ */
 const exceedsCustomers = (principal: Principal, scope: Scope): boolean =>
   isLimitedToCustomers(principal) &&
   !customerScopes.test(scope) &&
   (principal.areas.size > 0 || !scope.startsWith('orders:'));
 
 /**
- * Narrows a principal for use with one scope: to the areas of the roles that grant that scope, and to the
- * other scopes that it has in all of those areas. Otherwise a role that reads everywhere and a role that
- * writes in one area would combine to write everywhere.
+ * Narrows a principal for use with one scope. It keeps only the bank departments (areas) of the roles that
+ * grant that scope, and only the other scopes that apply in all of those departments. Otherwise a role that
+ * reads everywhere and a role that writes in one department would combine to write everywhere.
  */
 export const forScope = (principal: Principal, scope: Scope): Principal => {
   if (exceedsCustomers(principal, scope)) return { ...principal, scopes: new Set(), areas: new Set() };
@@ -287,7 +298,8 @@ export const forScope = (principal: Principal, scope: Scope): Principal => {
   const areas = own.areas.has('*')
     ? [...principal.areas]
     : [...own.areas].filter((area) => mayUseArea(principal, area));
-  // Without areas, `clients` would mean these clients in every area.
+  // Clear `clients` too: with no bank departments (areas) left, it would give access to those customers in
+  // every department.
   if (areas.length === 0 && own.areas.size > 0)
     return { ...principal, scopes: new Set(), areas: new Set(), clients: new Set() };
   const held = [...principal.scopes].filter((other) =>
@@ -326,23 +338,30 @@ export const nullIfSignedOut = (error: unknown): null => {
   throw error;
 };
 
-/** Whether the principal may act in an area. `*` among the token's areas is every area. */
+/**
+ * Whether the principal may act in a bank department (area). `*` in the token's `areas` means every
+ * department.
+ */
 export const mayUseArea = ({ areas }: Pick<Principal, 'areas'>, areaId: string): boolean =>
   areas.has(areaId) || areas.has('*');
 
-/** Requires access to all areas, for resources that belong to no single area. @throws Problem `forbidden` */
+/**
+ * Requires access to all bank departments (areas), for resources that belong to no single department. @throws
+ * Problem `forbidden`
+ */
 export const requireEveryArea = (principal: Pick<Principal, 'areas'>, what: string): void => {
   if (!isForEveryArea(principal))
     throw new Problem('forbidden', `${what} covers all areas, so it requires a token for all areas (*).`);
 };
 
-/** The areas whose rows a principal may see; null: all. */
+/** The bank departments (areas) whose rows a principal may see, or null for all of them. */
 export const visibleAreas = ({ areas }: Pick<Principal, 'areas'>): string[] | null =>
   areas.has('*') ? null : [...areas];
 
 /**
- * The areas whose rows a request wants: the one that it names, or else all that the principal may see. Null means all.
- * @throws Problem `forbidden` for an area that the principal may not see
+ * The bank departments (areas) to filter a request by: the requested department, or else all that the
+ * principal may see. Null means no filter.
+ * @throws Problem `forbidden` for a department that the principal may not see
  */
 export const requestedAreas = (
   principal: Principal,

@@ -29,9 +29,9 @@ export const idempotencyHeader = (headers: IncomingHttpHeaders): string | undefi
 };
 
 /**
- * Builds a request's idempotency key, or returns undefined if it sent none. The hash ignores whitespace
- * outside strings. It includes `use`, so that an order's response is never replayed for a report request,
- * which needs another scope.
+ * Builds a request's idempotency key, or returns undefined if the request has none. The hash of the body
+ * ignores whitespace outside strings. It includes the kind of request (`use`), so that an order's response is
+ * never replayed for a report request, which needs another scope.
  */
 export const keyOfBody = (
   principal: Pick<Principal, 'clientId' | 'subject'>,

@@ -9,8 +9,9 @@ import { Problem } from './problem.ts';
 import { principalOf, type Routes, whileConnected } from './server.ts';
 
 /**
- * Which transactions had finished (`pg_snapshot`), and in which epoch (`epochs.ts`). The rows written since are exactly
- * those that it did not see, whenever their transactions started, so nothing waits for a long transaction.
+ * A database snapshot: which transactions had finished (`pg_snapshot`), and the database's epoch, which
+ * changes on a restore or failover (`epochs.ts`). The rows written since are exactly those invisible to the
+ * snapshot, whenever their transactions started, so no event waits for a long transaction.
  */
 export type DatabaseSnapshot = { readonly epoch: number; readonly snapshot: string };
 
@@ -87,7 +88,8 @@ async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch):
   let since = resumed ?? now;
   let beat = performance.now();
   while (!signal.aborted) {
-    // Re-authenticate on every poll, so that a withdrawal takes effect as quickly as for requests.
+    // Re-authenticate on every poll, so that revoked access takes effect on a stream as quickly as on
+    // ordinary requests.
     const who = await principal();
     if (!who) return;
     if (performance.now() - beat > beatMs) {

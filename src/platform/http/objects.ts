@@ -65,8 +65,9 @@ const rangeOf = (headers: IncomingHttpHeaders, etag: string, size: number): Byte
 const bytes = { '*/*': { schema: z.string().meta({ format: 'binary' }) } };
 
 /**
- * Serves the signed links of a directory store; S3 serves its own. The signature is the only authorisation:
- * it grants one object until it expires or its holder's rights are withdrawn. Unsigned paths are rejected.
+ * Serves signed download links for an object store in a local directory; S3 serves its own links. The
+ * signature is the only authorisation: it grants one object until the link expires or its holder's rights are
+ * withdrawn. Unsigned paths are rejected.
  */
 export const objectRoutes =
   ({

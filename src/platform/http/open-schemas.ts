@@ -14,7 +14,10 @@ export type JsonSchema = {
   [keyword: string]: unknown;
 };
 
-/** The description of the alternative that keeps an enum or a union open. */
+/**
+ * The description of the catch-all alternative that is added to enums and unions, so that clients accept
+ * values from later releases.
+ */
 export const addedLater = 'Added by a later release.';
 
 const childrenOf = (schema: JsonSchema): JsonSchema[] =>
@@ -44,8 +47,9 @@ const discriminatorOf = (variants: readonly JsonSchema[]): string | undefined =>
   });
 
 /**
- * Changes the schemas of responses in place, so that they allow what a later release may add: fields, values of enums and
- * variants of unions. A discriminator stays closed, or a generated client would read a new variant as a known one.
+ * Changes the schemas of responses in place, so that they allow what a later release may add: fields, values
+ * of enums and variants of unions. A union's discriminator keeps its fixed values, or a generated client
+ * would read a new variant as a known one.
  */
 export const openSchemas = (roots: JsonSchema[], components: Record<string, JsonSchema>): void => {
   const schemas = reachableFrom(roots, components);
@@ -56,7 +60,7 @@ export const openSchemas = (roots: JsonSchema[], components: Record<string, Json
     if (!union) continue;
     const variants = union.map((each) => resolved(each, components)).filter(({ type }) => type !== 'null');
     const name = variants.length > 1 ? discriminatorOf(variants) : undefined;
-    // Open variants can overlap, which `oneOf` forbids.
+    // Variants that allow extra fields can overlap, which `oneOf` forbids.
     delete schema.oneOf;
     schema.anyOf = union;
     if (name === undefined) continue;

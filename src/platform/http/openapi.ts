@@ -294,7 +294,10 @@ const webhooks = {
   test: { post: testWebhook },
 };
 
-/** The document as clients get it: responses are described and open to additions, and every parameter has a usable name. */
+/**
+ * Finishes the OpenAPI document for clients: every response gets a description and allows later additions,
+ * and the wildcard parameter `*` is renamed to `key`.
+ */
 const asContract = (document: Document): object => {
   const bodies: JsonSchema[] = [];
   const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
@@ -324,7 +327,7 @@ const docsPage = openOnce(async () => {
   const page = Fastify();
   await page.register((await import('@scalar/fastify-api-reference')).default, {
     routePrefix: '/docs',
-    // Disable every feature that would send the document or the reader to a third party.
+    // Disable every feature that would send the OpenAPI document, or the page's visitor, to a third party.
     configuration: {
       url: '/openapi.json',
       telemetry: false,
@@ -338,7 +341,7 @@ const docsPage = openOnce(async () => {
   return page;
 });
 
-/** Serves the document at `/openapi.json`, and under `/docs` a page that shows it. */
+/** Serves the OpenAPI document at `/openapi.json`, and the API reference page under `/docs`. */
 export const describeApi = async (app: App, version: string): Promise<void> => {
   await app.register(swagger, {
     openapi: {

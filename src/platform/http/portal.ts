@@ -13,7 +13,7 @@ import type { Routes } from './server.ts';
 export type PortalSettings = {
   /** URL of the OpenID Connect issuer where users sign in. */
   readonly issuer: string;
-  /** The portal's client at the issuer: a public one, without a secret. */
+  /** The id of the portal's OAuth client, which is a public client without a secret. */
   readonly clientId: string;
   /** Space-separated scopes to request. The issuer grants those that the user has. */
   readonly scope: string;

@@ -51,8 +51,9 @@ export type RateLimits = {
 };
 
 /**
- * The limits of a server that has the plugin. Requests with a valid token are not counted by address, because all
- * clients of a company may share one. Public routes have a count of their own, so that busy pages lock nobody out.
+ * Creates the rate limiters of a server with `@fastify/rate-limit`. Requests with a valid token are not
+ * counted by IP address, because all clients of a company may share an address. Public routes have a separate
+ * counter, so that heavy traffic to them does not lock out other requests.
  */
 export const openLimits = (
   { createRateLimit }: Pick<FastifyInstance, 'createRateLimit'>,
@@ -79,7 +80,10 @@ export const openLimits = (
   };
 };
 
-/** Receiving a MiB takes the event loop about 2 ms, so a client's large bodies get a tenth of its time. */
+/**
+ * Receiving a MiB takes the event loop about 2 ms, so this rate limits one client's large bodies to a tenth
+ * of the event loop's time.
+ */
 const pacing = { fromBytes: 65_536, bytesPerMs: 50_000, maxWaitMs: 5_000 };
 
 /** Passes on a body of unknown length, and waits before each chunk once it has turned out to be large. */
@@ -104,7 +108,10 @@ export const openBodyPacer = (): ((
 ) => Promise<Readable>) => {
   const freeAt = new Map<string, number>();
   return async ({ principal, ip, headers }, body) => {
-    /** Takes the client's next turn, and returns the milliseconds until it begins. */
+    /**
+     * Reserves the client's next time slot for reading `bytes`, and returns the milliseconds until the slot
+     * begins.
+     */
     const reserve = (bytes: number): number => {
       const client = principal ? callerKey(principal) : ip;
       const now = performance.now();

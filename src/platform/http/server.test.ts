@@ -119,8 +119,8 @@ describe('the HTTP server', () => {
       body: Buffer.alloc(15 * 1_048_576),
     });
     expect(answer.json()).toEqual({ bytes: 15 * 1_048_576 });
-    // maxRSS is in KB. The limit is a few times the body; traversing it as a list of values took half a
-    // gigabyte.
+    // maxRSS is in KB. The limit is about ten times the body's size; iterating over the body as a list of
+    // values took half a gigabyte.
     expect(process.resourceUsage().maxRSS - before).toBeLessThan(150_000);
     await bytes.close();
   });

@@ -52,11 +52,14 @@ export type HttpDeps = GuardDeps &
   HealthDeps & {
     /** Max bytes of a request body. Default: 1 MiB. */
     bodyLimit?: number;
-    /** If set, the OpenAPI document (with this version), its page and the problem types are served. */
+    /**
+     * The API's version. If set, the OpenAPI document, the API reference page and the descriptions of problem
+     * types are served.
+     */
     version?: string;
   };
 
-/** A client's requests with larger bodies are handled one at a time. */
+/** Body size in bytes above which a client's requests are handled one at a time. */
 const ordinaryBody = 16_384;
 
 /**
@@ -107,9 +110,9 @@ export const whileConnected = ({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal 
 };
 
 /**
- * The HTTP server without the capabilities' routes: tokens and scopes, rate limits, security headers, request
- * ids, problem+json, health, metrics, OpenAPI. A route that does not declare its `access` fails at start-up,
- * so that none is open by being forgotten.
+ * Creates the HTTP server without any feature's routes. It provides tokens and scopes, rate limits, security
+ * headers, request ids, problem+json, health, metrics and OpenAPI. A route that does not declare its `access`
+ * fails at start-up, so that no route is left unprotected by mistake.
  */
 export const openHttp = async (deps: HttpDeps): Promise<App> => {
   const app = createApp(deps);
@@ -168,7 +171,7 @@ const endUnusedConnections = (app: App): void => {
   });
 };
 
-/** Refuses requests without a host, and bodies that are compressed: no route reads those. */
+/** Refuses requests without a Host header, and compressed bodies, which no route can read. */
 const refuseUnsupported = (app: App): void => {
   app.addHook('onRequest', async ({ headers, raw }) => {
     if (headers.host === undefined && raw.httpVersion === '1.1')
@@ -197,5 +200,5 @@ export const endConnections = async ({ server }: Pick<App, 'server'>, ms = 2_000
     if ((await open()) === 0) return;
 };
 
-/** Registers a capability's routes. */
+/** Registers the HTTP routes of one feature. */
 export type Routes = (app: App) => void | Promise<void>;

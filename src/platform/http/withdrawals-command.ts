@@ -18,8 +18,9 @@ type Request = Omit<WithdrawOptions, 'json'> & { clientId: string; reportsOnly?:
 const clock = (): Date => new Date();
 
 /**
- * Checks and stores an operator's withdrawal, and publishes it so that a database restore cannot undo it. Warns if its
- * caller has never presented a token (`seen`).
+ * Validates and stores an operator's withdrawal of access, and publishes it to the recovery journal so that a
+ * database restore cannot undo it. Warns if the affected client or subject has never presented a token
+ * (`seen`).
  * @throws ExpectedError if the right is invalid or the subject is ambiguous
  */
 export const withdrawAsOperator = async (
@@ -48,7 +49,10 @@ export const withdrawAsOperator = async (
   return { withdrawal, subjectIds, seen };
 };
 
-/** Lifts a withdrawal and publishes that. false: it is not an active withdrawal. */
+/**
+ * Lifts a withdrawal of access and publishes the change to the recovery journal. Returns false if no active
+ * withdrawal has this id.
+ */
 export const restoreAsOperator = async (context: CliContext, id: string): Promise<boolean> => {
   const db = await context.postgres();
   const restored = await restoreRight({ db, clock }, runOrigin(context.env).startedBy, id);
@@ -80,7 +84,8 @@ const rightOf = ({ scope, area, document, reportsOnly }: Request): Right | null 
   const right = rights[0] ?? null;
   if (scope !== undefined && !scopes.some((known) => known === scope))
     throw new ExpectedError(`--scope: expected one of ${scopes.join(', ')}, found ${scope}`);
-  // Since release 0.1.0, `report rights` takes `*` for the tokens that have all areas or all customers.
+  // `lastro report rights` accepts `*`, as release 0.1.0 does, to target the tokens that cover all bank
+  // departments (areas) or all customers.
   if (reportsOnly && right?.value === '*') return right;
   if (area !== undefined && !/^[^\s*]+$/.test(area))
     throw new ExpectedError(`--area: expected the id of an area such as CRD01, found ${area}`);

@@ -21,10 +21,10 @@ export type Withdrawal = {
   readonly clientId: string;
   /** A subject's id, user name or e-mail address. */
   readonly subject: string | null;
-  /** The ids of the known subjects with that name, if there are any. */
+  /** The ids of the known subjects whose user name or e-mail address is `subject`, if there are any. */
   readonly subjectIds?: readonly string[];
   readonly right: Right | null;
-  /** It applies to the report routes only. */
+  /** True if the withdrawal applies to the report routes only. */
   readonly reportsOnly?: boolean;
   readonly reason: string;
   readonly by: string;
@@ -110,8 +110,9 @@ export const appliesTo = (
 
 /**
  * Returns the principal without its withdrawn rights. A wildcard (`*` or `admin`) is removed entirely by any
- * withdrawal of its type, since it cannot express "all but one". If the last area or customer is withdrawn,
- * all rights are removed, since an empty list would mean every customer, or every area of a customer.
+ * withdrawal of its type, since it cannot express "all but one". If the last bank department (area) or
+ * customer is withdrawn, all rights are removed, since an empty list would mean every customer, or a
+ * customer's data in every department.
  */
 export const withoutWithdrawn = (principal: Principal, withdrawals: readonly Withdrawal[]): Principal => {
   const own = withdrawals.filter((withdrawal) => appliesTo(withdrawal, principal));

@@ -93,7 +93,8 @@ export const readIdentity = (config: Config, main: string): Identity => {
       audience,
       tokenScopes,
     }));
-  // With roles the portal needs none of Lastro's scopes, and issuers refuse scopes that they do not know.
+  // If rights come from roles, the portal need not request Lastro's scopes, and issuers refuse scopes that
+  // they do not know.
   const usesRoles = own !== undefined && first.tokenScopes !== 'all';
   const isDefaultScope = PORTAL_SCOPE === settings.PORTAL_SCOPE.schema.parse(undefined);
   const [audience = OIDC_AUDIENCE] = [first.audience].flat();

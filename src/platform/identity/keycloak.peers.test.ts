@@ -149,7 +149,7 @@ describe('without an identity file', () => {
   const open = async (change = {}) => {
     const desk = await openDesk({ worker: false, env: { ...env, ...plain, ...change } });
     onTestFinished(desk.close);
-    // Requests log through children, which inherit from this logger.
+    // Each request logs through a child of this logger, so the children are intercepted.
     const { mock } = vi.spyOn(desk.parts.log, 'child');
     const warnings: unknown[] = [];
     desk.parts.log.child.mockImplementation(() => ({

@@ -11,10 +11,16 @@ export type SeenCaller = {
 /** Wildcard client id that matches every client. */
 export const everyClient = '*';
 
-/** Names are only ever compared, so the table holds no readable e-mail address. */
+/**
+ * Hashes a user name or e-mail address. Names are only ever compared, so `known_callers` need not hold them
+ * in readable form.
+ */
 export const nameHash = (name: string): string => hash('sha256', name.toLowerCase(), 'base64url');
 
-/** Records callers, so that an operator can name them later. Earlier names of a caller stay. */
+/**
+ * Records callers, so that an operator can later refer to them by user name or e-mail address. A caller's
+ * earlier names are kept.
+ */
 export const recordCallers = async (db: Db, callers: readonly SeenCaller[]): Promise<void> => {
   const rows = callers.flatMap(({ clientId, subject, names = [] }) =>
     ['', ...names.map(nameHash)].map((name) => ({ clientId, subject, name })),
@@ -54,7 +60,9 @@ export const openCallerRecorder = (
   };
 };
 
-/** The subjects that each of some user names or e-mail addresses stands for. */
+/**
+ * Maps each given user name or e-mail address to the ids of the subjects that have presented it in a token.
+ */
 export const subjectsNamed = async (db: Db, names: readonly string[]): Promise<Map<string, string[]>> => {
   const { rows } = await db.query<{ name_hash: string; subject: string }>(
     "SELECT DISTINCT name_hash, subject FROM known_callers WHERE name_hash = ANY ($1) AND name_hash <> ''",
@@ -64,7 +72,7 @@ export const subjectsNamed = async (db: Db, names: readonly string[]): Promise<M
   return new Map(names.map((name) => [name, (byHash.get(nameHash(name)) ?? []).map((row) => row.subject)]));
 };
 
-/** Whether a client, or one of some subjects at that client, has presented a token. */
+/** Whether a client has ever presented a token. With `subjects`, only tokens of those subjects count. */
 export const wasSeen = async (
   db: Db,
   clientId: string,

@@ -1,12 +1,15 @@
 import type { JWTPayload } from 'jose';
 
 /**
- * The kind of caller that holds a token. `unknown` means that the token proves neither, and does not count as
- * a person.
+ * The kind of caller that holds a token. `unknown`: the token proves neither a person nor a system, so its
+ * holder does not count as a person.
  */
 export type CallerKind = 'person' | 'system' | 'unknown';
 
-/** The claims to read for each fact. Of `subject` and `client` the first present one counts; the others are merged. */
+/**
+ * The names of the token claims to read for each field. For `subject` and `client` the first claim present is
+ * used; for the other fields the values of all listed claims are merged.
+ */
 export type ClaimNames = {
   readonly subject: readonly string[];
   readonly client: readonly string[];
@@ -18,7 +21,7 @@ export type ClaimNames = {
   readonly names: readonly string[];
 };
 
-/** How one product's access tokens are read. */
+/** How one identity provider's access tokens are read. */
 export type Preset = {
   readonly claims: ClaimNames;
   /** The claim that proves that a person signed in, if the token has it. */
@@ -42,7 +45,10 @@ const firstPresent =
   (payload) =>
     names.find((name) => payload[name] !== undefined && String(payload[name] ?? '') !== '');
 
-/** Each follows the vendor's reference of access token claims; `identity.test.ts` names the pages. */
+/**
+ * One preset per identity provider, based on its vendor's reference of access token claims;
+ * `identity.test.ts` names the pages.
+ */
 export const presets = {
   /** RFC 9068, section 2.2.1: `auth_time` and `amr` describe the authentication of a resource owner. */
   generic: {
@@ -101,8 +107,9 @@ export const presets = {
   dex: {
     claims: standard,
     personEvidence: firstPresent('auth_time', 'amr'),
-    // Dex's access tokens are ID tokens, except that they never have `c_hash`. The portal's are refused, because its ID
-    // token can be part of a sign-out URL. Dex names the client in `azp` only if there are several audiences.
+    // Dex's access tokens look like its ID tokens, except that they never have `c_hash`. Tokens issued to the
+    // portal are refused, because the portal's ID token can appear in a sign-out URL. Dex names the client in
+    // `azp` only if there are several audiences.
     isAccessToken: ({ c_hash, azp, aud }, portalClientId) =>
       c_hash === undefined && ![azp ?? aud].flat().includes(portalClientId),
   },
@@ -126,7 +133,10 @@ const systemEvidence = (payload: JWTPayload, client: Named['client']): string | 
   return undefined;
 };
 
-/** Like `systemEvidence`, for signs that a person's token can have too. */
+/**
+ * Returns a weak sign that a token belongs to a system. Unlike those of `systemEvidence`, a person's token
+ * can have these signs too.
+ */
 const systemHint = (payload: JWTPayload, { subject }: Named, preset: Preset): string | undefined => {
   const { preferred_username: user } = payload;
   if (typeof user === 'string' && user.startsWith('service-account-')) return 'the user is a service account';

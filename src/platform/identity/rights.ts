@@ -1,7 +1,10 @@
 import type { JWTPayload } from 'jose';
 import { type CallerKind, type ClaimNames, callerKindOf, type PresetName, presets } from './presets.ts';
 
-/** The rights granted to a role or client. Without `areas`, the scopes apply in the caller's shared areas. */
+/**
+ * The rights granted to a role or client. Without `areas`, the scopes apply in the caller's default bank
+ * departments (`sharedAreas`).
+ */
 export type Mapping = { readonly scopes?: readonly string[]; readonly areas?: readonly string[] };
 
 /**
@@ -18,14 +21,19 @@ export type RightsRules = {
   readonly claims?: Partial<ClaimNames> | undefined;
   /** Which tokens are granted the scopes that they carry. `api` means all but the portal's. */
   readonly tokenScopes?: 'none' | 'systems' | 'api' | 'all' | undefined;
-  /** Removed from the token's scopes, such as Cognito's `lastro/`. Scopes without it are ignored. */
+  /**
+   * A prefix to remove from the token's scopes, such as Cognito's `lastro/`. Scopes without the prefix are
+   * ignored.
+   */
   readonly scopePrefix?: string | undefined;
   readonly portalClientId?: string | undefined;
   readonly roles?: ReadonlyMap<string, Mapping> | undefined;
   readonly clients?: ReadonlyMap<string, Mapping> | undefined;
 };
 
-/** Scopes that apply in some areas, and where they come from. */
+/**
+ * A set of scopes, the bank departments (areas) in which they apply, and what granted them, such as a role.
+ */
 export type Grant = {
   readonly source: string;
   readonly scopes: readonly string[];
@@ -40,7 +48,10 @@ export type Rights = {
   readonly kind: CallerKind;
   readonly kindEvidence: string;
   readonly grants: readonly Grant[];
-  /** Areas that belong to no one grant: the token's claim, and mappings without scopes. */
+  /**
+   * The caller's default bank departments (areas), tied to no particular scopes. They come from the token's
+   * claim, and from role or client mappings that list no scopes.
+   */
   readonly sharedAreas: readonly string[];
   readonly clients: readonly string[];
   /** Explanations of the token's scopes and roles that grant no rights. */
@@ -74,7 +85,10 @@ const wordsOf = (payload: JWTPayload, paths: readonly string[]): string[] =>
       : texts.flatMap((text) => text.match(/[^ ]+/g) ?? []);
   });
 
-/** The customers to which a token is limited. A value that is not text still limits it: dropping it would lift the limit. */
+/**
+ * The bank customers to which a token is limited. Non-string values of the claim are kept as JSON text, since
+ * dropping them could leave the token unlimited.
+ */
 const customersOf = (payload: JWTPayload, paths: readonly string[]): string[] => [
   ...wordsOf(payload, paths),
   ...paths
@@ -88,8 +102,9 @@ export const namesOf = (payload: JWTPayload, paths: readonly string[]): string[]
 ];
 
 /**
- * Most issuers give a person every scope that the client asks for, and the portal asks for all. Its tokens' scopes
- * count only if the operator, or the issuer in the signed token, declares that they are filtered by person.
+ * Most issuers give a person every scope that the client asks for, and the portal asks for all. So the scopes
+ * of a portal token count only if the operator, or the issuer in the signed token, declares that the issuer
+ * grants each person only their own scopes.
  */
 const whyScopesAreIgnored = (
   { tokenScopes = 'api' }: RightsRules,

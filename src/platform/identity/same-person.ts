@@ -4,8 +4,9 @@ import type { Db } from '../postgres/pool.ts';
 import { nameHash } from './known-callers.ts';
 
 /**
- * SQL array of the other subjects that have presented a user name or e-mail address of `subject`. An issuer may give a
- * person a different subject at each client, and two issuers may know the same person.
+ * SQL array of the other subjects whose tokens had the same user name or e-mail address as those of
+ * `subject`. An issuer may give a person a different subject at each client, and two issuers may know the
+ * same person.
  */
 export const aliasesSql = (subject: string): string =>
   `ARRAY(SELECT DISTINCT other.subject FROM known_callers own JOIN known_callers other USING (name_hash)

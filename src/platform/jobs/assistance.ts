@@ -5,8 +5,8 @@ import { enqueueRun, runQueue } from './run-kinds.ts';
 import type { Assistance, assistKind } from './run-tasks.ts';
 
 /**
- * Lets a command request up to LAKE_ASSISTANTS workers as assistants. If the request fails, the run continues
- * alone.
+ * Lets a command ask up to LAKE_ASSISTANTS workers to share its tasks. If asking fails, the command does all
+ * the work itself.
  */
 export const commandAssistance = (
   context: CliContext,

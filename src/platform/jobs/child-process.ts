@@ -28,14 +28,14 @@ export type RunLastro = (
 const keptCharacters = 4_000;
 
 /**
- * Limits of the pool of idle processes, each of which holds about 250 MB. The timeout exceeds the default
- * five-minute schedule.
+ * Limits of the pool of idle child processes, each of which holds about 250 MB. The idle timeout exceeds the
+ * default five minutes between scheduled runs, so that the next run can reuse a process.
  */
 const idle = { processes: 2, ms: 6 * 60_000 };
 
 /**
- * Runs command lines of lastro in child processes, with this one's home and settings. If `signal` or `stopping` aborts,
- * the command is asked to stop at its next safe point.
+ * Runs `lastro` commands in child processes, with this process's `LASTRO_HOME` and settings. If `signal` or
+ * `stopping` aborts, the command is asked to stop at its next safe point.
  */
 export const openRunLastro = ({ home, stopping }: { home: string; stopping: AbortSignal }): RunLastro => {
   const pool = openIdlePool(stopping);
@@ -55,7 +55,7 @@ export const openRunLastro = ({ home, stopping }: { home: string; stopping: Abor
       spawn(process.execPath, [program, warmArgument], { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     const command: WarmCommand = { args, env, endMark: `\0${randomUUID()}` };
     const ending = outcomeOf(child, signal, command.endMark);
-    // If the child has died, its exit is the outcome.
+    // Send errors are ignored: if the child has died, `outcomeOf` reports its exit.
     child.send(command, () => {});
     const { outcome, isAlive } = await ending;
     if (isAlive && !signal.aborted) pool.keep(child);
@@ -96,7 +96,7 @@ const outcomeOf = (
     if (signal.aborted) stop();
   });
 
-/** A warm process exits when its channel closes. */
+/** Ends a reusable child process, which exits when its IPC channel closes. */
 const dismiss = (child: ChildProcess): void => {
   if (child.connected) child.disconnect();
 };

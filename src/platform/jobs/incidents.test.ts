@@ -46,7 +46,10 @@ const startInstance = async ({
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const serviceNow = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, token: 't' };
-  /** Reports a run, and returns the notice. */
+  /**
+   * Reports a failure (with `error`) or a success to the fake ServiceNow, and returns the resulting status
+   * messages.
+   */
   const report = async (
     error?: string,
     { id = 'lastro:consolidate:demo.t', ...more }: Record<string, string> = {},

@@ -11,15 +11,21 @@ import type { HttpClient } from '../connections/http-client.ts';
 export type ServiceNow = ServiceNowConnection & {
   /** A fixed bearer token in place of `auth`. */
   readonly token?: string;
-  /** The host of PUBLIC_URL. It tells apart the installations, such as staging and production, that share an instance. */
+  /**
+   * The host of PUBLIC_URL. It tells apart the Lastro installations, such as staging and production, that
+   * share a ServiceNow instance.
+   */
   readonly installation?: string;
 };
 
-/** The topic of an incident. Each subject has at most one open incident, found by `id`. */
+/**
+ * What an incident is about, such as one table's consolidation. Each such subject has at most one open
+ * incident, found by `id`.
+ */
 export type Subject = {
   /** Correlation id, such as `lastro:consolidate:kconnect.events`. */
   readonly id: string;
-  /** The part of the product: `Lastro consolidation`. */
+  /** The affected component, such as `Lastro consolidation`. */
   readonly part: string;
   /** The incident's title, such as `Consolidation of kconnect.events failed`. */
   readonly title: string;
@@ -51,7 +57,10 @@ const jsonIn = (body: Uint8Array): unknown => {
 const resolved = '6';
 const endedStates = [resolved, '7', '8'];
 
-/** One client for each instance, so that its token is reused. Idle sockets keep no process alive. */
+/**
+ * One HTTP client per ServiceNow instance, so that its access token is reused. Idle sockets keep no process
+ * alive.
+ */
 const clients = new WeakMap<ServiceNow, HttpClient>();
 
 const call = async <Answer>(
@@ -115,7 +124,10 @@ const correlationId = (id: string): string =>
 const markOf = ({ installation }: ServiceNow): string =>
   installation === undefined ? '' : ` @ ${installation.slice(0, 70)}`;
 
-/** An incident that names no installation is from an earlier release, or from one without PUBLIC_URL. */
+/**
+ * Whether an incident belongs to this Lastro installation. One that names no installation counts too: it was
+ * opened by an earlier release, or without PUBLIC_URL.
+ */
 const isOfInstallation = (serviceNow: ServiceNow, { correlation_display: display = '' }: Incident): boolean =>
   ['', markOf(serviceNow)].includes(/ @ \S+$/.exec(display)?.[0] ?? '');
 
@@ -125,8 +137,9 @@ const hiddenField = ({ state, correlation_display: display }: Incident): string 
 };
 
 /**
- * ServiceNow drops a clause that is invalid or that an ACL forbids, so each row is compared with the query again.
- * `open` lists the newest first. `unreadable` has a hidden field, so it may have ended or be another installation's.
+ * Finds a subject's open incidents, newest first. ServiceNow ignores a query clause that is invalid or that
+ * an ACL forbids, so the rows are filtered again here. `unreadable` is an incident with a field that
+ * ServiceNow hides, so it may be closed or belong to another Lastro installation.
  */
 const findOpen = async (
   serviceNow: ServiceNow,
@@ -154,9 +167,10 @@ const findOpen = async (
 };
 
 /**
- * Opens an incident with `description`, or adds `again` as a work note to the open one. Returns the incident
- * number. CPFs, e-mail addresses and phone numbers are masked, since the texts quote errors and are stored in
- * another system. `notice` is told if the new incident cannot be resolved later; an error would cause a retry, and a duplicate.
+ * Opens an incident with `description` or, if one is already open, adds `again` to it as a work note. Returns
+ * the incident number. CPFs, e-mail addresses and phone numbers are masked, since the texts quote errors and
+ * are stored in another system. If Lastro will be unable to resolve the new incident, `notice` gets a
+ * warning; throwing would cause a retry and a duplicate incident.
  * @throws Error if the request to ServiceNow fails
  */
 export const openIncident = async (
@@ -171,7 +185,8 @@ export const openIncident = async (
     Pick<IncidentDeps, 'notice'>
   >,
 ): Promise<string> => {
-  // If the filter is ignored, a second incident is better than none.
+  // If ServiceNow ignores the query's filter, the open incident may be missed. A duplicate incident is better
+  // than none.
   const [found] = (await findOpen(serviceNow, subject.id)).open;
   if (found) {
     await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, { work_notes: maskText(again) });
@@ -221,7 +236,7 @@ export const resolveIncident = async (
       close_code: serviceNow.closeCode ?? 'Resolved by request',
       close_notes: maskText(notes),
     });
-    // A field that the user may not write is skipped, with status 200.
+    // ServiceNow silently skips a field that its user may not write, and still responds 200.
     if (!endedStates.includes(state))
       throw new Error(`ServiceNow left ${number} open. Allow its user to write incident.state.`);
   }

@@ -8,7 +8,8 @@ import { type JobContext, PermanentJobError, type Queue } from './jobs.ts';
 
 const errorOutput = (error: unknown): { message: string; name: string } => ({
   name: error instanceof Error ? error.name : 'Error',
-  // Masked, because it stays in the dead-letter queue for a year and operators read it.
+  // Personal data is masked, because the message stays in the dead-letter queue for a year and operators read
+  // it.
   message: maskText(messageOf(error)),
 });
 
@@ -19,17 +20,19 @@ export const workOn = async <Data extends object>(
   concurrency: number,
   handler: (data: Data, context: JobContext) => Promise<void>,
 ): Promise<void> => {
-  // Few fetchers with large batches: a fetch or a completion is one statement, whatever its size.
-  // At least two, because a fetcher fetches again only when its whole batch is done.
+  // Use few pg-boss polling loops (fetchers) with large batches, since fetching or completing a batch takes
+  // one statement whatever its size. With a concurrency of 4 or more use at least two, because a fetcher
+  // fetches again only when its whole batch is done.
   const few = concurrency < 4 ? 1 : Math.max(2, Math.ceil(concurrency / 32));
-  // Each slow job of a group blocks a fetcher, so grouped queues get more. Their batches are pairs, because pg-boss
-  // fetches again immediately only if the batch size is above one.
+  // In a queue with `maxPerGroup`, each slow job blocks a pg-boss polling loop (fetcher), so such queues get
+  // more fetchers. Each fetches two jobs, because pg-boss fetches again immediately only if the batch size is
+  // above one.
   const fetchers = queue.maxPerGroup ? Math.ceil(concurrency / 2) : few;
   const options = {
     batchSize: Math.max(1, Math.floor(concurrency / fetchers)),
     localConcurrency: fetchers,
     localGroupConcurrency: queue.maxPerGroup,
-    // `wakeFetchers` wakes them when jobs are ready.
+    // Polling can be rare, because `wakeFetchers` wakes pg-boss's polling loops when jobs are ready.
     pollingIntervalSeconds: 60,
     notifyPollingIntervalSeconds: 60,
     burstWhenBatchFull: true,

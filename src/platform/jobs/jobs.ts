@@ -19,11 +19,11 @@ export type Queue<Data extends object> = {
    */
   readonly orderedByKey?: boolean;
   /**
-   * For jobs that may run long: how many of one group a process works on at once. Less than half the concurrency of
-   * `work`.
+   * For jobs that may run long: the max number of jobs with the same `group` that a process runs at once.
+   * Keep it below half the concurrency passed to `work`.
    */
   readonly maxPerGroup?: number;
-  /** Only a type: the payload of this queue's jobs. */
+  /** Never set at run time. It only declares the payload type of this queue's jobs. */
   readonly data?: Data;
 };
 
@@ -46,7 +46,7 @@ export type Schedule = {
   cron: string;
   /** Distinguishes the schedules of a queue that has several. */
   key?: string;
-  /** The payload of each of its jobs. */
+  /** The payload of every job that the schedule creates. */
   data?: object;
 };
 
@@ -76,7 +76,7 @@ export type Jobs = {
   ) => Promise<void>;
   /** Runs a queue's job at the cron's times (UTC), once for all processes. Missed times are caught up with one job. */
   schedule: (schedule: Schedule) => Promise<void>;
-  /** The schedules of a queue that have a key. */
+  /** Lists those schedules of a queue that were created with a `key`. */
   schedules: (queueName: string) => Promise<{ key: string; cron: string; data: unknown }[]>;
   unschedule: (queueName: string, key: string) => Promise<void>;
   /** Rejects if the job system's own connections cannot reach the database. */

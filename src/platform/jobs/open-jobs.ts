@@ -12,7 +12,10 @@ import { deadLetterOf, declareQueues } from './queue.ts';
 import { startMaintenance } from './queue-maintenance.ts';
 import { deadJobs, jobDuration, queueOverview, watchDepth } from './queue-status.ts';
 
-/** pg-boss's statements are few and long. Prepared under their hash, each is planned once per connection. */
+/**
+ * Turns pg-boss's SQL into prepared statements named by their hash. The statements are few and long, and each
+ * is then planned only once per connection.
+ */
 const openStatements = (): ((text: string, values: unknown[]) => PreparedStatement) => {
   const known = new Map<string, ReturnType<typeof prepared>>();
   return (text, values) => {
@@ -25,7 +28,10 @@ const openStatements = (): ((text: string, values: unknown[]) => PreparedStateme
   };
 };
 
-/** Whether the job system's tables exist in this version or a later one; it works with both. */
+/**
+ * Whether pg-boss's tables exist at the schema version that this release needs, or at a later one, which also
+ * works.
+ */
 export const hasJobTables = async (db: Db): Promise<boolean> => {
   const { rows: tables } = await db.query("SELECT to_regclass('pgboss.version') IS NOT NULL AS there");
   if (tables[0]?.there !== true) return false;
@@ -33,7 +39,10 @@ export const hasJobTables = async (db: Db): Promise<boolean> => {
   return Number(rows[0]?.version) >= manifest.pgboss.schema;
 };
 
-/** `CREATE SCHEMA IF NOT EXISTS` needs the right to create schemas even if an administrator has created this one. */
+/**
+ * Whether the `pgboss` schema exists. It is checked first, because `CREATE SCHEMA IF NOT EXISTS` needs the
+ * right to create schemas even if the schema exists.
+ */
 const hasJobSchema = async (url: string): Promise<boolean> => {
   const pool = openPool({ url, max: 1, name: 'lastro-jobs' });
   try {
@@ -58,7 +67,7 @@ export const openJobs = async ({
   url: string;
   queues: readonly Queue<object>[];
   works: boolean;
-  /** Size of its pool. A worker opens one more connection to listen on. */
+  /** Size of pg-boss's connection pool. A worker opens one more connection for LISTEN. */
   connections?: number;
   log: Log;
   metrics?: Metrics;

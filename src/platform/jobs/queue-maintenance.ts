@@ -2,8 +2,9 @@ import type { PgBoss } from 'pg-boss';
 import type { Log } from '../log.ts';
 
 /**
- * Wakes the fetchers of queues that have ready jobs. Polling is needed because only urgent queues notify, and retries
- * and redrives never do. One statement checks all queues; separate fetchers would poll about forty times a second.
+ * Wakes pg-boss's polling loops for the queues that have ready jobs. Polling is needed because only urgent
+ * queues send NOTIFY, and retries and redrives never do. One statement checks all queues; the loops on their
+ * own would poll about forty times a second.
  */
 const wakeFetchers = async (boss: PgBoss): Promise<void> => {
   const fetchers = Map.groupBy(boss.getWipData(), ({ name }) => name);
@@ -18,9 +19,10 @@ const wakeFetchers = async (boss: PgBoss): Promise<void> => {
 };
 
 /**
- * Deletes redundant dead jobs. In `orderedByKey` queues pg-boss lets a failed job block later ones, although its dead
- * letter is a full copy. A schedule that keeps failing keeps only its newest dead letter, until it succeeds; that
- * letter's `start_after` is the time of the first failure.
+ * Deletes redundant dead jobs. In `orderedByKey` queues, a failed job would block later jobs, and the
+ * dead-letter queue already has a full copy of it. For a schedule that keeps failing, only the newest
+ * dead-lettered job is kept, until the schedule succeeds; that job's `start_after` is the time of the first
+ * failure.
  */
 const tidyDead = async (boss: PgBoss): Promise<void> => {
   await boss.getDb().executeSql(

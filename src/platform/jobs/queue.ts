@@ -4,7 +4,10 @@ import type { Queue } from './jobs.ts';
 /** The name of a queue's dead-letter queue. */
 export const deadLetterOf = (queueName: string): string => `${queueName}_dead`;
 
-/** pg-boss's minimum. With supervision every 5 s, the jobs of a dead process are released within about 15 s. */
+/**
+ * The shortest heartbeat interval that pg-boss allows. Since it checks heartbeats every 5 s, the jobs of a
+ * dead process are released within about 15 s.
+ */
 const heartbeatSeconds = 10;
 
 /** The pg-boss options of a queue and of its dead-letter queue. */

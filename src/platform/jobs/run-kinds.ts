@@ -33,7 +33,10 @@ export type RunKind<Input extends object> = {
   readonly docs: string;
   /** Overrides of `defaultRetry`. */
   readonly retry?: Partial<typeof defaultRetry>;
-  /** If true, jobs for one subject run in order. Otherwise a job is skipped if another run is in progress. */
+  /**
+   * If true, jobs for the same resource (`subject`) run in order. Otherwise a job is skipped if another run
+   * is working on that resource.
+   */
   readonly ordered?: boolean;
   /** If true, runs may reuse the process of an earlier run. For kinds whose runs are often small. */
   readonly warm?: boolean;
@@ -50,8 +53,8 @@ export const commandOptions = (input: object): string[] =>
   });
 
 /**
- * Retries are safe, since the next run resumes a failed one. Expiry can be long, since pg-boss sends
- * heartbeats while the worker is alive.
+ * Retries are safe, since the next run resumes a failed one. The job timeout can be long, since pg-boss
+ * detects a dead worker by its missing heartbeats.
  */
 const defaultRetry = {
   retryLimit: 2,
@@ -85,7 +88,7 @@ export const enqueueRun = <Input extends object>(
 export type ScheduledRun<Input extends object> = { readonly cron: string; readonly input: Input };
 
 /**
- * Schedules runs by a cron expression (UTC), replacing any schedule for the same subject.
+ * Schedules runs by a cron expression (UTC), replacing any schedule for the same resource (`subject`).
  * @throws ExpectedError if the cron expression is invalid
  */
 export const scheduleRun = async <Input extends object>(
@@ -102,7 +105,7 @@ export const scheduleRun = async <Input extends object>(
   }
 };
 
-/** Lists a kind's schedules, sorted by subject. */
+/** Lists the schedules of one kind of run, sorted by the resource that they work on (`subject`). */
 export const scheduledRuns = async <Input extends object>(
   jobs: Jobs,
   kind: RunKind<Input>,
@@ -113,7 +116,7 @@ export const scheduledRuns = async <Input extends object>(
     .map(({ cron, data }) => ({ cron, input: kind.input.parse((data as RunJob<Input>).input) }));
 };
 
-/** Removes a subject's schedule, and returns whether there was one. */
+/** Removes the schedule for a resource (`subject`), and returns whether there was one. */
 export const unscheduleRun = async <Input extends object>(
   jobs: Jobs,
   { name }: RunKind<Input>,
@@ -156,13 +159,14 @@ export type RunWorkDeps = {
   readonly serviceNow?: ServiceNow | undefined;
 };
 
-/** Processes a kind's jobs, each in a child process, until the job system is closed. */
+/** Processes the queued jobs of one kind of run, each in a child process, until the job system is closed. */
 export const workOnRuns = async <Input extends object>(
   deps: RunWorkDeps,
   kind: RunKind<Input>,
   concurrency = 1,
 ): Promise<void> => {
-  // One fetcher each: jobs that are fetched together also end together, and a short run would wait for a long one.
+  // Each concurrency slot fetches its own jobs. Jobs fetched in one batch are completed together, so a short
+  // run would wait for a long one.
   for (let slot = 0; slot < concurrency; slot++)
     await deps.jobs.work(runQueue(kind), 1, (job, { signal }) => runOnce(deps, kind, job, signal));
 };

@@ -1,6 +1,9 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
-/** Registers gauges for the latest run of each kind and subject, and for each source's missing windows. */
+/**
+ * Registers gauges for the latest run of each kind on each resource (subject), and for the time windows that
+ * failed to load from each data source.
+ */
 export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
   // Reads only the most recent runs, since the table keeps years of history.

@@ -10,11 +10,13 @@ import type { RunKind } from './run-kinds.ts';
 import { runLeaseTtlMs } from './runs.ts';
 
 /**
- * A large run shares its work as tasks. The run works on them itself, so it never depends on an assistant: another process
- * that claims tasks of the same run, and commits under the run's fence.
+ * A large run splits its work into tasks. Other processes (assistants) may claim some of them and commit with
+ * the run's fencing token. The run also works on the tasks itself, so it never depends on an assistant.
  */
 
-/** Lets a run request up to `max` workers as assistants. A run without it works alone. */
+/**
+ * Lets a run ask up to `max` workers to help with its tasks. Without this, the run does all its tasks itself.
+ */
 export type Assistance = {
   readonly max: number;
   readonly request: (runId: string, count: number) => Promise<void>;
@@ -26,7 +28,7 @@ export type Task<Input> = {
   readonly fence: Fence;
   /**
    * Marks the task as done. Call it in the transaction that commits the task's work.
-   * @throws ExpectedError the claim has passed to another process, or the run has ended
+   * @throws ExpectedError if another process has taken over the task, or the run has ended
    */
   readonly finish: (db: Db, result: object) => Promise<void>;
 };
@@ -69,11 +71,11 @@ export type TaskOptions = {
   readonly runId: string;
   readonly signal: AbortSignal;
   /**
-   * The owner waits for tasks that assistants have claimed, and takes them over if an assistant dies or gives
-   * up.
+   * `owner` is the run's own process. It waits for tasks that helping processes (assistants) have claimed,
+   * and takes them over if an assistant dies or gives up.
    */
   readonly role: 'owner' | 'assistant';
-  /** How long a dead process keeps its claim. */
+  /** How long a task stays claimed by a process that has died. */
   readonly ttlMs?: number | undefined;
 };
 
@@ -100,7 +102,7 @@ export const workOnTasks = async <Input>(
       await sleep(pollMs, undefined, { signal });
       continue;
     }
-    // Safety does not depend on the heartbeat: `finish` compares the claim.
+    // Safety does not depend on this heartbeat: `finish` checks that this process still holds the task.
     const extend = (ms: number): Promise<unknown> =>
       pool
         .query(
@@ -150,15 +152,19 @@ const claimTask = async <Input>(
   };
 };
 
-/** The kind of job that has a worker run `lastro COMMAND assist RUN`. */
+/**
+ * The kind of job that makes a worker help with another run's tasks, by executing `lastro COMMAND assist
+ * RUN`.
+ */
 export const assistKind = (command: string, docs: string): RunKind<{ runId: string; slot: number }> => ({
   name: `${command}_assist`,
   input: z.strictObject({ runId: z.string(), slot: z.int() }),
-  // The same for every run, so that the next success resolves the incident of a failure.
+  // The subject omits the run id, so that a later successful job resolves the incident that a failed one
+  // opened.
   subject: ({ slot }) => `assistant ${slot}`,
   command: ({ runId }) => [command, 'assist', runId, '--json'],
   failure: () => `A worker could not assist a run of lastro ${command}`,
   docs,
-  // The run itself takes over what an assistant leaves.
+  // No retries: the run's own process takes over the tasks that a helping worker leaves unfinished.
   retry: { retryLimit: 0 },
 });

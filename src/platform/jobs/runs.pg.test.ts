@@ -91,7 +91,7 @@ it('records who started a run, its progress and its log', async () => {
 it('cancels a running run without opening an incident', async () => {
   await start('long');
   const { runId } = await settled('long', 'running');
-  // A second run for the same subject is skipped.
+  // A second run on the same table is skipped.
   await start('long');
   await cancelRun(database.pool, runId, 'rui');
   expect((await settled('long', 'cancelled')).error).toContain(`${runId} was cancelled by rui`);

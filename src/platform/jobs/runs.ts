@@ -92,8 +92,8 @@ export const cancelRun = async (db: Db, runId: string, by: string): Promise<void
 };
 
 /**
- * Returns this process's trigger and user. The default is a user at a terminal; a parent process can override
- * it (see child-process.ts).
+ * Returns how this process was started, and by whom. The default is a user at a terminal; a parent process
+ * can override it (see child-process.ts).
  */
 export const runOrigin = (env: NodeJS.ProcessEnv = process.env): RunOrigin => {
   const trigger = env['LASTRO_RUN_TRIGGER'];
@@ -119,13 +119,18 @@ type NewRun = Pick<Run, 'kind' | 'subject' | 'source'> & {
   readonly details?: Readonly<Record<string, unknown>>;
   /** Who started the run, and how. Default: `runOrigin()`. */
   readonly origin?: RunOrigin;
-  /** The fence of the run's lease. Runs with earlier tokens of that lease are dead. */
+  /**
+   * The name and fencing token of the run's lease. Runs with earlier fencing tokens of that lease are dead.
+   */
   readonly fence: Fence;
   readonly at: Date;
   readonly runId: string;
 };
 
-/** Records a run's start, and marks unfinished runs with earlier tokens of its lease as failed. */
+/**
+ * Records a run's start. Unfinished runs that held the same lease with an earlier fencing token are marked as
+ * failed.
+ */
 const startRun = async (tx: Tx, run: NewRun): Promise<void> => {
   const { runId, kind, subject, source, input, details = {}, fence, at, origin = runOrigin() } = run;
   await tx.query(
@@ -158,7 +163,10 @@ export type RunEnd = {
   /** Details to merge into the run's existing ones. */
   readonly details?: Readonly<Record<string, unknown>>;
   readonly error?: string;
-  /** Set if the run is ended from outside its process, which then notices as it does with `cancelRun`. */
+  /**
+   * Who cancelled the run, if it is ended from outside its process. That process then stops as it does after
+   * `cancelRun`.
+   */
   readonly cancelledBy?: string;
 };
 
@@ -231,8 +239,8 @@ export const watchRun = (db: Db, runId: string, outer?: AbortSignal): WatchedRun
       const by = rows[0]?.cancelled_by;
       if (by) ending.abort(new RunCancelledError(runId, by));
     } catch {
-      // The database is unavailable, so keep the lines for the next heartbeat. The lease decides whether the
-      // run may continue.
+      // The database is unavailable, so keep the log lines for the next heartbeat. The run continues unless
+      // it loses its lease.
       lines = unsent + lines;
     }
   };
@@ -279,7 +287,9 @@ export type TrackRun = Omit<NewRun, 'fence' | 'at' | 'runId'> & {
   ) => Promise<unknown>;
 };
 
-/** Records a run around `work`, under a lease that is held already. */
+/**
+ * Executes `work` and records its start and end in the `runs` table. The caller must already hold the lease.
+ */
 export const trackRun = async <Result>(
   { pool, clock, fence, signal }: { pool: Pool; clock: () => Date; fence: Fence; signal?: AbortSignal },
   { onStart, onFailure, ...run }: TrackRun,
@@ -322,8 +332,8 @@ export const trackRun = async <Result>(
 };
 
 /**
- * Returns the lease name for a kind's subject. Its runs hold the lease, as does any other work that must
- * exclude them.
+ * Returns the name of the lease for one kind of run on one resource (`subject`). Those runs hold the lease,
+ * as does any other work that must not overlap with them.
  */
 export const runLease = (kind: string, subject: string): string => `${kind}/${subject}`;
 
@@ -331,9 +341,9 @@ export const runLease = (kind: string, subject: string): string => `${kind}/${su
 export const runLeaseTtlMs = 30_000;
 
 /**
- * Runs `work` as the only run of its kind and subject, with a lease, a run record, progress, a log and
- * cancellation.
- * @throws LeaseHeldError if another run holds the subject; the message names the holder
+ * Executes `work` as the only run of its kind on its resource (`subject`), with a lease, a run record,
+ * progress, a log and cancellation.
+ * @throws LeaseHeldError if another run holds the lease; the message names the holder
  * @throws RunCancelledError
  */
 export const runUnderLease = <Result>(

@@ -3,17 +3,26 @@ import { write } from '../cli/context.ts';
 import { reloadDefinitions } from '../cli/definition-imports.ts';
 import { emptyWorkFolders } from '../cli/temp-dir.ts';
 
-/** The only argument of a process that takes its command lines from its parent. */
+/**
+ * The command-line argument that starts a reusable (warm) child process, which receives its commands from its
+ * parent.
+ */
 export const warmArgument = '--warm';
 
-/** A command line for a warm process. It writes `endMark` to both outputs if it succeeded and can take another. */
+/**
+ * A command for a reusable child process. The process writes `endMark` to stdout and stderr if the command
+ * succeeded and it can take another.
+ */
 export type WarmCommand = {
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly endMark: string;
 };
 
-/** A process is not reused after a large run, which gains nothing from it, or once its memory has grown. */
+/**
+ * A process is not reused after a long command, for which start-up time hardly matters, or once its memory
+ * has grown.
+ */
 const limits = { runMs: 30_000, rssBytes: 512 * 1024 * 1024, commands: 100 };
 
 /** Time for the sockets and files of a finished command to close. */

@@ -4,8 +4,8 @@ import { openConfiguredStore } from '../store/configured-store.ts';
 import { isBehind } from './state.ts';
 
 /**
- * Detects a restore by checking whether the database is older than the object store. No API or worker may
- * have checked this yet.
+ * Detects a database restore: the object store's recovery journal has changes that the database lacks.
+ * Commands check for themselves, since an API or worker process may not have done so yet.
  */
 export const detectRestore = async (context: CliContext): Promise<boolean> => {
   const db = await context.postgres();

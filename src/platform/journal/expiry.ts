@@ -8,9 +8,13 @@ import { recentPrefix, type Stores, segmentFolder } from './state.ts';
  */
 export const recentEntryDays = (backupKeepDays: number): number => Math.max(35, backupKeepDays) + 1;
 
-/** Deletes old checkpoints, and up to 500 segments that hold only the desk's entries and that no restore can need any more. */
+/**
+ * Deletes the recovery journal's old checkpoints, and up to 500 of its segments (stored batches of entries)
+ * that hold only order desk entries and are too old for any restore to need.
+ */
 export const expireSegments = async ({ db, store }: Stores, days: number): Promise<void> => {
-  // A replica of the store may still show a somewhat older head.
+  // Checkpoints are kept for a day, because in a replica of the object store `journal/head` may still name an
+  // older one.
   await db.query(`DELETE FROM journal_segments WHERE checkpoint AND created_at < now() - interval '1 day'`);
   const { rows } = await db.query<{ id: string }>(
     `SELECT segment_id AS id FROM journal_segments
@@ -18,12 +22,16 @@ export const expireSegments = async ({ db, store }: Stores, days: number): Promi
     [days, recentPrefix],
   );
   if (rows.length === 0) return;
-  // Delete the objects first, because an object without its row would look like a database restore.
+  // Delete the stored segments before their rows, because a segment without its row would look like a
+  // database restore.
   await mapSettled(rows, 8, ({ id }) => store.remove(`${segmentFolder}${id}`));
   await db.query('DELETE FROM journal_segments WHERE segment_id = ANY ($1)', [rows.map(({ id }) => id)]);
 };
 
-/** Whether the database is so old that entries made after it may have expired. */
+/**
+ * Whether the database was restored to so old a state that journal entries written since then may have
+ * expired.
+ */
 export const predatesRecentEntries = async (db: Db, days: number): Promise<boolean> => {
   const { rows } = await db.query<{ old: boolean | null }>(
     'SELECT max(created_at) < now() - make_interval(days => $1) AS old FROM journal_segments',

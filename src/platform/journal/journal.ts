@@ -74,7 +74,10 @@ export const subjectHashes = async (journal: Journal): Promise<(document: string
   return (document) => hashers.map((hashOf) => hashOf(document));
 };
 
-/** The keys of `subjectHashes`, padded as in RFC 2104, so that PostgreSQL can compute the hashes with `sha256`. */
+/**
+ * The HMAC keys of `subjectHashes`, with the inner and outer padding of RFC 2104, so that PostgreSQL can
+ * compute the same hashes with `sha256`.
+ */
 export const subjectPads = async (journal: Journal): Promise<{ inner: Buffer; outer: Buffer }[]> =>
   (await readingSecrets(journal)).map((secret) => {
     const block = Buffer.concat([keyFor(secret, 'subject')], 64);
@@ -151,9 +154,10 @@ const unseal = (key: Buffer, id: string, bytes: Uint8Array): JournalEntry[] | un
 };
 
 /**
- * Stores all committed entries, and moves the head so that any earlier state of the database is recognised as older.
- * Without entries it writes a checkpoint, which is only the head. Safe to run concurrently and to kill.
- * @throws DatabaseBehindError, or ExpectedError for the wrong store, before anything is written
+ * Copies all committed journal entries to the object store, and updates its `journal/head` pointer, so that a
+ * restore to any earlier state of the database is detected. With no entries it only updates the pointer (a
+ * checkpoint). Safe to run concurrently and to kill.
+ * @throws DatabaseBehindError, or ExpectedError for the wrong object store, before anything is written
  */
 export const publishJournal = async (journal: Journal): Promise<void> => {
   const { db, store } = journal;
@@ -161,7 +165,8 @@ export const publishJournal = async (journal: Journal): Promise<void> => {
   await requireCurrentDatabase(journal);
   const foreign = await findForeignStore(journal);
   if (foreign !== undefined) throw new ExpectedError(`${foreign}. See docs/runbooks/database-behind.md`, 1);
-  // The head comes first: a segment that it did not announce could go unnoticed.
+  // Write the `journal/head` pointer before the segment: restore detection reads the pointer, and could miss
+  // a segment stored without it.
   await store.put(headKey, `${await startSegment(db)}\n`);
   await db.query('UPDATE recovery_state SET journal_url = $1 WHERE journal_url IS DISTINCT FROM $1', [
     store.url,

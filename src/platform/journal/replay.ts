@@ -19,7 +19,7 @@ export type Backlog = {
 export const unreadableText = (id: string): string =>
   `journal segment ${id} is damaged, or was written with another PERSON_ID_KEY; after a rotation, set PERSON_ID_KEY to the newest value and PREVIOUS_PERSON_ID_KEYS to the earlier ones`;
 
-/** Reads the entries that were published after the state that the database has. */
+/** Reads the published journal entries that a restored database lacks. */
 export const readBacklog = async (journal: Journal): Promise<Backlog> => {
   const head = await readHead(journal.store);
   const segments = await missingSegments(journal);
@@ -87,8 +87,9 @@ export const replayWithdrawals = (db: Db, backlog: Backlog): Promise<number> =>
   );
 
 /**
- * Declares a backlog applied and this database the store's owner. Deletion resumes.
- * @throws DatabaseBehindError if another database has written to the journal since the backlog was read
+ * Records that the missing journal entries were replayed, and makes this database the one that writes the
+ * object store's journal. Deleting data is allowed again.
+ * @throws DatabaseBehindError if another database has written to the journal since the entries were read
  */
 export const completeReplay = async (journal: Journal, { segments, head }: Backlog): Promise<void> => {
   await transaction(journal.db, async (tx) => {

@@ -6,7 +6,10 @@ import type { Undone } from './undone.ts';
 
 const rotation = z.object({ name: z.string(), fingerprints: z.array(z.string()), registeredAt: z.string() });
 
-/** Registers the newest value of each rotated secret again, unless the database has accepted a later one. */
+/**
+ * After a database restore, registers again the fingerprints from each secret's latest journalled rotation,
+ * unless the database already has a later one.
+ */
 export const replayRotations = async ({ db }: Journal, backlog: Backlog): Promise<Undone[]> => {
   const newest = new Map(entriesOf(backlog, 'secret.rotation', rotation).map((entry) => [entry.name, entry]));
   for (const { name, fingerprints, registeredAt } of newest.values())

@@ -6,7 +6,10 @@ import { ObjectNotFoundError, readText, type Store } from '../store/store.ts';
 /** The database and the object store that belong together. */
 export type Stores = { readonly db: Db; readonly store: Store };
 
-/** Key of the object that names the newest segment or checkpoint. */
+/**
+ * Key of the journal's head: the object that holds the id of the newest segment (batch of entries) or
+ * checkpoint.
+ */
 export const headKey = 'journal/head';
 export const segmentFolder = 'journal/segments/';
 
@@ -31,12 +34,18 @@ export const awaitsReconciliation = async (db: Db): Promise<boolean> => {
   return rowCount === 1;
 };
 
-/** Stops all deletion until `completeReplay`. */
+/**
+ * Records that the database is older than the object store, which blocks all deletion of data until
+ * `completeReplay`.
+ */
 export const markBehind = async (db: Db): Promise<void> => {
   await db.query('UPDATE recovery_state SET behind_since = clock_timestamp() WHERE behind_since IS NULL');
 };
 
-/** The id that the journal's head names; undefined if nothing was journalled yet. */
+/**
+ * Reads the id of the newest journal segment or checkpoint from `journal/head`; undefined if nothing was
+ * journalled yet.
+ */
 export const readHead = (store: Store): Promise<string | undefined> =>
   readText(store, headKey).then(
     (text) => text.trim(),
@@ -66,8 +75,9 @@ const unknownAmong = async (db: Db, ids: readonly string[]): Promise<string[]> =
 };
 
 /**
- * The prefixes of the expiring segments that the database may lack. A busy desk writes one or two a second, so only the
- * hours since the database's own last segment are listed, with a margin for the clock of another server.
+ * The key prefixes of the expiring journal segments that the database may lack. A busy order desk writes one
+ * or two segments a second, so only the hours since the database's own last segment are listed, with a margin
+ * for clock skew between servers.
  */
 const recentPrefixes = async (db: Db): Promise<string[]> => {
   const { rows } = await db.query<{ hour: string }>(
@@ -86,9 +96,11 @@ export const missingSegments = async ({ db, store }: Stores): Promise<string[]> 
 };
 
 /**
- * Compares the database with the store, and records the result if it is older. A segment is committed before it is
- * stored, and the store is read first here, so a current database is never reported.
- * @param depth `head` costs one request. `all` also lists the segments, in case the head is lost or stale.
+ * Whether the database is older than the object store's journal; if so, that is recorded. An up-to-date
+ * database is never reported as older, because a segment is committed to the database before it is uploaded,
+ * and this reads the store first.
+ * @param depth `head` reads only the `journal/head` pointer, in one request. `all` also lists the segments,
+ * in case the pointer is lost or stale.
  */
 export const isBehind = async (stores: Stores, depth: 'head' | 'all' = 'head'): Promise<boolean> => {
   const { db, store } = stores;
@@ -97,7 +109,8 @@ export const isBehind = async (stores: Stores, depth: 'head' | 'all' = 'head'): 
     const head = await readHead(store);
     return head !== undefined && (await unknownAmong(db, [head])).length > 0;
   };
-  // Twice, because another process may have moved the head and dropped the old checkpoint between the two reads.
+  // Check twice: between the reads of the store and the database, another process may have updated
+  // `journal/head` and deleted the checkpoint that it named.
   const isOlder =
     ((await isHeadUnknown()) && (await isHeadUnknown())) ||
     (depth === 'all' && (await missingSegments(stores)).length > 0);

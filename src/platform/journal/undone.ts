@@ -1,6 +1,6 @@
 /** One change that a restore undid. */
 export type Undone = {
-  /** The area to inform; null if it concerns all of them, or the operator. */
+  /** The bank department (area) to inform; null if the change concerns all departments, or the operator. */
   readonly area: string | null;
   readonly kind: 'order' | 'mandate' | 'approval' | 'secret' | 'readers' | 'model';
   /** An order key, a CNPJ, or the name of a setting, table or model. Never a CPF. */
@@ -12,7 +12,7 @@ export type Undone = {
   readonly text: string;
 };
 
-/** Formats the changes as one section per area, oldest first. */
+/** Formats the changes as one section per bank department (area), oldest first. */
 export const undoneText = (undone: readonly Undone[]): string[] =>
   [...Map.groupBy(undone, ({ area }) => area ?? '')]
     .sort(([one], [other]) => one.localeCompare(other))

@@ -14,13 +14,19 @@ import { isBehind } from './state.ts';
 const publishEveryMs = 400;
 const checkEveryMs = 30_000;
 const retryAfterMs = 5_000;
-/** An unavailable store must not keep the API from starting. */
+/**
+ * Max wait for the first journal check, since an unavailable object store must not keep the API from
+ * starting.
+ */
 const startupWaitMs = 10_000;
 
 export type WatchJournalDeps = Omit<GaugeDeps, 'db'> & {
-  /** Reapplies what cannot wait for `lastro database restored`, besides access withdrawals. Idempotent. */
+  /**
+   * After a database restore, reapplies the journal entries that cannot wait for `lastro database restored`.
+   * Access withdrawals are reapplied separately. Idempotent.
+   */
   readonly replay: (backlog: Backlog) => Promise<unknown>;
-  /** Retention of the desk's entries, in days. */
+  /** Retention of the order desk's journal entries, in days. */
   readonly keepDays: number;
 };
 
@@ -71,7 +77,7 @@ export const watchJournal = async (
     if (performance.now() >= checkAt) await check();
     else if (await isPublicationDue(db, { orCheckpoint: false })) await publishJournal(journal);
   };
-  /** Resolves to the time until the next step. */
+  /** Checks or publishes the journal once, and resolves to the milliseconds to wait before doing so again. */
   const attempt = (): Promise<number> =>
     step().then(
       () => publishEveryMs,
@@ -83,7 +89,8 @@ export const watchJournal = async (
     );
   let running = attempt();
   await Promise.race([running, pause(startupWaitMs)]);
-  // A database that is known to be restored is not served before the replay has ended, however long that takes.
+  // If a database restore was detected, start-up waits until the journal has been replayed, however long that
+  // takes.
   if (replayed) await running;
   if (replayFailure !== undefined) throw notReplayed(replayFailure);
   const repeat = async (): Promise<void> => {
@@ -116,7 +123,10 @@ const watchBehind = (deps: GaugeDeps): void =>
     'SELECT (behind_since IS NOT NULL)::int AS value FROM recovery_state',
   );
 
-/** A store that has vanished or hangs returns no errors that could be counted. */
+/**
+ * Exports the age of the oldest unpublished journal entry. An error counter would miss an object store that
+ * has vanished or hangs.
+ */
 const watchUnpublished = (deps: GaugeDeps): void =>
   queriedGauge(
     deps,
@@ -128,7 +138,10 @@ const watchUnpublished = (deps: GaugeDeps): void =>
      FROM journal_entries entry, recovery_state WHERE behind_since IS NULL`,
   );
 
-/** A process does not publish just after another has, so more processes do not write more segments. */
+/**
+ * Whether it is time to publish the journal. No process publishes just after another has, so adding processes
+ * does not increase the number of segments.
+ */
 const dueSql = prepared(
   'journal.due',
   `SELECT behind_since IS NULL AND CASE WHEN EXISTS (SELECT FROM journal_entries) THEN age > interval '300 ms'
@@ -143,7 +156,10 @@ const publishIfPending = async (journal: Journal): Promise<void> => {
   if (await hasUnpublishedEntries(journal.db)) await publishJournal(journal);
 };
 
-/** Whether changes wait to be copied to the store, in a database that may publish them. */
+/**
+ * Whether journal entries wait to be copied to the object store. Always false for a restored database that is
+ * not yet reconciled, since it may not publish.
+ */
 export const hasUnpublishedEntries = async (db: Db): Promise<boolean> =>
   (await db.query('SELECT FROM journal_entries, recovery_state WHERE behind_since IS NULL LIMIT 1'))
     .rowCount === 1;

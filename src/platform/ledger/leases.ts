@@ -65,8 +65,8 @@ export const acquireLease = async (
   { name, holder, ttlMs }: { name: string; holder: string; ttlMs: number },
 ): Promise<Acquired> => {
   for (;;) {
-    // Uses clock_timestamp() instead of now(), since the statement may have waited for a holder's commit. A
-    // live lease is not locked, because that would make its holder skip a heartbeat.
+    // Uses clock_timestamp() instead of now(), since the statement may have waited for a holder's commit. The
+    // row of an unexpired lease is not locked, because that would make its holder skip a heartbeat.
     const taken = await db.query<LeaseRow>(
       `WITH free AS (
          SELECT FROM leases WHERE name = $1 AND (holder IS NULL OR expires_at <= clock_timestamp()) FOR UPDATE
@@ -164,7 +164,7 @@ export const releaseLease = async (db: Db, { name, token }: Fence): Promise<bool
  */
 export const assertFence = async (tx: Tx, fence: Fence): Promise<void> => {
   await tx.query('SELECT FROM leases WHERE name = $1 FOR KEY SHARE', [fence.name]);
-  // A second statement, because this lock may return an older version of the row.
+  // Read the row in a second statement, because FOR KEY SHARE may return an older version of it.
   const found = await tx.query<{ token: string; holder: string | null }>(
     'SELECT token, holder FROM leases WHERE name = $1',
     [fence.name],

@@ -76,7 +76,7 @@ describe('plan', () => {
       inTx((tx) => plan(tx, { pipeline: 'archive', source, windows: [{ from: day(9), to: day(9) }] })),
     ).rejects.toThrow(/must end after it begins/);
     expect(await listIntervals(database.pool, { source })).toHaveLength(1);
-    // Another pipeline, or another source, may have the same window.
+    // Windows may overlap if they belong to different pipelines or different data sources.
     await inTx((tx) => plan(tx, { pipeline: 'migrate', source, windows: overlapping }));
   });
 
@@ -151,11 +151,12 @@ describe('interval transitions', () => {
       /found running \(run r1, token 1\)/,
     );
     await expire(zombie.name);
-    // Take over under a different lease, so the zombie's token is still the latest of its own lease.
+    // Take over the interval under a different lease, so that the old holder's fencing token is still valid
+    // for its own lease.
     await inTx((tx) => start(tx, { id, fence: other, runId: 'r2' }));
     const late = inTx((tx) => markDone(tx, { id, fence: zombie, runId: 'r1', output: 1 }));
     await expect(late).rejects.toThrow(/found running \(run r2/);
-    // Now the zombie's own lease is taken over, which increments its token.
+    // Now the old holder's own lease is taken over, which increments that lease's fencing token.
     const next = await take(zombie.name);
     expect(next.token).toBe(2n);
     await expect(

@@ -35,17 +35,19 @@ export type Interval = Window & {
   readonly pipeline: string;
   readonly source: string;
   readonly state: IntervalState;
-  /** Number of runs started since the interval was planned or refilled. */
+  /** Number of attempts started since the interval was planned, or was planned again by `refill`. */
   readonly attempts: number;
   readonly maxAttempts: number;
-  /** The last run and the lease it ran under. */
+  /** The id of the last pipeline run on this interval, and the lease that the run held. */
   readonly runId: string | null;
   readonly fence: Fence | null;
   /** Hash of the run's input, so that a later run can detect changes. */
   readonly inputHash: string | null;
   /** The committed result, such as a snapshot id and counts. */
   readonly output: Json;
-  /** The highest value of the source that the run has seen, in the source's own terms. */
+  /**
+   * The highest position in the data source that the pipeline run has seen. Its format depends on the source.
+   */
   readonly watermark: string | null;
   readonly error: string | null;
   readonly plannedAt: Date;
@@ -206,7 +208,8 @@ const started = `attempts = i.attempts + 1, run_id = $3, lease_name = $4, fence 
   started_at = clock_timestamp(), finished_at = NULL, error = NULL`;
 
 /**
- * Begins a run of an interval that is planned, failed, or running under a holder that is gone. Counts an attempt.
+ * Starts a pipeline run on an interval that is planned, failed, or running under a lease that is no longer
+ * held. Counts an attempt.
  * @throws FenceLostError @throws ExpectedError
  */
 export const start = async (
@@ -224,8 +227,9 @@ export const start = async (
 };
 
 /**
- * Continues a running interval as another run. Under the lease that started it, this is the same attempt; if its holder is
- * gone, it is a `start`.
+ * Hands a running interval over to another pipeline run. If the caller holds the lease that started the
+ * interval, no new attempt is counted. Otherwise this calls `start`, which requires that the earlier lease is
+ * no longer held.
  * @throws FenceLostError @throws ExpectedError
  */
 export const takeOver = async (tx: Tx, run: Run): Promise<void> => {
@@ -239,8 +243,8 @@ export const takeOver = async (tx: Tx, run: Run): Promise<void> => {
 };
 
 /**
- * Marks intervals as holes if their run died and no attempts are left. They would otherwise stay `running`
- * forever.
+ * Moves intervals to the state `hole` (abandoned) if their pipeline run died and no attempts are left. They
+ * would otherwise stay `running` forever.
  */
 export const abandonExhausted = async (
   tx: Tx,
@@ -283,9 +287,9 @@ export const markDone = async (
 };
 
 /**
- * Records a failed run: the interval is `failed` while attempts are left, then a hole. To be called in a
- * transaction of its own, after the one of the work has been rolled back.
- * @throws FenceLostError @throws ExpectedError the interval is not running in this run
+ * Records a failed pipeline run: the interval becomes `failed` if attempts are left, otherwise `hole`
+ * (abandoned). Call it in a new transaction, after the failed run's transaction has been rolled back.
+ * @throws FenceLostError @throws ExpectedError if this run is not the one processing the interval
  */
 export const markFailed = async (
   tx: Tx,
@@ -324,7 +328,8 @@ export const reopen = async (
 };
 
 /**
- * An operator gives up on a window: planned or failed becomes a hole with the reason.
+ * Abandons a window at an operator's request: moves a `planned` or `failed` interval to `hole`, and records
+ * the reason.
  * @throws ExpectedError
  */
 export const skip = (tx: Tx, { id, reason }: { id: string; reason: string }): Promise<Interval> =>
@@ -337,7 +342,7 @@ export const skip = (tx: Tx, { id, reason }: { id: string; reason: string }): Pr
   });
 
 /**
- * Plans a hole again, with all its attempts.
+ * Moves an abandoned interval (state `hole`) back to `planned`, and resets its attempt count.
  * @throws ExpectedError
  */
 export const refill = (
@@ -352,7 +357,7 @@ export const refill = (
     detail: reason,
   });
 
-/** One interval, or undefined. */
+/** Returns the interval with this id, or undefined if there is none. */
 export const readInterval = async (db: Db, id: string): Promise<Interval | undefined> => {
   const found = await db.query<IntervalRow>(`SELECT ${intervalColumns} FROM intervals i WHERE id = $1`, [id]);
   return found.rows[0] && toInterval(found.rows[0]);

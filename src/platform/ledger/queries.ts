@@ -16,7 +16,10 @@ export type IntervalFilter = {
   after?: string;
 };
 
-/** Intervals by pipeline, source and window: at most `limit` (default 1,000), from `after` on. */
+/**
+ * Lists intervals sorted by pipeline, source and window: at most `limit` (default 1,000), starting after the
+ * cursor `after`.
+ */
 export const listIntervals = async (db: Db, filter: IntervalFilter = {}): Promise<Interval[]> => {
   const found = await db.query<IntervalRow>(
     `SELECT ${intervalColumns} FROM intervals i
@@ -83,7 +86,7 @@ export const findHoles = async (db: Db, filter: HoleFilter = {}): Promise<Hole[]
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Every interval of the filter, page by page. */
+/** Yields every interval that matches the filter, reading them page by page. */
 export async function* allIntervals(db: Db, filter: IntervalFilter): AsyncGenerator<Interval> {
   let after = filter.after;
   for (;;) {

@@ -15,7 +15,10 @@ export type DeliveryDeps = {
   clock: () => Date;
   sendWebhook: SendWebhook;
   sendToQueue: SendToQueue;
-  /** This region's queue. It replaces the planned one, which may belong to a region that has failed since. */
+  /**
+   * This region's SQS queue. It overrides the queue URL stored with the delivery, whose region may have
+   * failed since.
+   */
   sqsUrl?: string | undefined;
 };
 

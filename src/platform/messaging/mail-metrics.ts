@@ -1,6 +1,9 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
-/** Exports how long e-mail has been waiting. An address that a working server rejects is reported by `JobsDead` instead. */
+/**
+ * Registers a gauge for the age of the oldest unsent e-mail. E-mails whose address the mail server rejected
+ * are excluded, since the alert `JobsDead` reports them.
+ */
 export const watchUnsentMail = (deps: GaugeDeps): void =>
   queriedGauge(
     deps,

@@ -77,7 +77,10 @@ export const pruneMail = async ({ db, clock }: Pick<MailDeps, 'db' | 'clock'>): 
   ]);
 };
 
-/** Delivers the queued e-mail of all capabilities, and prunes it hourly. Without `send`, e-mail stays queued. */
+/**
+ * Starts the workers that send all queued e-mail and delete expired e-mail hourly. Without `send`, e-mail
+ * stays queued.
+ */
 export const workOnMail = async ({
   jobs,
   send,

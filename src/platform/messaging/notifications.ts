@@ -21,7 +21,10 @@ const subjects = {
   order_expired: 'Ordem de assinatura vencida',
 };
 
-/** A notification about an order that Lastro sends itself, in place of a notifications partner. */
+/**
+ * A notification about a signature order. Lastro e-mails it directly instead of through an external
+ * notification service.
+ */
 type Notification = {
   readonly idempotencyKey: string;
   readonly orderKey: string;

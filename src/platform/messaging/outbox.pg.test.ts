@@ -34,8 +34,8 @@ const read = async (after?: string, areas: string[] | null = null, limit = 100) 
 };
 
 /**
- * Reads after all older transactions, including other tests', have ended. Committed messages are hidden until
- * then.
+ * Reads messages after all older transactions, including other tests', have ended. Committed messages are
+ * hidden until then.
  */
 const readAll = async (...args: Parameters<typeof read>): ReturnType<typeof read> => {
   await transactionsOver(database.pool);

@@ -4,9 +4,9 @@ import { byArea, type Db, type Tx } from '../postgres/pool.ts';
 export type Channel = 'webhook' | 'sqs';
 
 /**
- * Queue of message deliveries. Deliveries with the same key (an order) run in sequence. Each area gets at
- * most a quarter of a worker's slots (`workOnOrders`), so its unresponsive receivers do not delay other
- * areas.
+ * Job queue of message deliveries. Deliveries with the same key (a signature order) run in sequence. Each
+ * bank department (area) gets at most a quarter of a worker's slots (`workOnOrders`), so its unresponsive
+ * receivers do not delay other departments.
  */
 export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
   name: 'delivery',
@@ -64,15 +64,16 @@ export const enqueueDelivery = (
   tx: Tx,
   { messageId, channel, target, key, areaId }: PlannedDelivery,
 ): Promise<void> => {
-  // SQS deliveries form one group, since a single queue receives the messages of all areas.
+  // All SQS deliveries share one concurrency group, since a single SQS queue receives the messages of every
+  // bank department.
   const group = channel === 'sqs' ? 'sqs' : (areaId ?? new URL(target).host);
   return jobs.enqueue(tx, deliveryQueue, { messageId, channel }, { key, group });
 };
 
 /**
- * Stores a message and plans its deliveries, in the transaction of the event that it reports. `orderKey`
- * identifies its order or report; deliveries with the same key are sent in order. A message without an area
- * cannot be polled.
+ * Stores a message and enqueues its deliveries, in the transaction of the event that it reports. `orderKey`
+ * identifies the signature order or report concerned; deliveries with the same key are sent in sequence.
+ * Clients cannot poll for a message that belongs to no bank department (`areaId` is null).
  */
 export const postMessage = async (
   deps: OutboxDeps,
@@ -112,8 +113,8 @@ export const isMessageCursor = (text: string): boolean => {
 };
 
 /**
- * A page ends with the message that exceeds this size. A thousand large messages would exceed the max string
- * length.
+ * Size limit of a page: it ends with the message that takes its total past this size. A thousand large
+ * messages would exceed the maximum string length.
  */
 const pageBytes = 8 * 1_024 * 1_024;
 

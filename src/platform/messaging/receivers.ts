@@ -14,11 +14,11 @@ export const deliveryState = z
 /** The values that the database stores for each delivery state. */
 const states = { pending: 'pendente', delivered: 'entregue', dead: 'morta' } as const;
 
-/** A receiver of an area's messages, with its delivery status. */
+/** A webhook URL or SQS queue that receives a bank department's messages, with its delivery status. */
 export const receiverSchema = z.object({
   channel,
   target: z.string(),
-  /** Null for messages that belong to no area, such as a report's. */
+  /** Null for messages that belong to no bank department (area), such as those about a report. */
   areaId: z.string().nullable(),
   pending: z.int(),
   dead: z.int(),
@@ -79,7 +79,7 @@ type DeliveryFilter = {
 
 /**
  * Whether a string is a well-formed `listDeliveries` cursor: a message cursor plus the channel, since a
- * message may have two.
+ * message may be delivered on two channels (webhook and SQS).
  */
 export const isDeliveryCursor = (text: string): boolean =>
   isMessageCursor(/^(.+)-(?:webhook|sqs)$/.exec(text)?.[1] ?? '');
@@ -139,8 +139,8 @@ export const resendDeliveries = (
        RETURNING e.mensagem_id AS "messageId", e.canal AS channel, m.area_id AS "areaId"`,
       [target, areas, messageId ?? null],
     );
-    // Each gets a new ordering key. Under its order's key it would wait for pending retries of earlier
-    // deliveries, or its own.
+    // Each resent delivery gets a new ordering key. Under its signature order's key, it would wait for any
+    // pending retries of itself or of earlier deliveries.
     for (const delivery of rows)
       await enqueueDelivery(jobs, tx, { ...delivery, target, key: `${delivery.messageId}:${requestId}` });
     if (rows.length > 0)

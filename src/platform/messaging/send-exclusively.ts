@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { holderName, withLease } from '../ledger/leases.ts';
 
-/** Lease TTL: how long a message waits for another sender if its process dies. */
+/** Lease TTL: if the sending process dies, another process can send the message after this long. */
 const ttlMs = 15_000;
 
 /**

@@ -10,7 +10,7 @@ export type Senders = {
   /** Undefined if SMTP_URL is not set. */
   readonly sendMail: SendMail | undefined;
   readonly sendWebhook: SendWebhook;
-  /** Requests of alert channels: Slack, Teams, Twilio. */
+  /** Sends the HTTP requests of the alert channels: Slack, Teams, Twilio. */
   readonly sendAlert: HttpClient['send'];
 };
 

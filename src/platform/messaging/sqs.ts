@@ -10,12 +10,13 @@ import type { DeliveredMessage } from './webhooks.ts';
  */
 const limitBytes = 262_144 - 1_024;
 
-/** Where the object store has the bodies that are too large for SQS. */
+/** The object store prefix for message bodies that are too large for SQS. */
 export const storedBodyFolder = 'messages/';
 
 /**
- * Sends messages to SQS. On a FIFO queue those of one order are a group, and the message's id de-duplicates.
- * A body over the limit goes to the object store first, and the queue gets a reference to it.
+ * Sends messages to SQS. On a FIFO queue, the messages of one signature order form a message group, and the
+ * message id is the de-duplication id. A body over the size limit is written to the object store, and the
+ * queue gets a reference to it.
  */
 export const openSqs = ({
   region,
@@ -29,7 +30,7 @@ export const openSqs = ({
   let client: SQSClient | undefined;
   return {
     send: async (url, message) => {
-      // Loaded for the first message: most installations have no such queue.
+      // The SQS client is loaded for the first message, since most installations have no SQS queue.
       const sqs = await import('@aws-sdk/client-sqs');
       client ??= new sqs.SQSClient({
         region,
@@ -55,11 +56,11 @@ export const openSqs = ({
   };
 };
 
-/** The key follows from the message's id: a repeated delivery writes the same object again. */
+/** The object key is derived from the message id, so a repeated delivery writes the same object again. */
 const storeBody = async (store: Pick<Store, 'put' | 'url'>, message: DeliveredMessage): Promise<string> => {
   const key = `${storedBodyFolder}${message.at.toISOString().slice(0, 10)}/${message.id}.json`;
   await store.put(key, message.body);
-  // Consumers and EventBridge rules route by these, without fetching the body.
+  // Consumers and EventBridge rules route by `type` and `areaId`, without fetching the stored body.
   const { type, areaId } = JSON.parse(message.body) as { type?: string; areaId?: string };
   return JSON.stringify({
     type,

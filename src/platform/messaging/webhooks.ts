@@ -25,7 +25,7 @@ export const isPublicAddress = (address: string): boolean => {
 
 const globalUnicast = ipaddr.IPv6.parseCIDR('2000::/3');
 
-/** Where webhooks may go beside the public Internet. */
+/** Which destinations webhooks may be sent to, besides the public Internet. */
 export type WebhookPolicy = {
   /** Allows any address, also over http. For development only. */
   readonly allowPrivate: boolean;
@@ -34,7 +34,7 @@ export type WebhookPolicy = {
   readonly receivers?: readonly WebhookReceiver[] | undefined;
 };
 
-/** The policy that the settings define. */
+/** Builds the webhook destination policy from the configuration. */
 export const webhookPolicy = (
   config: Pick<Config, 'WEBHOOK_ALLOW_PRIVATE' | 'WEBHOOK_ALLOWED_NETWORKS' | 'LASTRO_CONNECTIONS'>,
 ): WebhookPolicy => ({
@@ -58,7 +58,8 @@ export const callbackProblem = (address: string, policy: WebhookPolicy): string 
   if (url.protocol !== 'https:')
     return 'expected an https URL; WEBHOOK_ALLOW_PRIVATE allows http for local tests';
   const name = url.hostname.replace(/^\[|\]$/g, '');
-  // Always loopback (RFC 6761, section 6.3); other private names show only when they are resolved.
+  // `localhost` and its subdomains are always loopback (RFC 6761, section 6.3). Other private host names can
+  // be detected only by resolving them.
   const host = /(?:^|\.)localhost\.?$/.test(name) ? '127.0.0.1' : name;
   if (ipaddr.isValid(host) && !isAllowedAddress(host, policy))
     return `expected a public address${policy.allowedNetworks ? ', or one in the allowed networks' : ''}`;
@@ -67,8 +68,8 @@ export const callbackProblem = (address: string, policy: WebhookPolicy): string 
 };
 
 /**
- * The signers of a receiver's own secrets.
- * @throws ConnectionError if one is missing or malformed
+ * Returns one webhook signer for each of a receiver's own signing secrets.
+ * @throws ConnectionError if a secret is missing or malformed
  */
 export const signersOf = ({
   signingSecrets,
@@ -88,8 +89,9 @@ const silent = { attempts: 3, pauseMs: 10_000, longestPauseMs: 300_000 };
 const maxUnresponsive = 10_000;
 
 /**
- * A circuit breaker for unresponsive receivers. Each attempt at one takes the full timeout, so its backlog
- * would delay the area's other receivers. After each pause, one attempt probes whether it has recovered.
+ * A circuit breaker for unresponsive webhook receivers. Each attempt to reach such a receiver takes the full
+ * timeout, so its backlog would delay the same bank department's other receivers. After each pause, one
+ * attempt probes whether the receiver has recovered.
  */
 const openCircuitBreaker = (clock: () => Date) => {
   const receivers = new Map<string, { attempts: number; until: number }>();
@@ -103,7 +105,7 @@ const openCircuitBreaker = (clock: () => Date) => {
         throw new Error(
           `${origin} did not respond ${found.attempts} times in a row; the next attempt is after ${new Date(found.until).toISOString()}`,
         );
-      // Extend the pause for other deliveries while this one probes.
+      // Keep other deliveries paused while this delivery probes the receiver.
       found.until = now + silent.pauseMs;
     },
     answered: (origin: string): void => void receivers.delete(origin),

@@ -38,7 +38,8 @@ const gathering = <Deps, Item, Answer>(deps: Deps, work: Work<Deps, Item, Answer
   const waiting: Waiting<Item, Answer>[] = [];
   let running = false;
   const run = async (): Promise<void> => {
-    // Wait one event-loop tick to collect simultaneous calls, such as the jobs of one fetch.
+    // Wait one event-loop tick to collect simultaneous calls, such as those of jobs that were fetched from a
+    // queue together.
     await nextTurn();
     while (waiting.length > 0) await runBatch(deps, work, waiting.splice(0, maxItems));
     running = false;

@@ -24,9 +24,10 @@ export const isReadOnlyError = (error: unknown): error is Error =>
   error instanceof Error && codeOf(error) === readOnlyCode;
 
 /**
- * Runs once per connection. It shortens TCP keepalive from two hours, for which a worker on a lost machine
- * would keep its row and advisory locks. The other settings restore PostgreSQL's defaults, which the driver
- * and the SQL rely on and an operator may have changed for the database or role.
+ * Runs once per connection. It shortens the TCP keepalive time, since with the default a worker on an
+ * unreachable machine would keep its row and advisory locks for two hours. The other settings restore
+ * PostgreSQL's defaults, which the driver and the SQL rely on and an operator may have changed for the
+ * database or role.
  */
 const openingSql = `
   SELECT current_setting('transaction_read_only') = 'on' AS read_only,

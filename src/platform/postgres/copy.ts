@@ -22,8 +22,8 @@ export const copyInto = async (
     failure ??= error;
     interrupt();
   });
-  // The library throws from a socket event if blocks are still queued when the server rejects a row, so they are
-  // written one at a time and not through `pipeline`.
+  // The COPY stream library throws from a socket event if blocks are still queued when the server rejects a
+  // row, so blocks are written one at a time and not through `pipeline`.
   const step = async (start: (done: () => void) => void): Promise<void> => {
     if (!failure)
       await new Promise<void>((resolve) => {

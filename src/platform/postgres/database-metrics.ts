@@ -8,8 +8,8 @@ import { type GaugeDeps, queriedGauge } from './queried-gauge.ts';
 const probeTimeoutMs = 3_000;
 
 /**
- * Sampling of the pool's wait queue. The minimum is reported, since a metrics scrape itself causes a brief
- * burst of queries.
+ * How the length of the pool's wait queue is sampled. The minimum of the recent samples is reported, since a
+ * metrics scrape itself causes a brief burst of queries.
  */
 const waits = { everyMs: 1_000, samples: 5 };
 
@@ -27,7 +27,8 @@ export const watchDatabase = (
 ): (() => Promise<void>) => {
   const { db: pool, metrics } = deps;
   const registers = [metrics];
-  // Its own connection, because the others may all be waiting. `lastro status` counts processes by it.
+  // The liveness probe has its own connection, because those of the main pool may all be busy. `lastro
+  // status` counts processes by this connection's name.
   const name = `lastro-probe ${deps.service ?? ''}`.trim();
   const probe = openPool({ url: addressOf(pool), max: 1, min: 1, name });
   const waiting = new Array<number>(waits.samples).fill(0);

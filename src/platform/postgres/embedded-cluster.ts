@@ -136,12 +136,14 @@ const makeCluster = async ({ binaries, durable }: Cluster, aside: string): Promi
     `--pwfile=${passwordFile}`,
     '--auth=scram-sha-256',
     '--encoding=UTF8',
-    // Sorted by code point on every platform, so that no library upgrade can corrupt an index.
+    // Sort text by code point on every platform, so that no upgrade of a collation library can corrupt an
+    // index.
     '--locale-provider=builtin',
     '--builtin-locale=C.UTF-8',
     '--locale=C',
     '--no-instructions',
-    // Tests connect thousands of times; the password is random, and needs no stretching.
+    // Tests connect thousands of times, so they use one SCRAM iteration. The password is random and needs no
+    // key stretching.
     ...(durable ? [] : ['--no-sync', '--set=scram_iterations=1']),
   ]);
   await run(file, args, { ...as, cwd: '/', env: programEnv() });
@@ -223,7 +225,7 @@ const settingsOf = (target: Cluster, port: number): string[] => {
     timezone: 'UTC',
     log_timezone: 'UTC',
     log_line_prefix: '%m [%p] %a ',
-    // A statement may carry personal data: the error's text is enough.
+    // Do not log failed statements, which may contain personal data. The error message is enough.
     log_min_error_statement: 'panic',
     log_checkpoints: 'off',
     ...(target.durable
@@ -231,7 +233,8 @@ const settingsOf = (target: Cluster, port: number): string[] => {
           fsync: 'on',
           synchronous_commit: 'on',
           full_page_writes: 'on',
-          // Limits the WAL retained for a disconnected receiver, so that it cannot fill the disk.
+          // Limits the WAL retained for a disconnected replication client, so that the WAL cannot fill the
+          // disk.
           max_slot_wal_keep_size: '4GB',
         }
       : { fsync: 'off', synchronous_commit: 'off', full_page_writes: 'off' }),

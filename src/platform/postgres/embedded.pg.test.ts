@@ -216,7 +216,8 @@ describe('start-up conditions', () => {
     const server = await start();
     expect(await query(server.url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
     await server.stop();
-    // Once the folders are accessible to others, root picks another launcher and the data changes owner.
+    // Once other users can enter the folders, a root process launches PostgreSQL in a different way, and the
+    // data files change owner.
     await chmod(home, 0o711);
     await chmod(folder, 0o711);
     expect(await query((await start()).url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);

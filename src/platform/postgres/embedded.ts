@@ -18,7 +18,10 @@ import {
 export type EmbeddedPostgres = {
   /** URL of the `lastro` database. It does not change until `stop` is called. */
   readonly url: string;
-  /** True if the server was already running: another command's, or one left by a killed process. */
+  /**
+   * True if the server was already running, because another command started it or a killed process left it
+   * behind.
+   */
   readonly reused: boolean;
   /** Releases the server, and stops it if no other lastro process uses it. */
   readonly stop: () => Promise<void>;
@@ -28,9 +31,9 @@ export type EmbeddedPostgresOptions = {
   /** LASTRO_HOME; the server's files are in `<home>/postgres`. */
   home: string;
   log?: (line: string) => void;
-  /** A fixed port; by default the last start's, or a free one. */
+  /** A fixed port. Default: the port that the server used last time, or else a free one. */
   port?: number;
-  /** false for tests: no fsync. */
+  /** Set to false in tests, to turn off fsync. */
   durable?: boolean;
 };
 
@@ -40,19 +43,20 @@ const database = 'lastro';
 const timeoutMs = 120_000;
 
 /**
- * Advisory lock that counts the server's users: each holds it in shared mode in a dedicated session. On
- * leaving, a user unlocks and tries the exclusive lock. If that succeeds it was the last, and stops the
- * server while holding the lock, so that a newcomer blocks, loses its session and starts over. A killed
- * process loses its lock with its session, so no stale state needs cleaning, as it would with a file of
- * users.
+ * Advisory lock that tracks the processes using the server: each holds it in shared mode in a dedicated
+ * session. On leaving, a process unlocks and tries the exclusive lock. If that succeeds, it was the last
+ * process, and stops the server while holding the lock, so that a newcomer blocks, loses its session and
+ * starts over. A killed process loses its lock with its session, so it leaves no stale state, as it would in
+ * a file that lists the processes.
  */
 const leaseKey = 5_278_000_001;
 
 type Lease = { client: pg.Client; server: Server; reused: boolean };
 
 /**
- * Starts the embedded PostgreSQL of a home folder, or joins the one already running there. Any number of
- * processes may call this concurrently. Until `stop`, a server that dies is restarted on the same port.
+ * Starts the embedded PostgreSQL in `home` (LASTRO_HOME), or joins the server already running there. Any
+ * number of processes may call this concurrently. Until `stop`, a server that dies is restarted on the same
+ * port.
  * @throws ExpectedError with the cause and remedy if it cannot be started
  */
 export const startEmbeddedPostgres = async ({
@@ -119,8 +123,8 @@ export const startEmbeddedPostgres = async ({
 };
 
 /**
- * Returns the URL of the embedded server that is running in a home, or undefined. It neither starts nor locks
- * the server.
+ * Returns the URL of the embedded server that is running in `home` (LASTRO_HOME), or undefined. It neither
+ * starts nor locks the server.
  */
 export const findEmbeddedPostgres = async (home: string): Promise<string | undefined> => {
   const target = cluster(home, await findPostgresBinaries(), true);

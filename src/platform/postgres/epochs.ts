@@ -41,7 +41,8 @@ export const ensureEpoch = async (
       [epoch, server],
     );
     await tx.query('SELECT aplicar_epoca()');
-    // Loaded only here: every command calls this function, and the audit trail brings the signing library with it.
+    // Imported lazily: every CLI command calls this function, and the audit module also loads the signing
+    // library.
     const { recordAudit } = await import('../security/audit.ts');
     await recordAudit(tx, {
       at: rows[0]?.inicio ?? new Date(),
@@ -84,7 +85,7 @@ const serverOf = async (db: Db): Promise<string | null> => {
     );
     return rows[0]?.server ?? null;
   } catch (error) {
-    // 0A: not supported here; 42: not allowed.
+    // SQLSTATE class 0A: the server does not support these functions. Class 42: the role may not call them.
     if (error instanceof pg.DatabaseError && /^(0A|42)/.test(error.code ?? '')) return null;
     throw error;
   }

@@ -48,8 +48,9 @@ const findWritable = async (options: pg.ClientConfig, hosts: readonly Host[]): P
 };
 
 /**
- * Options that lead each new connection to the host that accepts writes, as libpq's `target_session_attrs=read-write`
- * does. The choice is made in the socket, because pg-boss and replication create their own clients from these options.
+ * Returns client options that direct each new connection to the host that accepts writes, like libpq's
+ * `target_session_attrs=read-write`. The host is chosen in the socket's `connect`, because pg-boss and the
+ * replication code create their own clients from these options.
  */
 export const withFallbackHosts = (options: pg.ClientConfig, fallbacks: string): pg.ClientConfig => {
   const hosts = [
@@ -60,7 +61,8 @@ export const withFallbackHosts = (options: pg.ClientConfig, fallbacks: string): 
     }),
   ];
   const { ssl } = options;
-  // The driver would compare every certificate with the first host's name.
+  // Accept a certificate for any listed host. The driver would compare every certificate with the first
+  // host's name.
   const isListed = (_: string, certificate: PeerCertificate): Error | undefined => {
     const errors = hosts.map(({ host }) => checkServerIdentity(host, certificate));
     return errors.includes(undefined) ? undefined : errors[0];

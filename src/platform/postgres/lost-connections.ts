@@ -92,7 +92,8 @@ const activeAmong = async (options: pg.ClientConfig, pids: readonly number[]): P
          SELECT pid FROM pg_stat_activity WHERE pid = ANY ($1) AND coalesce(state, '') NOT LIKE 'idle%') AS active`,
       [pids],
     );
-    // Behind a pooler the pids are made up, and the pooler detects a lost server itself.
+    // A connection pooler reports made-up backend pids and detects a lost server itself, so treat all
+    // connections as active.
     if (rows[0]?.self !== (client as pg.ClientBase as Client).processID) return new Set(pids);
     return new Set(rows[0].active);
   } catch (error) {

@@ -35,8 +35,8 @@ const fileName = /^(\d{4})_[a-z0-9_]+\.sql$/;
 const migrationKey = 5_278_000_002;
 
 /**
- * Reads the numbered files of a folder, in order.
- * @throws Error for a name of another form, or a number that is missing or used twice.
+ * Reads the numbered migration files of a folder, in order.
+ * @throws Error for a malformed file name, or a number that is missing or used twice.
  */
 export const readMigrations = async (folder: string = migrationsFolder): Promise<Migration[]> => {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.sql')).sort();
@@ -147,7 +147,10 @@ export const readApplied = async (db: Db): Promise<AppliedMigration[]> => {
   return rows;
 };
 
-/** The migrations still to apply. Refuses a database that this version's files did not create. */
+/**
+ * Returns the migrations still to apply. Throws if the applied migrations are incompatible with this
+ * version's files.
+ */
 const missing = (wanted: Migration[], applied: AppliedMigration[]): Migration[] => {
   if (isFirstRelease(applied))
     throw new ExpectedError(
@@ -207,7 +210,7 @@ export const runScript = async (client: pg.PoolClient, name: string, sql: string
     if (known) throw known;
     const { position, detail } = error as pg.DatabaseError;
     const line = position ? ` at line ${sql.slice(0, Number(position)).split('\n').length}` : '';
-    // Other details may quote rows.
+    // Include the error's detail only if it lists dependent objects, since other details may quote row data.
     const dependents = detail?.includes(' depends on ') ? ` (${detail.replaceAll('\n', '; ')})` : '';
     throw new ExpectedError(
       `migration ${name} failed${line}: ${messageOf(error)}${dependents}. It was rolled back.`,

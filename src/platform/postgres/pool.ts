@@ -23,9 +23,10 @@ export const prepared =
   (values: unknown[]): PreparedStatement => ({ name, text, values });
 
 /**
- * Builds a UNION ALL of one query per area, or a single query if `areas` is null (all areas). An index
- * returns one area's rows in order, but for several areas PostgreSQL would scan all rows to find those of a
- * quiet one. The areas are the statement's parameters from `first` on.
+ * Builds a UNION ALL of one query per bank department (area), or a single query if `areas` is null (all
+ * departments). An index returns one department's rows in order, but for several departments PostgreSQL would
+ * scan all rows to find those of a department that has few. The area ids are the statement's parameters from
+ * number `first` on.
  */
 export const byArea = (
   areas: readonly string[] | null,

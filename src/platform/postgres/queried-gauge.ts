@@ -40,7 +40,7 @@ export const queriedGauge = (
       }
     },
   });
-  // Without labels `reset` would show 0, as a new gauge does.
+  // `reset` would make a gauge without labels report 0, as a new gauge does, so its value is removed instead.
   const clear = (): void => (labelNames.length > 0 ? gauge.reset() : gauge.remove());
   clear();
 };

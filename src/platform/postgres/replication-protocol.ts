@@ -24,7 +24,7 @@ export const withReplication = async <T>(
   { name, onError }: { readonly name: string; readonly onError: (error: Error) => void },
   work: (client: pg.Client, wire: Wire) => Promise<T>,
 ): Promise<T> => {
-  // `replication` is an option that the driver hands through and its types leave out.
+  // The driver passes the `replication` option to the server, but its typings omit it.
   const options = { ...connectionOptions(url), replication: 'true', application_name: name };
   const client = new pg.Client(options as pg.ClientConfig);
   client.on('error', onError);

@@ -11,14 +11,16 @@ const backendOf = async (client: pg.ClientBase): Promise<number | undefined> =>
   (await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid')).rows[0]?.pid;
 
 /**
- * Whether a pooler gives one client's server connection to another. Two clients take turns: in session mode each keeps
- * its own backend; otherwise they share one, or theirs change, whichever order the pooler uses.
+ * Whether a connection pooler gives one client's server connection to another client. Two clients query their
+ * backend pids alternately. In session mode each keeps its own backend; in other modes they share a backend
+ * or their backends change, however the pooler assigns them.
  */
 const sharesSessions = async (pool: pg.Pool): Promise<boolean> => {
   const first = await pool.connect();
   try {
     const own = await backendOf(first);
-    // A pooler makes up the process id that it announces.
+    // A pooler announces a made-up process id, so a match with the real backend pid means that there is no
+    // pooler.
     if ('processID' in first && first.processID === own) return false;
     const second = await pool.connect();
     try {

@@ -15,7 +15,10 @@ import { parseConfig } from '../config.ts';
 import { openPool } from './pool.ts';
 import { minPostgresVersion } from './requirements.ts';
 
-/** The programs of a major version: in LASTRO_TEST_POSTGRES_16 (conda-forge has every version), or Debian's. */
+/**
+ * Finds the binaries of a PostgreSQL major version: in the folder named by a variable such as
+ * LASTRO_TEST_POSTGRES_16 (conda-forge has every version), or else where Debian installs them.
+ */
 const programsOf = (major: number): string | undefined =>
   [process.env[`LASTRO_TEST_POSTGRES_${major}`], `/usr/lib/postgresql/${major}/bin`].find(
     (folder) => folder && existsSync(join(folder, 'initdb')),
@@ -26,7 +29,7 @@ const pgbouncer = ['pgbouncer', '/usr/sbin/pgbouncer'].find(
   (program) => spawnSync(program, ['-V']).status === 0,
 );
 
-/** Neither server runs as root. */
+/** PostgreSQL and PgBouncer refuse to run as root, so root starts them as nobody. */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 const newFolder = async (): Promise<string> => {
@@ -140,7 +143,7 @@ describe.skipIf(!pgbouncer)('behind PgBouncer (needs pgbouncer)', () => {
       await once(child, 'exit');
     });
     const url = `postgres://desk@127.0.0.1:${own}/desk`;
-    // Several server connections, as in a pooler that is in use.
+    // Make PgBouncer open several server connections, as it would under real use.
     const pool = openPool({ url });
     await eventually('PgBouncer', () =>
       Promise.all([1, 2, 3, 4, 5].map(() => pool.query('SELECT pg_sleep(0.1)'))).catch(() => undefined),

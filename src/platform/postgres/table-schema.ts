@@ -13,7 +13,10 @@ export const schemaOfTables = async (db: Db): Promise<string> => {
 /** The SECURITY DEFINER functions that migrations create with `search_path = public`. */
 const definerFunctions = ['travar_ordem', 'aplicar_epoca', 'journal_row', 'forbid_rollback'];
 
-/** Points those functions at the schema of the tables, if that is not `public`. Applied migrations cannot be edited. */
+/**
+ * Sets the `search_path` of the SECURITY DEFINER functions to the schema of Lastro's tables, if that is not
+ * `public`. The migrations that create the functions cannot be edited once applied.
+ */
 export const bindFunctionsToSchema = async (db: Db): Promise<void> => {
   const { rows } = await db.query<{ statement: string }>(
     `SELECT format('ALTER FUNCTION %s SET search_path = %s, pg_temp', pg_proc.oid::regprocedure, pronamespace::regnamespace) AS statement

@@ -2,7 +2,7 @@ import { createHmac, createSecretKey, hash } from 'node:crypto';
 import { type Journal, readingSecrets } from '../journal/journal.ts';
 
 export type PersonIds = ((document: string) => string) & {
-  /** A person's ids under the other keys that the installation has had. */
+  /** Returns a person's opaque ids under the installation's other known values of PERSON_ID_KEY. */
   readonly others?: (document: string) => string[];
 };
 
@@ -23,7 +23,10 @@ const idsUnder = (key: Uint8Array): ((document: string) => string) => {
   return (document) => `pes_${createHmac('sha256', secret).update(document).digest('hex').slice(0, 20)}`;
 };
 
-/** The person ids of an installation, from its PERSON_ID_KEY and all values of it that are known, in hexadecimal. */
+/**
+ * Returns the function that derives person ids, given the current PERSON_ID_KEY and all known values of that
+ * key, in hexadecimal.
+ */
 export const personIdsFromKeys = (current: string, known: readonly string[]): PersonIds =>
   personIds(
     Buffer.from(current, 'hex'),
@@ -37,8 +40,8 @@ export const idsOfPerson = async (journal: Journal, cpf: string): Promise<string
 };
 
 /**
- * The same id in DuckDB, which has no HMAC function (RFC 2104). The key goes in the parameters `$1` and `$2`, because an
- * error message may quote the SQL.
+ * Builds DuckDB SQL that derives the same id as `personIds`. DuckDB has no HMAC function, so the SQL follows
+ * RFC 2104. The key goes in the parameters `$1` and `$2`, because an error message may quote the SQL.
  */
 export const personIdSql = (cpf: string, key: Uint8Array): { sql: string; parameters: string[] } => {
   const block = Buffer.concat([key.length > 64 ? hash('sha256', key, 'buffer') : key], 64);

@@ -27,7 +27,7 @@ export const identify = async (db: Db, cpf: string): Promise<Person> => {
     document ? [`SELECT lower(unnest(ARRAY[${aliases}])) AS alias FROM ${table} WHERE ${document} = $1`] : [],
   );
   const { rows } = await db.query<{ alias: string | null }>(selects.join(' UNION '), [cpf]);
-  // One word is not enough to tell people apart.
+  // Drop single-word names, which are not enough to tell people apart.
   return { cpf, aliases: rows.flatMap(({ alias }) => (alias && /\S[ @]\S/.test(alias) ? [alias] : [])) };
 };
 
@@ -43,9 +43,9 @@ export type DatabaseFinding = {
 };
 
 /**
- * Searches every column of the catalogue, with one scan per table. Records are searched for the CPF only,
- * because a name or a shared mailbox may be somebody else's. Free text and outboxes are also searched for the
- * aliases.
+ * Searches every column of the personal data catalogue, with one scan per table. Business records, such as
+ * orders, are searched for the CPF only, because a name or a shared mailbox may be somebody else's. Free text
+ * and outboxes are also searched for the person's names and e-mail addresses.
  * @param personIds the person's opaque ids
  */
 export const searchDatabase = async (
@@ -88,7 +88,7 @@ export const searchDatabase = async (
   return found;
 };
 
-/** A folder of the object store with text objects that have the CPF. */
+/** An object store folder with text objects that contain the person's CPF. */
 export type StoreFinding = { readonly folder: string; readonly objects: number; readonly retention: string };
 
 const hasMatch = async (store: Store, key: string, pattern: RegExp): Promise<boolean> => {

@@ -19,7 +19,10 @@ export const splitDetail = (detail: Detail): { sealed: Detail; text?: { sha256: 
   return { sealed: { ...Object.fromEntries(fixed), textSha256: sha256 }, text: { sha256, json } };
 };
 
-/** SQL for the free text of the trail's row `alias`, as JSON. Null if it has none, or the text was erased or changed. */
+/**
+ * SQL that selects, as JSON, the free text of the audit row aliased as `alias`. The result is null if the row
+ * has no free text, or the text was erased or changed.
+ */
 export const auditTextSql = (alias: string): string =>
   `(SELECT x.texto FROM textos_auditoria x
     WHERE x.hash_sha256 = substring(${alias}.detalhe FROM '"textSha256":"([0-9a-f]{64})"')

@@ -50,8 +50,8 @@ const sealNow = (): Promise<number> =>
   sealAudit({ db: database.pool, keys, store: store.store, clock: () => new Date() });
 
 /**
- * Seals after all older transactions, including other tests', have ended. A seal skips rows newer than any
- * open one.
+ * Seals the audit trail after all older transactions, including other tests', have ended. A seal skips rows
+ * that are newer than any open transaction.
  */
 const seal = async (): Promise<number> => {
   await transactionsOver(database.pool);
@@ -292,7 +292,7 @@ it('reports an intact trail if a seal is added during verification', async () =>
   expect(verdict).toMatchObject({ intact: true, batches: 1, faults: [] });
 });
 
-// This test must be last, since the epoch that it starts persists.
+// This test must be last, since the transaction-id epoch that it starts would affect later tests.
 describe('a database that is restored to an earlier time', () => {
   it('keeps sealing after a restore, and records the lost seals and who restored it', async () => {
     await threeSeals();

@@ -9,10 +9,13 @@ import { type PublicJwks, type SigningKeys, signJws, verifyJws } from './signing
 
 const sealType = 'vnd.lastro.audit-seal+jws';
 
-/** What a seal states: which rows it covers, their hash, and the hash of the seal before. */
+/**
+ * The signed contents of an audit seal: which audit rows it covers, their hash, and the hash of the previous
+ * seal.
+ */
 export type Seal = {
   batch: number;
-  /** The last row covered: transaction and sequence. */
+  /** The transaction id and sequence number of the last row that the seal covers. */
   through: [string, string];
   records: number;
   hash: string;
@@ -160,7 +163,10 @@ const sealFolder = 'audit/seals/';
 const sealKey = (batch: string, selo: string): string =>
   `${sealFolder}${batch.padStart(12, '0')}-${hash('sha256', selo).slice(0, 16)}.jws`;
 
-/** Release 0.1.0 named seals by number alone. They keep that name: a store may forbid changing them. */
+/**
+ * Release 0.1.0 named seals by batch number alone. Those seals keep their names, since an object store may
+ * forbid changing them.
+ */
 const firstReleaseKey = (batch: string): string => `${sealFolder}${batch.padStart(12, '0')}.jws`;
 
 const publishSeals = async ({ db, store, clock }: SealDeps): Promise<void> => {
@@ -183,14 +189,17 @@ export type AuditVerdict = {
   records: number;
   /** Rows that no seal covers yet. */
   unsealed: number;
-  /** Published seals of rows that are gone since the database was restored to an earlier time. */
+  /**
+   * Number of seals in the object store whose rows were lost when the database was restored to an earlier
+   * time.
+   */
   lostByRestore: number;
   faults: { batch: number; fault: string }[];
 };
 
 /**
- * Checks the trail against its seals: every batch's rows, the chain, the signatures, and the published copies,
- * which also tell when the end of the table was cut off.
+ * Checks the audit trail against its seals: each batch's rows, the hash chain, the signatures, and the seals'
+ * copies in the object store. Those copies also reveal whether the newest rows were deleted.
  */
 export const verifyAudit = async ({
   db,
@@ -246,11 +255,11 @@ export const verifyAudit = async ({
     // This seal was added after the table was read.
     if (rows[0] && sealKey(String(batch), rows[0].selo) === key) continue;
     const published = (await (await store.get(key)).bytes()).toString('utf8');
-    // Published under both names, by 0.1.0 and again after the upgrade.
+    // The same seal was published under two object keys: by release 0.1.0, and again after the upgrade.
     if (published === rows[0]?.selo) continue;
     const seal = await readSeal(jwks, published);
-    // A seal from an earlier epoch was lost by a restore. That is not tampering, since the trail records who
-    // started the epoch and why.
+    // A seal from before the current transaction-id epoch was lost in a database restore. That is not
+    // tampering, since the audit trail records who started the new epoch and why.
     if (typeof seal !== 'string' && BigInt(seal.through[0]) < BigInt(epochs[0]?.start ?? 0)) lostByRestore++;
     else
       faults.push({

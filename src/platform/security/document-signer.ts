@@ -8,8 +8,9 @@ import type { DocumentSigner, SharedPlace } from './document-signing.ts';
 const warnSeconds = 30 * 86_400;
 
 /**
- * Gives access to the signer of PDFs, and reports how long its certificate remains valid. A configured certificate is
- * opened now, so that a wrong one stops the start; a generated one is made for the first document.
+ * Gives access to the PDF signer, and reports how long its certificate remains valid. A configured
+ * certificate is loaded now, so that an invalid one fails at start-up. Otherwise a certificate is generated
+ * when the first document is signed.
  */
 export const watchDocumentSigner = async ({
   config,

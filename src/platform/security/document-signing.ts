@@ -65,8 +65,9 @@ const fromPem = (text: string, passphrase?: string): SigningIdentity => ({
 export type SharedPlace = { readonly store: Store; readonly secret: string };
 
 /**
- * The installation's generated certificate, in the object store. Its key is encrypted, because query engines read the store
- * too. Of processes that start at once, the first to write wins.
+ * Loads or generates the installation's certificate in the object store. Its private key is encrypted,
+ * because query engines also read the store. If several processes start at once, all use the certificate that
+ * was written first.
  */
 const sharedIdentity = async ({ store, secret }: SharedPlace, name: string): Promise<SigningIdentity> => {
   const derive = (use: string, bytes: number): string =>
@@ -87,7 +88,7 @@ const sharedIdentity = async ({ store, secret }: SharedPlace, name: string): Pro
   return fromPem(await readText(store, path), passphrase);
 };
 
-/** A certificate that is already in the home stays in use. */
+/** A certificate that is already in LASTRO_HOME stays in use. */
 const generatedIdentity = async (
   home: string,
   name: string,
@@ -148,8 +149,9 @@ export const readIdentity = async (given: string, password: string): Promise<Sig
 };
 
 /**
- * Opens the PDF signer, with the certificate in `DOCUMENT_CERTIFICATE` or else a self-signed one, which
- * readers show as unknown. That one is generated once, in `shared` if given, otherwise in the home.
+ * Opens the PDF signer, with the certificate in `DOCUMENT_CERTIFICATE` or else a self-signed one, which PDF
+ * readers show as unknown. The self-signed certificate is generated once, in the object store of `shared` if
+ * given, otherwise in LASTRO_HOME.
  * @throws ExpectedError if the file cannot be read or decrypted
  * @param onIncomplete is told what validation data a timestamped PDF lacks
  */
@@ -218,7 +220,10 @@ type Internals = {
   readonly _root: { readonly data: { readonly AcroForm: { readonly data: { readonly Fields: unknown[] } } } };
 };
 
-/** A chain of three certificates takes some 6 KiB, and a timestamp has its own. The file holds twice as many digits. */
+/**
+ * Space reserved for the signature. A chain of three certificates takes about 6 KiB, and a timestamp has its
+ * own chain. The PDF stores each byte as two hexadecimal digits.
+ */
 const signatureBytes = 24_576;
 
 /** Reserves space for one invisible signature over the whole document (ISO 32000-1, 12.8). */

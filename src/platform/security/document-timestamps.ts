@@ -22,9 +22,9 @@ const unavailable = (reason: string, detail: string): Problem =>
 
 /**
  * Returns a function that timestamps the bank's signatures through the connection `signatures.timestamps`, or
- * undefined if that is not configured. The function throws the Problem `unavailable` if the authority fails,
- * a certificate is revoked, or required data is missing. Without an identity, only the authority's chain is
- * examined.
+ * undefined if that is not configured. The function throws the Problem `unavailable` if the timestamp
+ * authority fails, a certificate is revoked, or required validation data is missing. Without `identity` (the
+ * bank's key and certificate), only the authority's chain is examined.
  */
 export const openDocumentTimestamps = async (
   config: TimestampSettings,

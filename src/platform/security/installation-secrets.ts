@@ -11,7 +11,7 @@ import { loadSigningKeys, newSigningKeys, type SigningKeys, signingKeysFile } fr
 
 const hexKey = (): string => randomBytes(32).toString('hex');
 
-/** The file in LASTRO_HOME of each secret, how one is made, and what replacing it costs. */
+/** For each secret: its file in LASTRO_HOME, how to generate it, and the consequence of replacing it. */
 const texts = {
   WEBHOOK_SECRET: {
     file: 'webhook-secret',
@@ -90,8 +90,9 @@ const fingerprintsOfKeys = ({ jwks }: SigningKeys): string[] =>
   jwks.keys.map(({ x }) => fingerprint('CERTIFICATE_KEYS', x));
 
 /**
- * Checks this process's fingerprints against the installation's registered ones, and registers its first. For
- * signing keys the first is the one that signs, so processes that start later must have it too.
+ * Checks this process's fingerprints of a secret against those registered in the database, and registers the
+ * first in `own`. For signing keys, that is the fingerprint of the active key, so processes that start later
+ * must have that key too.
  * @throws ExpectedError if this process lacks a registered fingerprint
  */
 const check = (db: Pool, name: SecretName, own: readonly string[]): Promise<void> =>
@@ -111,7 +112,7 @@ const check = (db: Pool, name: SecretName, own: readonly string[]): Promise<void
     if ((await register(tx, name, own)) && rows.length > 0) await journalRotation(tx, name);
   });
 
-/** Registers the first fingerprint. Returns whether it is new. */
+/** Stores the first of the given fingerprints in the database. Returns whether it was new. */
 const register = async (tx: Tx, name: SecretName, [first]: readonly string[]): Promise<boolean> => {
   const { rowCount } = await tx.query(
     'INSERT INTO segredos_instalacao (nome, impressao) VALUES ($1, $2) ON CONFLICT DO NOTHING',
@@ -120,7 +121,10 @@ const register = async (tx: Tx, name: SecretName, [first]: readonly string[]): P
   return rowCount === 1;
 };
 
-/** Journals the fingerprints that are registered now, so that a restore does not bring the earlier value back. */
+/**
+ * Writes a secret's registered fingerprints to the recovery journal, so that a database restore does not
+ * bring back the secret's earlier value.
+ */
 const journalRotation = async (tx: Tx, name: SecretName): Promise<void> => {
   await tx.query(
     `INSERT INTO journal_entries (kind, body)
@@ -146,8 +150,9 @@ export const installationSecret = async (
 };
 
 /**
- * Every value of PERSON_ID_KEY that this process has: the setting, the file in LASTRO_HOME, and the previous ones. They
- * are not checked against the database, which after a restore may not know the newest. Use them only to read.
+ * Every value of PERSON_ID_KEY that this process has: the setting, the file in LASTRO_HOME, and
+ * PREVIOUS_PERSON_ID_KEYS. They are not checked against the database, which after a restore may not know the
+ * newest key. Use them only to read existing data.
  */
 export const knownPersonIdKeys = (
   config: Pick<Config, 'PERSON_ID_KEY' | 'PREVIOUS_PERSON_ID_KEYS' | 'LASTRO_HOME'>,

@@ -49,7 +49,9 @@ export type SigningIdentity = {
   issuers: readonly X509Certificate[];
 };
 
-/** How a manifest names a certificate: `sha256:` and the hash of its DER form. */
+/**
+ * The certificate's identifier in the manifest of a signed document: `sha256:` and the hash of its DER form.
+ */
 export const certificateHash = ({ raw }: X509Certificate): string => `sha256:${hash('sha256', raw)}`;
 
 const attribute = (type: string, value: Node): Node => sequence(oid(type), set(value));

@@ -268,7 +268,8 @@ export const verifyJws = async (
     const { payload, protectedHeader } = await compactVerify(
       jws,
       (header, token) => {
-        // A set of one key would match a token without "kid"; ours always carries it.
+        // Require a `kid` header, which Lastro always sets. A key set with a single key would otherwise match
+        // a token that has none.
         if (header.kid === undefined) throw new errors.JWKSNoMatchingKey();
         return keySet(header, token);
       },

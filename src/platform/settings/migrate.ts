@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { type Topic, url } from '../setting-schemas.ts';
 
-/** Passwords of SQL Server logins often contain characters that end a part of a URL. */
+/**
+ * The error message explains percent-encoding, since SQL Server passwords often contain URL delimiters such
+ * as `#`, `/` and `?`.
+ */
 const sourceUrl = z.string().refine((text) => URL.parse(text)?.protocol === 'sqlserver:', {
   message: 'expected a URL with sqlserver:// and a percent-encoded login (# as %23, / as %2F, ? as %3F)',
 });

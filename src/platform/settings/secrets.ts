@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { hexKey, type Topic } from '../setting-schemas.ts';
 
-/** With DATABASE_URL nothing is generated: each machine would generate different values. */
+/** If DATABASE_URL is set, secrets are not generated, since each machine would generate different values. */
 const generated =
   ' Must be the same in every process. Default: generated once in LASTRO_HOME; with DATABASE_URL, see `lastro secrets`.';
 

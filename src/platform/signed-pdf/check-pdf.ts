@@ -9,7 +9,10 @@ import type { Examination } from './examine.ts';
 import { outcome } from './refusal.ts';
 import type { Task } from './worker.ts';
 
-/** Callers take turns in the threads, so that one with many large files does not hold up the others. */
+/**
+ * Identifies the caller. Worker threads serve callers in rotation, so that a caller with many large files
+ * does not delay the others.
+ */
 type Caller = { readonly caller?: string | undefined };
 
 let threads: Promise<RunInThread<Task, Examination>> | undefined;

@@ -33,11 +33,11 @@ export type CheckCode = keyof typeof statusOfCode;
 /** `reason` is English prose without personal data; `code` is stable. */
 export type Outcome = { status: SignatureStatus; code: CheckCode; reason: string };
 
-/** What a certificate states about its holder. It is established only if the signature is `valid`. */
+/** What a certificate states about its holder. It can be relied on only if the signature is `valid`. */
 export type Holder = {
   /** `unknown`: the certificate has no CPF or CNPJ, or contradicts itself. */
   holder: 'person' | 'company' | 'seal' | 'unknown';
-  /** The holder's CPF. Null for a company or a seal. */
+  /** The holder's CPF. Null if the certificate is a company's or an electronic seal. */
   cpf: string | null;
   cnpj: string | null;
   name: string | null;
@@ -49,8 +49,9 @@ export type CheckedSignature = Outcome &
     signedAt: string | null;
     timeSource: 'timestamp' | 'claimed';
     /**
-     * The time that the signer claims, if the timestamp is over five minutes later. Anyone can add a timestamp to an old
-     * signature, so it was made at some time between the two.
+     * The signing time that the signer claims, if the trusted timestamp is over five minutes later. Anyone
+     * can add a timestamp to an old signature, so the signature was made at some time between the claimed
+     * time and the timestamp.
      */
     claimedAt?: string | undefined;
     /**
@@ -69,9 +70,10 @@ export type CheckedSignature = Outcome &
   };
 
 /**
- * Whether a file is a given contract plus only signatures and validation data. A contract that the signing
- * tool rewrote is `differs`. The result is `unknown` if the file cannot be read, an appearance may hide part
- * of the contract, or a signature that is not valid is visible on a page.
+ * Whether a PDF consists of a given unsigned contract plus only signatures and validation data. The result is
+ * `differs` if the signing tool rewrote the contract. It is `unknown` if the file cannot be read, a
+ * signature's visible stamp may hide part of the contract, or a signature that is not valid is visible on a
+ * page.
  */
 export type OriginalMatch = 'matches' | 'differs' | 'unknown';
 
@@ -108,7 +110,10 @@ export const pdfLimits = {
   bytes: 32 * 1_048_576,
   /** Maximum number of signatures, including document timestamps. */
   signatures: 50,
-  /** Maximum number of incremental updates after the first signature, or after the original. */
+  /**
+   * Maximum number of incremental updates after the first signature, or after the unsigned contract
+   * (`original`).
+   */
   revisions: 150,
   /** Maximum nesting depth of form fields and of ASN.1. */
   nesting: 48,

@@ -67,7 +67,10 @@ const validationOf = (
   };
 };
 
-/** Goes from the newest entry to the oldest, because a document timestamp proves the time of all that precedes it. */
+/**
+ * Checks signatures and document timestamps from newest to oldest, because a document timestamp proves the
+ * time of everything before it.
+ */
 const checkEntries = (entries: readonly Entry[], updates: readonly Update[], validation: Validation) => {
   const signatures: CheckedSignature[] = [];
   const caveats: string[] = [];

@@ -13,9 +13,9 @@ const hasOnlyValidationData = (pdf: Buffer, length: number): Promise<boolean> =>
   );
 
 /**
- * Checks that one signature covers the whole of a PDF issued by this program, apart from the validation data
- * that follows a timestamped signature. The caller must check whether the certificate is trusted.
- * @returns the certificate, and the part of the file that it signed
+ * Checks that one signature covers the whole of a PDF issued by Lastro, apart from the validation data that
+ * follows a timestamped signature. The caller must check whether the certificate is trusted.
+ * @returns the signer's certificate, and the signed part of the file
  */
 export const checkIssuedPdf = async (
   pdf: Buffer,

@@ -34,7 +34,7 @@ const tokenIn = (response: Uint8Array): Buffer => {
 };
 
 /**
- * Asks an RFC 3161 authority for a token over some bytes. It is sent only their SHA-256.
+ * Asks an RFC 3161 timestamp authority for a token over some bytes. Only their SHA-256 is sent.
  * @throws if the authority does not respond in time, refuses, or sends a token that is not for this request
  */
 export const requestTimestamp = async (connection: HttpConnection, content: Buffer): Promise<Buffer> => {
@@ -92,8 +92,9 @@ const pathOf = (certificate: Certificate, pool: readonly Certificate[]): Certifi
 const nameOf = (name: pkijs.RelativeDistinguishedNames): string => `"${commonName(name) ?? 'unnamed'}"`;
 
 /**
- * Collects the chains and current CRLs of a signer (the first of `own`, if any) and of a token's authority.
- * The sources are `own`, the token, SIGNATURE_TRUST and the connection `signatures.revocation`.
+ * Collects the certificate chains and current CRLs of a signer (the first certificate in `own`, if any) and
+ * of the authority that issued a timestamp token. They are taken from `own`, the token, SIGNATURE_TRUST and
+ * the connection `signatures.revocation`.
  */
 export const openValidationData = (
   config: Partial<Pick<Config, 'SIGNATURE_TRUST' | 'LASTRO_CONNECTIONS'>>,

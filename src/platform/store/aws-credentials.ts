@@ -4,8 +4,8 @@ import type { AwsCredentials } from './sigv4.ts';
 
 /**
  * Returns a provider of AWS credentials: `credentials` if given, otherwise the SDK's chain (environment,
- * profile, container, instance), which caches and refreshes them. Without an SDK client it loads in a sixth
- * of the time and memory.
+ * profile, container, instance), which caches and refreshes them. Loading only the chain takes a sixth of the
+ * time and memory that an SDK client would.
  */
 export const awsCredentials = ({
   region,

@@ -55,7 +55,10 @@ export const openDirectoryStore = async (folder: string): Promise<Store> => {
   };
 };
 
-/** The file of a key under a directory store's URL, for readers in this machine that need a path (DuckDB). */
+/**
+ * Returns the file path of an object in a directory store, for local readers that need a path, such as
+ * DuckDB.
+ */
 export const directoryPath = (storeUrl: string, key: string): string => {
   if (!storeUrl.startsWith('file://')) throw new Error(`expected a directory store, found ${storeUrl}`);
   return join(storeUrl.slice('file://'.length), ...checkKey(key).split('/'));

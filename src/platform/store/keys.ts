@@ -2,7 +2,7 @@ import { BadKeyError } from './store.ts';
 
 const maxKeyBytes = 1024;
 const maxSegmentBytes = 255;
-/** Prefix of the directory store's unfinished writes; no object may hide under it. */
+/** File name prefix of the directory store's unfinished writes. Object keys may not use it. */
 export const temporaryPrefix = '.lastro-tmp-';
 
 /**

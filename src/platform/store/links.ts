@@ -25,8 +25,8 @@ export const checkExpiry = (seconds: number): number => {
 };
 
 /**
- * Signs links to objects that our own API serves (the directory store has no server of its own). The signature
- * covers key, expiry, file name and holder, so that none can be changed.
+ * Signs links to objects that Lastro's API serves (the directory store has no server of its own). The
+ * signature covers the object key, expiry, file name and recipient (`holder`), so that none can be changed.
  */
 export const linkSigner = ({ secret, clock, baseUrl }: LinkKeys & { readonly baseUrl: string }): SignUrl => {
   if (secret.length < 32)

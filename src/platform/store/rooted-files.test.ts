@@ -118,6 +118,6 @@ it('never reads outside the root while a parent folder is repeatedly swapped for
   try {
     renameSync(join(root, 'a.kept'), join(root, 'a'));
   } catch {
-    // The thread was stopped while the folder had its original name.
+    // Nothing to rename back: the swapping thread was stopped while the folder had its original name.
   }
 });

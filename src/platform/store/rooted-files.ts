@@ -64,7 +64,8 @@ const explain = (path: string, error: unknown): Error => {
 const rootedByFlag = (root: string): RootedFiles => ({
   openFile: (folder, name) => openSync(`${root}/${folder}${name}`, asFile | noFollowAny),
   inFolder: (folder, look) => {
-    // If a link is swapped in after this check, files listed through it still cannot be opened.
+    // If the folder is replaced by a symbolic link after this check, files listed through the link still
+    // cannot be opened.
     closeSync(openSync(`${root}/${folder}`, asFolder | noFollowAny));
     return look(`${root}/${folder}`);
   },

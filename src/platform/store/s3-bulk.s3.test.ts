@@ -103,7 +103,8 @@ it('retries throttling, server errors, resets and truncated responses, then repo
   });
   const hopeless = readAll(openBulk(endpoint), [{ key: 'always', size: 3 }]);
   const objects = Array.from({ length: 16 }, (_, n) => ({ key: `k${n}`, size: body.length }));
-  // An object may by chance fail all six attempts, so repeat for the rest, as the next run would.
+  // An object may by chance fail all six attempts, so read the failed objects again, as a real caller would
+  // later.
   const found = new Map<string, string>();
   for (let turn = 0; turn < 10 && found.size < objects.length; turn++) {
     const left = objects.filter(({ key }) => !found.has(key));

@@ -65,7 +65,10 @@ export type S3BulkDeps = {
  * length if it has none. A truncated response is detected by its length.
  */
 export const openS3Bulk = (deps: S3BulkDeps): S3Bulk => {
-  /** `queue` holds the reads that still have objects to start, and `open` all unfinished reads. */
+  /**
+   * `queue` holds the bulk reads that still have objects to request, and `open` holds all unfinished bulk
+   * reads.
+   */
   const queue: OpenRead[] = [];
   const open = new Set<OpenRead>();
   const idle: (() => void)[] = [];
@@ -149,7 +152,7 @@ type Lane = S3BulkDeps & {
   readonly sign: ReturnType<typeof getSigner>;
   readonly scratch: ReturnType<typeof openScratch>;
   readonly take: () => Task | undefined;
-  /** Delivers a task's result, unless its read has already ended. */
+  /** Delivers the result for one object, unless the bulk read that it belongs to has already ended. */
   readonly settle: (task: Task, deliver: () => void) => void;
   /** Parks the connection when there is no work. Calling `wake` resumes it. */
   readonly rest: (wake: () => void) => void;

@@ -51,7 +51,10 @@ export type S3Get = {
   readonly close: () => Promise<void>;
 };
 
-/** GETs of S3 without the SDK. Throttling, server errors and broken connections are retried with growing, jittered waits. */
+/**
+ * Sends S3 GET requests without the AWS SDK. Throttling, server errors and broken connections are retried
+ * with exponential back-off and jitter.
+ */
 export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): S3Get => {
   const pool = new Pool(location.origin, {
     // Bulk reads of thousands of objects use s3-bulk.ts instead of this pool.

@@ -27,7 +27,8 @@ export const s3Location = (
   const [, bucket = '', path = ''] = match;
   const folder = path.replace(/\/+$/, '');
   const prefix = folder === '' ? '' : `${checkKey(folder)}/`;
-  // A certificate for *.s3.… does not cover a bucket's name with dots.
+  // A bucket name with dots needs path-style addressing, since S3's wildcard TLS certificate would not cover
+  // its host name.
   const byPath = endpoint !== undefined || bucket.includes('.');
   const host = `s3.${region}.amazonaws.com`;
   const { origin, pathname } = new URL(endpoint ?? `https://${byPath ? host : `${bucket}.${host}`}`);

@@ -6,7 +6,10 @@ export type StoredObject = {
   readonly key: string;
   readonly size: number;
   readonly lastModified: Date;
-  /** Opaque: equal for equal content in one store, where the store has one. */
+  /**
+   * An opaque content tag, if the store provides it. Within one store, objects with equal content have equal
+   * tags.
+   */
   readonly etag?: string;
 };
 
@@ -23,7 +26,7 @@ export type GetOptions = {
 
 /** The content of an object (or of the range asked for). Read it exactly once: all at once, or as a stream. */
 export type ObjectBody = {
-  /** Bytes of this body; for a range, the range's own length. */
+  /** The size of this body in bytes. For a range request, it is the length of the range. */
   readonly size: number;
   bytes(): Promise<Buffer>;
   stream(): Readable;
@@ -60,8 +63,8 @@ export type SignOptions = {
   /** Name that the browser saves the object under. */
   readonly filename?: string;
   /**
-   * The link's recipient (`holderOf`). The directory store rejects the link after a withdrawal of their
-   * rights; S3 cannot.
+   * The link's recipient (`holderOf`). The directory store rejects the link once any of the recipient's
+   * access rights is revoked; S3 cannot do that.
    */
   readonly holder?: string;
 };

@@ -12,14 +12,14 @@ import type { QuorumInput, QuorumOutput } from '../contract.ts';
 /** The `typ` header of the JWS, which distinguishes a certificate from an audit seal. */
 export const certificateType = 'vnd.lastro.quorum-certificate+jws';
 
-/** The hash of a partner's response, as it was stored before it was used. */
+/** The hash of a partner service's response, which was stored before the quorum decision used it. */
 export type EvidenceHash = { source: string; hash: string };
 
 /** What a certificate states. `docs/desk/quorum-certificate.md` explains each member. */
 export type Certificate = {
   certificateVersion: 1;
   orderKey: string;
-  /** Opaque id of the party for which the people sign. */
+  /** Opaque id of the party to the order on whose behalf the signers act. */
   party: string;
   /** The instant for which the decision was made: the input's `at`. */
   decidedAt: string;
@@ -34,7 +34,7 @@ export type Certificate = {
 export type CertificateFacts = {
   orderKey: string;
   party: string;
-  /** The input as it was decided, as canonical JSON, and its decision. */
+  /** The exact input of the quorum decision, as canonical JSON. `output` is the resulting decision. */
   input: string;
   output: QuorumOutput;
   evidence: readonly EvidenceHash[];
@@ -43,7 +43,7 @@ export type CertificateFacts = {
 /** Thrown if a certificate would contain a CPF or CNPJ. Nothing was signed. */
 export class PersonalDataError extends Error {
   constructor(pointer: string, kind: 'CPF' | 'CNPJ') {
-    // The text itself is left out: this message goes to logs.
+    // The suspected CPF or CNPJ is left out, since this error message goes to logs.
     super(
       `expected opaque ids in a quorum certificate, found a value that looks like a ${kind} at ${pointer}; nothing was signed`,
     );
@@ -87,9 +87,10 @@ export const certificateOf = ({
 };
 
 /**
- * Signs the certificate of a decision (comprovante de quórum): a compact JWS over its RFC 8785 form. The same
- * facts and keys give the same text, so a job that runs twice certifies once.
- * @throws PersonalDataError when an id is a CPF or a CNPJ, Error when the output is not a decision of the input.
+ * Signs the certificate of a quorum decision (comprovante de quórum): a compact JWS over its canonical JSON
+ * (RFC 8785). The same facts and keys give the same JWS, so a job that runs twice produces the same
+ * certificate.
+ * @throws PersonalDataError if an id is a CPF or a CNPJ; Error if the output is not a decision of the input.
  */
 export const signCertificate = async (
   { keys }: { keys: SigningKeys },

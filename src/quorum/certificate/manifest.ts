@@ -16,27 +16,33 @@ const manifestSchema = z.object({
   manifestVersion: z.literal(1),
   orderKey: z.string(),
   issuedAt: z.string(),
-  /** The order's verdict. It is `no_quorum` also if a company has a quorum but the order's named signers do not. */
+  /**
+   * The order's verdict. Even if a company has a quorum, this is `no_quorum` if the signers named in the
+   * order do not form one.
+   */
   verdict: z.string().nullable(),
-  /** The signing state when the PDF was issued. */
+  /** The state of the order's signature collection when the PDF was issued. */
   signingState: z.string().nullable(),
   /** The hash of the X.509 certificate that signs the PDF. */
   signer: z.string(),
-  /** Names of each party's certificate and input attachments. */
+  /**
+   * For each party, the file names of two attachments: its quorum certificate and the input that was decided.
+   */
   parties: z.array(z.object({ certificate: z.string(), input: z.string() })).min(1),
   reviews: z.array(z.string()),
 });
 
 /**
- * Links a PDF to the published keys. They sign the manifest, the manifest names the certificate that signs the PDF, and
- * that signature covers every byte. So the public keys alone authenticate the pages as well as the attachments.
+ * Links a PDF to Lastro's published signing keys. Such a key signs the manifest, the manifest names the X.509
+ * certificate that signs the PDF, and the PDF's signature covers every byte. So the public keys alone
+ * authenticate the pages as well as the attachments.
  */
 export type Manifest = z.output<typeof manifestSchema>;
 
 export const signManifest = (keys: SigningKeys, manifest: Manifest): Promise<string> =>
   signJws({ keys, type: manifestType }, canonicalJson(manifest));
 
-/** The manifest in a JWS, or why it is not authentic. */
+/** Verifies a JWS and returns the manifest in it, or the reason why it is not authentic. */
 export const verifyManifest = async (
   jwks: PublicJwks,
   jws: string,

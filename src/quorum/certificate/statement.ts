@@ -18,11 +18,13 @@ export const statementManifestSchema = z.object({
   issuedAt: z.string(),
   /** In a PDF: the hash of the X.509 certificate that signs it, as in an order's manifest. */
   signer: z.string().optional(),
-  /** In a workbook: the hash of every byte before the archive's comment. */
+  /**
+   * In an XLSX workbook: the hash of every byte before the zip archive's comment, which stores this manifest.
+   */
   content: z.string().optional(),
 });
 
-/** Links a statement of powers to the published keys. */
+/** Links a statement of signing powers (PDF or XLSX) to Lastro's published signing keys. */
 export type StatementManifest = z.output<typeof statementManifestSchema>;
 
 export const signStatement = (keys: SigningKeys, manifest: StatementManifest): Promise<string> =>

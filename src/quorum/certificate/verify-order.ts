@@ -10,7 +10,10 @@ import { type Verification, verify } from './verify.ts';
 
 export type Refusal = { status: 'not_authentic'; code: string; message: string };
 
-/** A PDF without a manifest, as release 0.2 issued them. Anyone could have put other pages around its certificate. */
+/**
+ * The result for a PDF without a manifest, as release 0.2 issued them. Its pages cannot be checked: anyone
+ * could have attached the same quorum certificate to other pages.
+ */
 type PagesNotChecked = {
   status: 'pages_not_checked';
   code: 'no_manifest';
@@ -26,7 +29,10 @@ export type OrderVerification =
       status: Verification['status'];
       orderKey: string;
       parties: Verification[];
-      /** Only for a PDF: what its manifest states, who signed it, and how many reviews its certificates bind. */
+      /**
+       * Only for a PDF: what its manifest states, who signed the PDF, and how many reviews its quorum
+       * certificates cite by hash.
+       */
       document?: Pick<Manifest, 'issuedAt' | 'verdict' | 'signingState'> & {
         signedBy: string;
         reviews: number;
@@ -39,7 +45,7 @@ export const refusal = (code: string, message: string): Refusal => ({
   message,
 });
 
-/** Checks each party's certificate against its input, by deciding it again. */
+/** Checks each party's quorum certificate by repeating the decision on that party's input. */
 export const verifyParties = async (
   jwks: PublicJwks,
   orderKey: string,
@@ -79,8 +85,9 @@ const verifyWithoutManifest = async (jwks: PublicJwks, pdf: Buffer): Promise<Ord
 };
 
 /**
- * Checks an order's PDF offline: that no byte has changed since the holder of one of the keys issued it, that each
- * party's attached input gives the certified decision, and that the attached reviews are the certified ones.
+ * Checks an order's PDF offline: that no byte has changed since it was issued with one of the keys in `jwks`,
+ * that each party's attached input gives the certified decision, and that the attached reviews match the
+ * hashes in the certificates.
  */
 export const verifyDocument = async (jwks: PublicJwks, file: Buffer): Promise<OrderVerification> => {
   const signature = await checkIssuedPdf(file);

@@ -55,6 +55,9 @@ const verifyWorkbook = async (jwks: PublicJwks, workbook: Buffer): Promise<State
   return isIntact ? result : refusal('bad_signature', 'the workbook was changed after it was signed');
 };
 
-/** Checks offline that no byte of a statement's PDF or XLSX has changed since the holder of one of the keys issued it. */
+/**
+ * Checks offline that no byte of a statement's PDF or XLSX has changed since it was issued with one of the
+ * trusted keys.
+ */
 export const verifyStatement = (jwks: PublicJwks, file: Buffer): Promise<StatementVerification> =>
   isZip(file) ? verifyWorkbook(jwks, file) : verifyPdf(jwks, file);

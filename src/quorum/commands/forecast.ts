@@ -75,7 +75,8 @@ type Found = { case: string } & (
 );
 
 /**
- * Notifies an area of the losses. The database modules are imported lazily, since only `--area` needs them.
+ * Notifies a bank department (area) of the companies that lose quorum. The database modules are imported
+ * lazily, since only `--area` needs them.
  */
 const announce = async (context: CliContext, area: string, found: readonly Found[]): Promise<void> => {
   const [{ openCommandOutbox }, { configuredServiceNow }, { announceLosses }] = await Promise.all([

@@ -24,7 +24,7 @@ export const addKeysCommand = (quorum: Command, context: CliContext): void => {
     .action(async ({ json }: { json?: boolean }) => {
       const config = context.config();
       const file = signingKeysFile(config);
-      // Only the database knows whether a missing file was lost or has never been generated.
+      // Only the database knows whether a missing key file was lost or has never been generated.
       const mayBeLost =
         file.createIfAbsent && !existsSync(file.path) && existsSync(join(config.LASTRO_HOME, 'postgres'));
       const jwks = publicJwks(

@@ -56,7 +56,7 @@ Examples:
   lastro quorum new isoladamente-ate-o-limite --set administradores=ana,bia --set limite=5000000
   lastro quorum new presidente-com-outro-diretor --json > rules.json`;
 
-/** Maximum number of combinations shown for one kind of act. */
+/** Maximum number of signer combinations shown for one power and amount range. */
 const MAX_SHOWN = 10;
 
 const textOf = ({ power, range, total, coalitions, facts }: Signers): string => {

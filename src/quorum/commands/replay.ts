@@ -81,7 +81,10 @@ const lineOf = (result: ReplayResult): string => {
 
 const LABELS = { gained: 'GAINED', lost: 'LOST', other: 'CHANGED', combinations: 'PEOPLE', same: 'same' };
 
-/** Maximum number of combinations named in a line. The JSON output has all that were compared. */
+/**
+ * Maximum number of signer combinations printed in one line of text. The JSON output has all that were
+ * compared.
+ */
 const MAX_SHOWN = 5;
 
 const peopleOf = ({ combinations }: Extract<ReplayResult, { effect: string }>): string => {

@@ -17,7 +17,10 @@ export const openSource = ({ stdin }: Pick<CliContext, 'stdin'>, file: string | 
 export const nameOf = (file: string | undefined): string =>
   file === undefined || file === '-' ? 'standard input' : file;
 
-/** Rethrows an error. @throws ExpectedError if a file cannot be read; other errors unchanged. */
+/**
+ * Rethrows an error from reading a file. @throws ExpectedError for a file system error; any other error
+ * unchanged.
+ */
 export const refuseUnreadable = (error: unknown, file: string | undefined): never => {
   if (error instanceof ExpectedError || !(error instanceof Error && 'code' in error)) throw error;
   throw new ExpectedError(

@@ -51,7 +51,10 @@ const verify = async (stdin: Content, ...args: string[]): Promise<{ exit: number
   }
 };
 
-/** A file, and the `status` that it must get or, if it is not authentic, the `code`. */
+/**
+ * A test case: a file to verify, and the expected `status` or, if the file is not authentic, the expected
+ * error `code`.
+ */
 type Row = [file: string, outcome: string, make: () => Content | Promise<Content>];
 
 const headlines: Record<string, string> = {
@@ -96,7 +99,7 @@ const withOtherVerdict = await signed({ ...stated, output: { ...output, verdict:
 
 const at = new Date(Date.now() + 86_400_000);
 
-/** A PDF with these attachments, and a place for its signature. */
+/** Builds an unsigned PDF with these attachments and a signature placeholder. */
 const unsignedPdf = (files: Record<string, string | undefined>): Promise<Buffer> => {
   const document = new PDFDocument();
   for (const [name, text] of Object.entries(files))
@@ -229,7 +232,7 @@ describe('a statement of powers', () => {
   };
   const pdf = (more: object) => async (): Promise<Buffer> =>
     pdfWith({ [statementFile]: await signStatement(keys, { ...statement, ...more }) });
-  // The verifier reads only the archive's first marker and its 22-byte end record.
+  // A stub zip archive suffices: the verifier reads only its leading magic number and its 22-byte end record.
   const archive = Buffer.concat([
     Buffer.from('PK\x03\x04cells'),
     Buffer.from('PK\x05\x06'),

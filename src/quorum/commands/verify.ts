@@ -23,7 +23,10 @@ import { nameOf, openSource, readInput, readSource, refuseUnreadable } from './s
 
 type Options = { input?: string; jwks?: string; json?: boolean };
 
-/** A certificate whose signature is good. Without its input, the decision was not repeated. */
+/**
+ * The result for a certificate with a valid signature, when no input was given and so the decision was not
+ * repeated.
+ */
 type SignatureOnly = { status: 'authentic'; kid: string; certificate: Certificate };
 
 type Result = StatementVerification | Verification | SignatureOnly | OrderVerification;
@@ -130,8 +133,8 @@ const verifyFile = async (context: CliContext, file: string, options: Options): 
 };
 
 /**
- * Loads the keys to trust. Missing installation keys are never created, since new keys cannot have signed
- * anything.
+ * Loads the public keys to trust. If the installation's key file is missing, it is not created, since new
+ * keys cannot have signed anything.
  */
 const trustedKeys = async (context: CliContext, file: string | undefined): Promise<PublicJwks> => {
   if (file !== undefined) return parsePublicJwks(await readSource(context, file), file);

@@ -8,8 +8,9 @@ import { findAddition, findInAlternative, findSatisfying } from './interchangeab
  * Returns the minimum number of people in `counts` whose absence leaves no coalition, which is one more than
  * the tolerated absences. If the step budget runs out, `proven` is false and `fewest` is a lower bound.
  *
- * Uses iterative deepening from a lower bound. To break all coalitions equivalent to a found one, some class
- * must lose enough people to fall below that coalition's count; removing fewer would change nothing.
+ * Uses iterative deepening from a lower bound. To break a coalition and all its equivalents, some class of
+ * interchangeable people must be left with fewer members than the coalition takes from it; removing fewer
+ * would change nothing.
  */
 export const fewestAbsences = (
   classes: Classes,
@@ -30,8 +31,8 @@ export const fewestAbsences = (
 };
 
 /**
- * Whether the absence of `maxAbsent` people can break every coalition, without any class going below its
- * floor.
+ * Whether the absence of `maxAbsent` people can break every coalition, while each class of interchangeable
+ * people keeps at least its count in `floor`.
  */
 const canBreak = (
   classes: Classes,
@@ -63,16 +64,16 @@ const canBreak = (
 };
 
 /**
- * Extra steps beyond the budget that the lower bound may use. The bound is exact for most rules and more
- * valuable than the search that follows, but without a limit it would take minutes for hundreds of rules over
- * hundreds of groups.
+ * Search steps beyond the budget that may be spent on computing the lower bound on absences. That bound is
+ * exact for most rules and more valuable than the search that follows, but without a limit it would take
+ * minutes for hundreds of rules over hundreds of groups.
  */
 const OVERDRAFT = 200_000_000;
 
 /**
- * Returns a lower bound on the absences that break every alternative. Alternatives with no people in common
- * need separate absences, so their bounds add up. For an alternative without pairs, the slack of its tightest
- * requirements gives the exact number.
+ * Returns a lower bound on the number of absences that break every alternative. Alternatives with no people
+ * in common need separate absences, so their bounds add up. For an alternative without `notTogether` pairs,
+ * the exact number follows from the requirements with the fewest spare people.
  */
 const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: number; isExact: boolean } => {
   const bounds: { fewest: number; alternative: ClassAlternative }[] = [];
@@ -91,8 +92,8 @@ const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: n
     );
     steps.left -= people.length;
     const isApart = people.every((one) => touched[one] !== 1);
-    // The bound is exact if no person serves two alternatives, and each is broken through its tightest
-    // requirements or by one mandatory person.
+    // The bound is exact if no person is in two alternatives, and each alternative has either a mandatory
+    // person or no `notTogether` pairs.
     if (!isApart || (alternative.conflicts && alternative.mandatory.length === 0)) isExact = false;
     if (!isApart) continue;
     for (const one of people) touched[one] = 1;

@@ -140,7 +140,10 @@ const repairsFor = (
   return repairsOf(ids[rank] ?? '', facts?.reasons ?? []);
 };
 
-/** Determines the verdict by the contract's steps, in order, and lists every reason whose condition holds. */
+/**
+ * Determines the verdict by the ordered steps in `docs/reference/quorum-contract.md`, and lists every reason
+ * whose condition holds.
+ */
 const concludeVerdict = (
   prepared: Prepared,
   rules: RuleFacts,
@@ -163,7 +166,7 @@ const concludeVerdict = (
   return { verdict, reasons };
 };
 
-/** Why eligible people do not satisfy an alternative. */
+/** Returns the reasons why the eligible people satisfy no alternative. */
 const openReasons = (
   rules: RuleFacts,
   findings: Pick<Findings, 'byEligible' | 'byEligibleAndUncertain'>,

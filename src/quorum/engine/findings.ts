@@ -12,7 +12,9 @@ export type Problem = {
   readonly uncertain: readonly number[];
   readonly alternatives: readonly Alternative[];
   readonly signed: readonly number[] | undefined;
-  /** Number of repairs that make each person eligible, by rank; 0 for an eligible person. */
+  /**
+   * For each person, by rank, the number of fixes (repairs) needed to become eligible; 0 if already eligible.
+   */
   readonly repairs: readonly number[];
   /** Maximum number of coalitions to list. */
   readonly limit: number;
@@ -52,5 +54,8 @@ export const PROVABLE: readonly InexactField[] = [
   'nearest',
 ];
 
-/** The maximum number of completions, and of sets of repairs, that a decision lists. */
+/**
+ * The maximum number of entries in two lists of a decision: the ways to complete the signatures, and the sets
+ * of fixes (repairs) that would create a quorum.
+ */
 export const MAX_OPTIONS = 5;

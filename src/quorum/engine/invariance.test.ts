@@ -138,7 +138,7 @@ describe('a decision', () => {
   });
 });
 
-/** Returns the input with all repairs that the decision lists for these people applied. */
+/** Returns the input after applying every fix (repair) that the decision lists for these people. */
 const repairedInput = (input: QuorumInput, people: readonly string[]): QuorumInput => {
   const reasons = new Map(decide(input).people.map((person) => [person.id, person.reasons]));
   return {

@@ -40,8 +40,8 @@ export const assessPerson = (
 };
 
 /**
- * Returns the repairs that would make a person eligible: one per reason, in the same order. A reservation
- * that matches but does not block, such as a high enough limit, needs no repair.
+ * Returns the fixes (repairs) that would make a person eligible: one per reason, in the same order. A
+ * restriction that matches the act but does not block it, such as a high enough limit, needs no fix.
  */
 export const repairsOf = (person: string, reasons: readonly PersonReason[]): Repair[] =>
   reasons.map((reason): Repair => {
@@ -71,7 +71,10 @@ const assessOperator = (
   return operator.active && operator.accountAccess ? status : 'blocked';
 };
 
-/** Whether a reservation matches the act and either blocks it or cannot be understood. */
+/**
+ * Whether a restriction on a person (reservation) matches the act and either blocks it or cannot be
+ * interpreted.
+ */
 const isInForce = (
   reservation: Reservation,
   act: QuorumInput['act'],

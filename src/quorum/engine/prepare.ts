@@ -31,8 +31,8 @@ export const prepare = (input: QuorumInput) => {
     ...assessPerson(input, person, isWithin),
   }));
   /**
-   * The members of each group at the instant. A person's memberships never overlap, so there are no
-   * duplicates.
+   * The members of each group at the time of the decision (`at`). A person's memberships never overlap, so
+   * there are no duplicates.
    */
   const members = new Map(
     input.groups.map((group): [string, number[]] => [
@@ -50,7 +50,7 @@ export const prepare = (input: QuorumInput) => {
     /** Each person's rank, status and reasons, in input order. */
     people,
     members,
-    /** The rules that are valid at the instant. */
+    /** The rules that are valid at the time of the decision (`at`). */
     rules,
     /** The requester's rank; `NOBODY` if there is none or the requester is not among the people. */
     requester: input.requester === undefined ? NOBODY : (rankById.get(input.requester) ?? NOBODY),

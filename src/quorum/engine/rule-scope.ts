@@ -9,13 +9,13 @@ export const isInside = ({ from, to }: Validity, at: string): boolean =>
   (from == null || compareTexts(from, at) <= 0) && (to == null || compareTexts(at, to) < 0);
 
 /**
- * Whether a rule's or reservation's list matches a value of the act. An absent or empty list matches
- * anything; a missing value matches no other list.
+ * Whether a list of powers, channels or products includes the act's value. An absent or empty list matches
+ * anything; an act without that value matches only such a list.
  */
 export const covers = (list: readonly string[] | undefined, value: string | undefined): boolean =>
   list === undefined || list.length === 0 || (value !== undefined && list.includes(value));
 
-/** Whether a reservation's powers, channels and products match an act. */
+/** Whether the powers, channels and products of a signer's restriction (reservation) match an act. */
 export const isForAct = (
   scope: Pick<Reservation, 'powers' | 'channels' | 'products'>,
   act: QuorumInput['act'],
@@ -24,7 +24,10 @@ export const isForAct = (
   covers(scope.channels, act.channel) &&
   covers(scope.products, act.product);
 
-/** Whether an amount is inside a rule's band; an act without value only matches a rule without a band. */
+/**
+ * Whether an amount is inside a rule's amount range (band). An act without an amount matches only a rule
+ * without a band.
+ */
 export const bandHolds = (band: Rule['band'], amountCents: number | null): boolean => {
   if (band === undefined) return true;
   if (amountCents === null) return false;
@@ -47,8 +50,9 @@ export const isAbout = (rule: Rule, act: QuorumInput['act']): boolean =>
   bandHolds(rule.band, amountOf(act));
 
 /**
- * Whether a rule applies to an act (meaning 3 of the contract). Explanations and lint findings use it to name
- * rules. The version 1 engine has its own compiled form, and a test checks that the two agree.
+ * Whether a rule applies to an act (see "3. Rules" in `docs/reference/quorum-contract.md`). Explanations and
+ * lint findings use this to name rules. The version 1 engine has its own implementation, and a test checks
+ * that the two agree.
  */
 export const ruleApplies = (rule: Rule, { act, at }: Pick<QuorumInput, 'act' | 'at'>): boolean =>
   isAbout(rule, act) && isInside(rule, at);

@@ -3,8 +3,8 @@ import { NOBODY, type Prepared } from './prepare.ts';
 import { bandHolds, covers } from './rule-scope.ts';
 
 /**
- * An alternative of an applicable, complete, permitting rule, with its minimums resolved to numbers and its
- * people to ranks.
+ * An alternative of a permitting rule that applies to the act and was fully interpreted, with its minimums
+ * resolved to numbers and its people to ranks (positions in id order).
  */
 export type Alternative = {
   readonly rule: Rule;
@@ -16,7 +16,10 @@ export type Alternative = {
   readonly notTogether: ArrayLike<number>;
   /** The requester's rank if the alternative excludes them; otherwise `NOBODY`. */
   readonly excluded: number;
-  /** False when a group is empty or smaller than its minimum: nobody can satisfy it, whoever is eligible. */
+  /**
+   * False if a required group is empty or smaller than its minimum, so that the alternative cannot be
+   * satisfied, whoever is eligible.
+   */
   readonly possible: boolean;
 };
 
@@ -30,13 +33,13 @@ export type Requirement = {
 };
 
 export type RuleFacts = {
-  /** Whether a complete forbidding rule applies. */
+  /** Whether a fully interpreted forbidding rule (`coverage: "complete"`) applies. */
   readonly forbidden: boolean;
-  /** Whether a forbidding rule with unknown coverage applies. */
+  /** Whether an uninterpreted forbidding rule (`coverage: "unknown"`) applies. */
   readonly unreadRestriction: boolean;
-  /** Whether a permitting rule with unknown coverage applies. */
+  /** Whether an uninterpreted permitting rule (`coverage: "unknown"`) applies. */
   readonly unreadRule: boolean;
-  /** Whether no permitting rule applies, of any coverage. */
+  /** Whether no permitting rule applies, interpreted or not. */
   readonly noRule: boolean;
   readonly alternatives: readonly Alternative[];
 };

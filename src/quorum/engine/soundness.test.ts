@@ -8,8 +8,8 @@ import type { Finding, LintSubject } from '../lint/finding.ts';
 import { lintRules } from '../lint/lint.ts';
 import { decide } from './engine.ts';
 
-// Generates small parties that use every construct, to test the guarantees of explain and lint on arbitrary
-// inputs.
+// Generates the rules, groups and people of small companies, using every feature of the input format, to test
+// the guarantees of explain and lint on arbitrary inputs.
 
 const at = '2026-06-15T12:00:00Z';
 const people = ['p1', 'p2', 'p3', 'p4', 'p5'];

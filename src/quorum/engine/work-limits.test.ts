@@ -57,7 +57,8 @@ describe('thousands of coalitions', () => {
     ['6 of 12, stated five times', new Array(5).fill([6, 0, 12]), 924, 6],
     ['7 of 14', [[7, 0, 14]], 3_432, 7],
     ['4 of 17', [[4, 0, 17]], 2_380, 13],
-    // The 210 sets of the ten shared people count once. At most six people include no coalition.
+    // The 210 coalitions among the ten people in both groups count only once. The largest set without a
+    // coalition has six people.
     [
       '4 of either of two overlapping groups of 17',
       [
@@ -113,7 +114,8 @@ describe('a search that runs out of steps', () => {
         coalitions: steps(),
         ways: steps(),
         indispensable: steps(),
-        // The lower bound on absences may overdraw its budget by 200 million steps.
+        // A budget of -200 million also uses up the extra steps allowed for computing the lower bound on
+        // absences.
         absences: random.pick([steps(), -200_000_000]),
       });
       const exact = decideUnhashed(input);

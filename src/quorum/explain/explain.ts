@@ -71,12 +71,15 @@ const entryOf = (names: unknown, id: string): string => {
 /** Turns an id into words: `conselho_fiscal` becomes "Conselho fiscal". */
 const asWords = (id: string): string => sentence(printable(id).replace(/(?<=\p{L})[_-](?=\p{L}{2})/gu, ' '));
 
-/** The facts with names in place of ids. `context.groupNames` of the input names the groups. */
+/**
+ * Prepares a decision for presentation, with display names in place of ids. Group names come from the input's
+ * `context.groupNames`.
+ */
 const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): Scene => {
   const { input } = facts;
   const say = language === 'pt-BR' ? presentationPtBr : presentationEnglish;
-  // An order's ids mean nothing to a reader and are hidden. In a manually written case, the ids are the
-  // author's labels and are shown.
+  // In an order, person ids mean nothing to a reader, so they are hidden. In a manually written case, the ids
+  // are the author's labels and are shown.
   const unnamed = (id: string): string => {
     if (!party) return printable(id);
     return input.people.some((one) => one.id === id && one.company) ? say.unnamedCompany : say.unnamed;
@@ -97,7 +100,10 @@ const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): S
 export const present = (input: QuorumInput, output: QuorumOutput, options: ExplainOptions): Presentation =>
   presentScene(namedScene(factsOf(input, output, options), options));
 
-/** The text of `explain` and the presentation that it renders, with impediments and remedies as separate fields. */
+/**
+ * Returns the text of `explain` and the structured presentation behind it, with impediments and remedies as
+ * separate fields.
+ */
 export const explainInParts = (
   input: QuorumInput,
   output: QuorumOutput,
@@ -145,8 +151,8 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
 };
 
 /**
- * Returns the version 2 decision of a case. If there is a quorum, its search is skipped: it would add
- * nothing, and can take a hundred times as long as the decision.
+ * Returns the version 2 decision of a case. If version 1 found a quorum, the version 2 search is skipped: it
+ * would add nothing, and can take a hundred times as long as the version 1 decision.
  */
 const inVersion2 = (input: QuorumInput, output: QuorumOutput): Facts['full'] => {
   if (input.version === 2) return output;
@@ -213,8 +219,8 @@ const reasonLines = (facts: Facts): string[] => {
 };
 
 /**
- * Classifies why people are uncertain: an unread reservation text, a registry that did not respond (a
- * technical failure), or both.
+ * Classifies why people are uncertain: a free-text restriction that was not interpreted, an operator registry
+ * that did not respond (a technical failure), or both.
  */
 const doubtOf = ({ people }: QuorumOutput): 'unread' | 'unanswered' | 'both' => {
   const codes = new Set(

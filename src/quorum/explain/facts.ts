@@ -8,7 +8,10 @@ export type Section = { title?: string; lines: string[] };
 export type Facts = {
   input: QuorumInput;
   output: QuorumOutput;
-  /** The version 2 decision: the output itself, or that of the case converted to version 2. */
+  /**
+   * The decision under contract version 2: `output` itself or, for a version 1 case, the decision of that
+   * case converted to version 2.
+   */
   full: Omit<QuorumOutput, 'inputHash'>;
   words: Wording;
   person: (id: string) => string;
@@ -54,7 +57,10 @@ const membershipOf = ({ input }: Facts, group: string, person: string) => {
   return own.find((member) => isInside(member, input.at)) ?? ended[0];
 };
 
-/** Says that a person's powers were revoked, if `context.revocations` lists this past end for them. */
+/**
+ * Returns the text saying that a person's powers were revoked, if the date `end` has passed and
+ * `context.revocations` lists it for that person.
+ */
 export const revocationText = (
   { input, words }: Facts,
   person: string,
@@ -68,7 +74,7 @@ export const revocationText = (
   return isRevoked ? words.revoked(words.instant(end)) : undefined;
 };
 
-/** The same for a membership that has ended. */
+/** Like `revocationText`, for the end date of a person's membership in a group. */
 export const revokedText = (facts: Facts, group: string, person: string): string | undefined => {
   const member = membershipOf(facts, group, person);
   return revocationText(facts, person, (member?.extension ?? member)?.to);
@@ -105,7 +111,10 @@ export const liftingFacts = (facts: Facts): string[] =>
 export const missingFacts = (facts: Facts): string[] =>
   openFacts(facts, [...facts.full.nearest.flatMap((way) => way.facts ?? []), ...liftingFacts(facts)]);
 
-/** Whether a rule or a source prevents a quorum, whoever signs (steps 1 and 2 of the verdict). */
+/**
+ * Whether a forbidding rule or an unavailable data source prevents a quorum, whoever signs (steps 1 and 2 of
+ * the verdict in `docs/reference/quorum-contract.md`).
+ */
 export const isImpeded = (facts: Facts): boolean =>
   facts.output.reasons.some(
     (reason) =>
@@ -113,7 +122,10 @@ export const isImpeded = (facts: Facts): boolean =>
       (reason === 'facts_missing' && liftingFacts(facts).length > 0),
   );
 
-/** Returns the reservation that a reason or repair refers to, of a person or of one membership. */
+/**
+ * Returns the restriction (reservation), on a person or on one membership, that a reason or repair refers to
+ * by index.
+ */
 export const reservationOf = (
   facts: Facts,
   owner: { person: string; group?: string },

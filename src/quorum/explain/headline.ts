@@ -84,7 +84,10 @@ const obstacle = (scene: Scene, { people }: Parts): string => {
   return nearest.causes.includes('overlap') ? say.overlap : say.notEnough;
 };
 
-/** The refusals on record (`context.approvals`) that leave the act forbidden, or an otherwise complete alternative unmet. */
+/**
+ * Returns the approvals recorded as refused (`context.approvals`) that keep the act forbidden, or that fail
+ * an alternative which has enough signers.
+ */
 const decisiveRefusals = (scene: Scene): string[] => {
   const { input, output } = scene;
   const recorded = Array.isArray(input.context?.approvals) ? input.context.approvals : [];

@@ -18,7 +18,8 @@ const coSigners = ({ input, rules }: Scene, holder: string) => {
   return {
     spouse,
     assistants: mandatory('assisted-signature', rules).filter((id) => !spouse.includes(id)),
-    // A minor's assistance ends on the 18th birthday; curatorship has no end date.
+    // A minor needs an assisting signer until the 18th birthday, so the rule has an end date; under
+    // curatorship it has none.
     ground: assisted && (assisted.to == null ? ('curator' as const) : ('minor' as const)),
   };
 };

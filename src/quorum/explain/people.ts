@@ -89,7 +89,10 @@ const impairedMemberships = (facts: Facts): Membership[] => {
   return (facts.full.memberships ?? []).filter(({ group }) => groups.has(group));
 };
 
-/** Words a term that did not simply expire: it was revoked, or it resumes on a known date and is a leave of absence. */
+/**
+ * Describes a term of office that did not simply expire: it was revoked, or it resumes on a known date (a
+ * leave of absence).
+ */
 const absenceText = (
   facts: Facts,
   { group, person }: Pick<Membership, 'group' | 'person'>,
@@ -113,8 +116,9 @@ const membershipLines = (facts: Facts): string[] =>
   ]);
 
 /**
- * Says how a person lost their powers, if all their terms are over and one was revoked or took its rule with it. No
- * applicable rule names such a person's group, so the decision itself gives no reason.
+ * Says how a person lost their powers, if all their terms are over and the last one was revoked or ended
+ * together with the rule that required their group. No applicable rule names such a person's group, so the
+ * decision itself gives no reason.
  */
 export const lostPowers = (facts: Facts, rows: RowWording, person: string): string[] => {
   const { input } = facts;
@@ -139,7 +143,7 @@ export const lostPowers = (facts: Facts, rows: RowWording, person: string): stri
 /** A person's groups and impediments, with one sentence per impediment. */
 export type ExplainedPerson = { groups: string[]; impediments: string[] };
 
-/** Returns the explanation's facts by person id, for display in table rows. */
+/** Returns each person's groups and impediments, by person id, for display in table rows. */
 export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, ExplainedPerson> => {
   const { words, input } = facts;
   const reservation = (owner: { person: string; group?: string }, index: number): string => {

@@ -9,7 +9,10 @@ const either = (items: readonly string[]): string => disjunction.format(items);
 const signs = (names: readonly string[]): string =>
   `${all(names)} ${names.length > 1 ? 'assinam' : 'assina'}`;
 
-/** Gender is not on record, so the participle is used only for clearly feminine first names. */
+/**
+ * Gender is not on record, so the feminine "assistida por" is used only for clearly feminine first names;
+ * others get a neutral phrase.
+ */
 const assistedBy = (name: string): string =>
   /^(?!(?:luc|juc|nicol|joshu|mustaf|ubirajar|zec)a\b)\p{L}+a(?:\s|$)/iu.test(name)
     ? 'assistida por'

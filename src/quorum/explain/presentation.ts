@@ -29,8 +29,8 @@ const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] 
 };
 
 /**
- * Returns only the remedies that suffice on their own, so none while a source is unavailable or a restriction
- * is unread.
+ * Returns only the remedies that would give a quorum on their own. There are none while a data source is
+ * unavailable or a forbidding rule is uninterpreted.
  */
 const sufficientRemedies = (scene: Scene): Remedy[] => {
   const { output, verdict, party, rows } = scene;

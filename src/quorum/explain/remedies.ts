@@ -10,8 +10,8 @@ export const canBeFixed = ({ output }: Facts): boolean =>
   output.coalitions.total === 0 && output.alternatives.length > 0 && !output.reasons.includes('forbidden');
 
 /**
- * Returns the nearest repairs of version 2, which cover ended terms. For very large cases, where that search
- * is inexact, it prefers those of version 1.
+ * Returns the smallest sets of fixes from the version 2 decision, which include renewing ended terms. For
+ * very large cases, where that search is inexact, it prefers the fixes from the version 1 decision.
  */
 export const nearestOf = ({ output, full }: Facts): QuorumOutput['nearest'] =>
   full.inexact.includes('nearest') && output.nearest.length > 0 ? output.nearest : full.nearest;
@@ -35,7 +35,10 @@ const repairText = (facts: Facts, repair: Repair, rows: RowWording | undefined):
     : words.awaitReturn(name, words.day(back));
 };
 
-/** The steps of one way to a quorum: in the short wording of `rows`, or in that of the explanation. */
+/**
+ * Describes the steps of one way to reach a quorum: in the short wording for table rows if `rows` is given,
+ * otherwise in the explanation's full wording.
+ */
 export const stepsOf = (
   facts: Facts,
   { repairs, facts: missing = [] }: QuorumOutput['nearest'][number],
@@ -45,7 +48,7 @@ export const stepsOf = (
   ...missing.map((id) => ({ person: null, text: facts.words.recordFact(facts.fact(id)) })),
 ];
 
-/** The given ways to a quorum, each step as a sentence. */
+/** Converts ways to reach a quorum into remedies, with one sentence per step. */
 export const remediesOf = (
   facts: Facts,
   rows: RowWording,

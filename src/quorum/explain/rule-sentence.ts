@@ -20,7 +20,7 @@ const isJoint = ({ requires = [], mandatory = [], counting, mandatoryCounts }: A
 
 const bandText = ({ say, words }: Scene, { band }: Rule): string[] => {
   const min = band?.minCents ? words.money(band.minCents) : null;
-  // A band's upper bound is exclusive, but readers expect an inclusive limit.
+  // The upper bound of a rule's amount range (band) is exclusive, but readers expect an inclusive limit.
   const max = band?.maxCents == null ? null : words.money(band.maxCents - 1);
   return min === null && max === null ? [] : [say.rule.band(min, max)];
 };

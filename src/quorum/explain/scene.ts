@@ -8,7 +8,10 @@ import type { RowWording } from './row-wording.ts';
 
 /** What an order knows about a party, in addition to the engine's input and output. */
 export type PartyContext = {
-  /** Set for a natural person who signs for themselves; `unknown` and `deceased` have no people in the input. */
+  /**
+   * Set if the party is a natural person who signs for themselves. With `unknown` or `deceased`, the input's
+   * list of people is empty.
+   */
   person?: 'known' | 'unknown' | 'deceased' | undefined;
   /** The signers that the order names. If absent, anyone in a combination may sign. */
   chosen?: readonly string[] | undefined;
@@ -21,7 +24,10 @@ export type Scene = Facts & {
   say: PresentationWording;
   rows: RowWording;
   party: PartyContext;
-  /** The party's verdict: `no_quorum` also if the chosen signers form no combination. */
+  /**
+   * The party's verdict. Even if the engine found a quorum, this is `no_quorum` if the signers named in the
+   * order do not form one.
+   */
   verdict: QuorumOutput['verdict'];
   /** The combinations that may sign; empty without a quorum. */
   coalitions: QuorumOutput['coalitions'];
@@ -40,7 +46,8 @@ const none = { total: 0, totalExact: true, minimal: [] };
 const coalitionsOf = ({ input, output }: Facts, { chosen }: PartyContext): Scene['coalitions'] => {
   if (output.verdict !== 'quorum') return none;
   if (!chosen) return output.coalitions;
-  // The others are suspended, not removed: a majority is still counted over all members.
+  // People whom the order does not name are suspended, not removed, so that a majority is still counted over
+  // all members.
   const people = input.people.map((person) =>
     person.company || chosen.includes(person.id)
       ? person
@@ -65,7 +72,7 @@ export const sceneOf = (facts: Facts, wording: Pick<Scene, 'say' | 'rows'>, part
   };
 };
 
-/** The alternative that a result of the decision refers to. */
+/** Returns the input's alternative that an entry of the decision's `alternatives` refers to. */
 export const alternativeOf = (
   { input }: Facts,
   result: QuorumOutput['alternatives'][number],

@@ -37,7 +37,10 @@ const reachOf = ({ input, full, rules }: Scene): ((id: string) => Reach) => {
   return (id) => found.get(id) ?? 'outside';
 };
 
-/** When a person's current powers end, if all of their current terms have an end or a reservation sets one. */
+/**
+ * Returns when a person's powers end, if all of their current terms have an end date or a validity
+ * restriction sets one.
+ */
 const powersEnd = ({ input }: Scene, id: string, terms: readonly (Validity & { extension?: unknown })[]) => {
   const ends = terms
     .filter((term) => isInside(term, input.at))
@@ -50,8 +53,9 @@ const powersEnd = ({ input }: Scene, id: string, terms: readonly (Validity & { e
 };
 
 /**
- * Returns every person of a decision with their standing and the reasons for it. Exactly the people in a
- * combination get `signs`, so no renderer has to infer it from statuses.
+ * Returns every person of a decision with their `standing` (whether they can sign) and the reasons for it.
+ * Exactly the people in a signer combination get `signs`, so no renderer has to infer that from the engine's
+ * statuses.
  */
 export const presentPeople = (scene: Scene): PresentedPerson[] => {
   const { input, output, say, party, coalitions, verdict } = scene;
@@ -101,7 +105,8 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     .map((person) => {
       const [standing, ...notes] = judge(person);
       const { groups = [], impediments = [] } = explained[person.id] ?? {};
-      // A rule with limits of its own has a group of its own, named after the role.
+      // A rule with its own limits has a separate group, named after the same role, so duplicate role names
+      // are removed.
       const roles = [...new Set(groups.map((id) => say.group(scene.group(id))))];
       return {
         id: person.id,

@@ -114,7 +114,10 @@ export const ptBr = {
     too_complex:
       'Limite do cálculo: o caso é grande demais para que se prove que há quórum ou que não há. Não é uma recusa.',
   },
-  /** Wording by cause of the uncertainty: an unread reservation, a registry that did not respond, or both. */
+  /**
+   * Wording for each cause of uncertainty: an uninterpreted free-text restriction, an operator registry that
+   * did not respond, or both.
+   */
   uncertainPeople: {
     unread: 'Dúvida: o quórum depende de pessoas com ressalva que não foi interpretada.',
     unanswered: 'Falha técnica: o quórum depende de pessoas sobre as quais o cadastro não respondeu.',
@@ -159,7 +162,8 @@ export const ptBr = {
   awaitReturn: (name: string, day: string) => `aguardar a volta de ${name}, em ${day}`,
   inGroup: (person: string, group: string) => `${person}, grupo ${group}`,
   /**
-   * Describes a reservation as a noun phrase, with its limit, dates or text, and the acts that it applies to.
+   * Describes a restriction on a signer (reservation) as a noun phrase, with its limit, dates or text, and
+   * the acts that it applies to.
    */
   reservation: (reservation: Reservation): string => {
     const scope = restriction(reservation);
@@ -176,7 +180,7 @@ export const ptBr = {
         return `ressalva não interpretada (${reservation.text === undefined ? 'sem texto' : `“${reservation.text}”`}${scope})`;
     }
   },
-  /** Why a reservation prevents the person from signing, by kind. */
+  /** Why a restriction (reservation) prevents the person from signing, for each `kind` of restriction. */
   reservationReason: {
     value_limit: (value: string) => `este ato é de ${value}`,
     period_limit: (value: string) => `este ato é de ${value}`,

@@ -15,7 +15,10 @@ export type AnnounceDeps = OutboxDeps & {
   readonly notice: (message: string) => void;
 };
 
-/** Derives the message id from its content, so that a nightly forecast announces each loss only once. */
+/**
+ * Derives a message's id from its content, so that a nightly forecast announces each loss of quorum only
+ * once.
+ */
 const idOf = (areaId: string, { case: name, at, outlook }: Loss): string =>
   `fct_${createHash('sha256')
     .update(JSON.stringify([areaId, name, at, outlook]))
@@ -23,8 +26,9 @@ const idOf = (areaId: string, { case: name, at, outlook }: Loss): string =>
     .slice(0, 26)}`;
 
 /**
- * Notifies an area of the companies that lose quorum: sends one `quorum.expiring` message per new loss, and
- * keeps one incident open while any loss remains. Returns the number of new messages.
+ * Notifies a bank department (area) of the companies that lose quorum: sends one `quorum.expiring` message
+ * per new loss, and keeps one ServiceNow incident open while any loss remains. Returns the number of new
+ * messages.
  */
 export const announceLosses = async (
   deps: AnnounceDeps,
@@ -34,7 +38,8 @@ export const announceLosses = async (
   const at = deps.clock();
   const posted = await transaction(deps.pool, async (tx) => {
     const all = losses.map((loss) => ({ id: idOf(areaId, loss), loss }));
-    // Serialises concurrent forecasts of one area, so that they do not announce a loss twice.
+    // Serialises concurrent forecasts for one bank department (area), so that they do not announce a loss
+    // twice.
     await tx.query('SELECT pg_advisory_xact_lock(hashtextextended($1, 0))', [`quorum.expiring ${areaId}`]);
     const known = await tx.query<{ id: string }>(
       'SELECT mensagem_id AS id FROM mensagens WHERE mensagem_id = ANY ($1)',

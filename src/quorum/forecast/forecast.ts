@@ -12,9 +12,9 @@ export type LossCause =
   | { kind: 'prohibition'; rule: string };
 
 /**
- * The outlook of one case within the horizon. `lost`: it has quorum now and loses it at `at`, until
- * `regainedAt` if that is also within the horizon. `none`: it has no quorum now. `nearest` is the first
- * repair set that restores it.
+ * The outlook of one case within the forecast period. `lost`: it has quorum now and loses it at `at`, until
+ * `regainedAt` if that is also within the period. `none`: it has no quorum now. `nearest` is the first set of
+ * fixes that restores the quorum.
  */
 export type Forecast =
   | { outlook: 'kept'; context?: Record<string, unknown> }
@@ -101,7 +101,8 @@ const causesOf = (input: QuorumInput, before: Decision, after: Decision): LossCa
   return [
     ...memberships,
     ...people,
-    // A forbidden act lists no alternatives, which does not mean that its rules ended.
+    // The decision for a forbidden act lists no alternatives, which does not mean that the permitting rules
+    // have ended.
     ...(after.reasons.includes('forbidden')
       ? []
       : [...rulesOf(before)]

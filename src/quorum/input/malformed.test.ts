@@ -72,7 +72,7 @@ describe('a malformed version 2 case', () => {
 });
 
 describe('nesting', () => {
-  /** Levels count from below the case itself, so its context is the first. */
+  /** Builds a case nested `levels` deep. The case itself does not count, so its `context` is level 1. */
   const nested = (levels: number) =>
     newCase({ context: { deep: JSON.parse('['.repeat(levels - 1) + ']'.repeat(levels - 1)) } });
 

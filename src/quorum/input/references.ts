@@ -106,7 +106,7 @@ const checkMembers = (members: readonly unknown[], pointer: string, references: 
     if (typeof person !== 'string') return;
     if (!references.people.has(person)) checkPerson(person, `${pointer}/${index}/person`, references);
     const first = firstByPerson.get(person);
-    // Dates are compared only from a person's second membership in a group, which is rare.
+    // Dates are parsed and compared only if a person has a second membership in the group, which is rare.
     if (!first) {
       firstByPerson.set(person, fields);
       return;

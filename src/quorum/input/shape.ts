@@ -22,7 +22,7 @@ export const checkShape = (value: unknown, violations: Violation[]): void => {
       continue;
     }
     const found = valueAt(value, issue.path);
-    // Numbers beyond 2^53 - 1 have been reported for the whole input already.
+    // An earlier check of the whole input has already reported numbers beyond 2^53 - 1.
     if (typeof found === 'number' && Math.abs(found) > Number.MAX_SAFE_INTEGER) continue;
     const message = `expected ${issue.message}, found ${show(found)}`;
     violations.push({ pointer: formatPointer(issue.path), message });

@@ -6,8 +6,8 @@ import { english } from '../explain/wording-en.ts';
 import type { Finding, LintSubject } from './finding.ts';
 
 /**
- * A channel and product to test: either named ones, or a placeholder for all that no rule or reservation
- * names.
+ * A channel and product to test. Each is either a name that a rule or signer restriction uses, or a
+ * placeholder for all other names.
  */
 export type ActScope = { channel: string; product: string | undefined; name: string };
 
@@ -38,7 +38,7 @@ const otherThan = (names: readonly string[]): string => {
 
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].sort();
 
-/** Returns the reservations of every person and every membership. */
+/** Returns the restrictions (reservations) on every person and every membership. */
 const reservationsOf = ({ people, groups }: LintSubject): Reservation[][] =>
   [...people, ...groups.flatMap(({ members }) => members)].map(({ reservations = [] }) => reservations);
 
@@ -104,8 +104,9 @@ export function* actClassesOf(subject: LintSubject, power: string): Generator<Ac
 }
 
 /**
- * Returns one class of acts for each distinct set of matching rules and reservations. Channels, products and
- * amounts multiply, so at most `maxClasses` classes are examined; `isWhole` says whether that covered all.
+ * Returns one class of acts for each distinct set of matching rules and signer restrictions. The combinations
+ * of channel, product and amount can be very many, so at most `maxClasses` classes are examined; `isWhole`
+ * says whether those were all.
  */
 export const distinctClasses = (
   subject: LintSubject,
@@ -143,11 +144,12 @@ const signatureOf = (subject: LintSubject, act: Act): string => {
 };
 
 /**
- * Narrows a subject to the rules that match an act and the groups and people that they name. Nothing else can
- * affect its decision.
+ * Reduces the linted input (subject) to the rules that match an act, and the groups and people that those
+ * rules name. Nothing else can affect the act's decision.
  */
 export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
-  // In version 2, delegations and companies may depend on any group or rule.
+  // A version 2 input is not reduced, because delegations and representing companies may depend on any group
+  // or rule.
   if (subject.version === 2) return subject;
   const { at, groups, rules, people } = subject;
   const about = rules.filter((rule) => isAbout(rule, act));
@@ -160,7 +162,7 @@ export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
   return { at, rules: about, groups: within, people: people.filter(({ id }) => involved.has(id)) };
 };
 
-/** Decides acts for one part of the lint, within a budget of work. */
+/** Decides sample acts for one lint check, within a work budget. */
 export type Probe = {
   /** Returns the decision, or undefined if it would exceed the remaining budget. */
   decide: (subject: LintSubject, act: Act, limit?: number) => Decision | undefined;
@@ -176,8 +178,8 @@ const costOf = ({ people, rules }: LintSubject): number =>
     : people.length * rules.reduce((sum, { alternatives = [] }) => sum + alternatives.length, 1);
 
 /**
- * Creates a probe that ignores channel access. The budget counts people and alternatives rather than time, so
- * the same rules get the same findings on any machine.
+ * Creates a `Probe`, which decides sample acts without checking channel access. Its budget counts people and
+ * alternatives rather than time, so the same rules get the same findings on any machine.
  */
 export const newProbe = (budget = 20_000): Probe => {
   let left = budget;

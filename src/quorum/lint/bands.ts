@@ -100,7 +100,7 @@ const overlapsOf = (bands: readonly Band[]): Keyed[] =>
       const from = Math.max(a.min, b.min);
       const to = Math.min(a.max, b.max);
       const comparable = a.rule.coverage === 'complete' && b.rule.coverage === 'complete';
-      // Two rules without any band are intentional alternatives, not a mistaken band.
+      // Two rules that both have no amount range (band) overlap on purpose, so they are not reported.
       if (from >= to || !comparable || (a.rule.band === undefined && b.rule.band === undefined)) return [];
       const [first, second] = a.index < b.index ? [a, b] : [b, a];
       const range = describeRange({ minCents: from, maxCents: Number.isFinite(to) ? to : null });

@@ -20,7 +20,7 @@ import type { Finding, LintSubject } from './finding.ts';
 
 type Side = 'from' | 'to';
 
-/** A membership, rule or reservation that has a start or end date. */
+/** A membership, rule or signer restriction (reservation) that has a start or end date. */
 type Dated = {
   kind: 'rules' | 'groups' | 'people';
   /** Id of the rule, group or person that it belongs to. */
@@ -28,7 +28,7 @@ type Dated = {
   /** Description for messages, such as "the membership of p1 in group A". */
   what: string;
   code: 'membership_ends' | 'rule_ends' | 'reservation_ends';
-  /** Returns the subject as if this start or end did not happen. */
+  /** Returns the linted input as if this start or end did not happen. */
   without: (side: Side) => LintSubject;
 };
 
@@ -39,7 +39,7 @@ type Loss = { actClass: ActClass; after: Decision };
 /** Maximum number of classes of acts to examine. */
 const maxClasses = 20_000;
 
-/** A class of acts, what its decision depends on, and the last decision known. */
+/** A class of acts, the rules, groups and people that its decision depends on, and its latest decision. */
 type Watched = {
   actClass: ActClass;
   act: Act;
@@ -64,9 +64,9 @@ const watch = (subject: LintSubject, actClass: ActClass): Watched => {
 };
 
 /**
- * Finds what ends within `days` and its effect, by deciding each act just before and at each date. Start
- * dates are checked too, but reported only if they cause a loss of quorum (a new prohibition, a larger
- * majority).
+ * Finds the memberships, rules and restrictions that end within `days`, and their effects, by deciding each
+ * act just before and at each date. Start dates are checked too, but reported only if they cause a loss of
+ * quorum (a new prohibition, a larger majority).
  */
 export const endingFindings = (subject: LintSubject, days: number): Finding[] => {
   const moments = momentsOf(subject, days);
@@ -100,12 +100,13 @@ const momentFindings = (
   }
   return [...blamed].flatMap(([edge, lost]): Finding[] => {
     if (lost.length > 0) return [quorumEnds(edge, lost)];
-    // If the budget ran out, the ending was not checked against every act and cannot be reported as harmless.
+    // If the work budget ran out, the end date was not checked against every act and cannot be reported as
+    // harmless.
     return edge.side === 'from' || probe.isSpent() ? [] : [endsQuietly(edge)];
   });
 };
 
-/** Returns the start and end dates after now and within the horizon, grouped by instant. */
+/** Returns the start and end dates within the next `days` days, grouped by instant. */
 const momentsOf = (subject: LintSubject, days: number): Edge[][] => {
   const horizon = daysAfter(subject.at, days);
   const edges = edgesOf(subject)
@@ -177,8 +178,8 @@ const edgesAt = (dates: Validity, pointer: string, dated: Dated): Edge[] =>
   });
 
 /**
- * Returns the dates that each cause the act's loss of quorum at that instant, or all of them if they do so
- * only in combination.
+ * Finds which of several simultaneous starts and ends cause an act to lose its quorum: those whose
+ * cancellation alone would keep the quorum or, if there is no such one, all of them.
  */
 const causesOf = ({ act }: Watched, edges: readonly Edge[], probe: Probe): readonly Edge[] => {
   if (edges.length === 1) return edges;

@@ -1,5 +1,8 @@
 import type { QuorumInput } from '../contract.ts';
-/** The rules of one party, at an instant. `people` are those whom groups and rules name, with their reservations. */
+/**
+ * The input of the lint: the rules of one party, at an instant. `people` are those whom the groups and rules
+ * name, with their restrictions.
+ */
 export type LintSubject = Pick<QuorumInput, 'version' | 'at' | 'facts' | 'groups' | 'rules' | 'people'>;
 
 export type LintCode =
@@ -24,7 +27,7 @@ export type LintCode =
   | 'not_fully_checked';
 
 /**
- * `error`: a wrong decision results, now or within the horizon. `warning`: probably unintended. `info`:
+ * `error`: a wrong decision results, now or within the days checked. `warning`: probably unintended. `info`:
  * informational only.
  */
 export type Severity = 'error' | 'warning' | 'info';

@@ -7,8 +7,8 @@ import { firstValid } from './structure.ts';
 type Place = { rule: Rule; index: number; at: string };
 
 /**
- * Returns the party's complete permitting rules that have not ended, each with the first instant at which it
- * is valid.
+ * Returns the party's fully interpreted permitting rules that have not ended, each with the first instant at
+ * which it is valid.
  */
 const livePlaces = ({ rules, at }: LintSubject): Place[] =>
   rules.flatMap((rule, index) => {
@@ -27,7 +27,10 @@ const sampleAct = ({ power, channels, products, band }: Rule): Act => ({
   ...(products?.[0] === undefined ? {} : { product: products[0] }),
 });
 
-/** Builds a subject with only one of the party's alternatives, at an instant at which its rule is valid. */
+/**
+ * Builds a copy of the linted input with only one of the party's alternatives, at an instant at which that
+ * alternative's rule is valid.
+ */
 const alone = (
   subject: LintSubject,
   { rule, at }: Place,
@@ -44,8 +47,8 @@ const alone = (
 });
 
 /**
- * Finds rules that nobody can satisfy: either even with everyone eligible, or with the current reservations
- * for any amount in the band.
+ * Finds rules that nobody can satisfy: either even if everyone were eligible, or because the signers' current
+ * restrictions block every amount that the rule covers.
  */
 export const satisfactionFindings = (subject: LintSubject): Finding[] => {
   const probe = newProbe();
@@ -204,8 +207,8 @@ const covers = (outer: Candidate, inner: Candidate): boolean => {
 };
 
 /**
- * Whether each coalition satisfies an alternative. Other people are suspended rather than removed, so that
- * they still count as members.
+ * Whether each of `coalitions` satisfies the given alternative. People outside a coalition are suspended
+ * rather than removed, so that they still count as group members.
  */
 const suffices = (
   subject: LintSubject,

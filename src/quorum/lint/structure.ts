@@ -89,8 +89,9 @@ const checkAlternatives = (
 type Place = { pointer: string; name: string; members: ReadonlySet<string>; at: string };
 
 /**
- * "The president together with another director", written as mandatory president and one director, lets the president
- * fill both places in version 1. Version 2 reads it as two people unless the alternative says otherwise.
+ * Warns if a mandatory person also counts towards a group. In version 1, "the president together with another
+ * director", written as a mandatory president plus one director, lets the president sign alone, as both.
+ * Version 2 requires two people unless the alternative sets `mandatoryCounts`.
  */
 const checkMandatory = (
   { mandatory = [] }: Alternative,

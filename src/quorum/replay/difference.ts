@@ -6,7 +6,7 @@ export type Difference = { pointer: string; certificate?: unknown; decided?: unk
 
 /**
  * Returns the deepest locations at which two JSON values differ, comparing objects by key and arrays by
- * index. The certificate's keys come first, then those that only the other value has.
+ * index. The keys of `certificate` come first, then those that only `decided` has.
  */
 export const differencesOf = (certificate: unknown, decided: unknown, pointer = ''): Difference[] => {
   if (Array.isArray(certificate) && Array.isArray(decided)) {

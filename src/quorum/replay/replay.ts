@@ -128,7 +128,7 @@ const changedInput = (
     ...stored,
     ...(version && {
       version,
-      // Facts that the stored case does not have are not on record.
+      // Facts that the new rules need but the stored case lacks are added as unknown.
       facts: [
         ...(input.facts ?? []),
         ...namesIn(rules, ['needs', 'unless'])
@@ -198,8 +198,8 @@ const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
 };
 
 /**
- * Returns the sets that contain none of `others`. A superset of another combination could already sign, so it
- * is not a gain or loss.
+ * Returns the sets that contain none of `others` as a subset. A set that contains one of `others` can sign
+ * both before and after the change, so it is neither a gain nor a loss.
  */
 const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]): string[][] => {
   const known = new Set(others.map((set) => JSON.stringify(set)));
@@ -216,7 +216,8 @@ const groundsOf = (input: QuorumInput): unknown => {
   const rules = input.rules
     .filter((rule) => isAbout(rule, act))
     .map(({ id: _id, version: _version, text: _text, ...rule }) => rule);
-  // A membership may depend on its source, in a group that no rule names.
+  // Also keeps the groups that memberships name: a delegated membership may depend on one in a group that no
+  // rule names.
   const groupIds = new Set(namesIn([rules, input.groups], ['group']));
   const groups = input.groups.filter(({ id }) => groupIds.has(id));
   const personIds = new Set(namesIn([rules, groups], ['person', 'mandatory']));
@@ -265,7 +266,7 @@ export const replayCase = (
   return changed && { ...changed, before: signing(then), after: signing(now) };
 };
 
-/** Counts results as they pass. */
+/** Returns an empty replay summary, and a function that adds one result to it. */
 export const newReplaySummary = (): { summary: ReplaySummary; count: (result: ReplayResult) => void } => {
   const summary: ReplaySummary = {
     cases: 0,

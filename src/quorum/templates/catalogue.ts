@@ -22,9 +22,9 @@ export type Template = {
   readonly clause: string;
   /** Parameters by name. Each list of people also becomes a group. */
   readonly parameters: Readonly<Record<string, Parameter>>;
-  /** Returns the memberships, by group name, for groups that need more than the plain list of people. */
+  /** Returns the memberships, by group name, of groups whose members need more fields than a person id. */
   readonly members?: (given: TemplateArguments) => Readonly<Record<string, Membership[]>>;
-  /** The group whose people are companies. */
+  /** Name of the group whose members are companies rather than natural persons. */
   readonly companies?: string;
   /** Descriptions of the facts that documents must establish, by id. None is on record initially. */
   readonly facts?: Readonly<Record<string, string>>;

@@ -6,7 +6,7 @@ import { decideBody } from './decision-responses.ts';
 
 const valid = JSON.stringify(newCase());
 const decision = decide(newCase());
-/** Valid for a parser that keeps the last of two equal keys. */
+/** A case with a duplicate `rules` key, which would be valid for a parser that keeps the last duplicate. */
 const ambiguous = valid.replace('{', '{"rules":[],');
 
 const answer = (body: string) => decideBody(Buffer.from(body));

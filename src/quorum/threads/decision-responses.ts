@@ -15,7 +15,7 @@ export type BodyResponse = { text: string } | { refused: Violation[] } | { unrea
 /** A decision, with its input as canonical JSON. */
 export type Decided = { input: string; output: QuorumOutput };
 
-/** A finished decision, and how to word it. */
+/** A finished decision, with the options for its explanation, such as the language and display names. */
 export type DecisionToExplain = ExplainOptions & Decided;
 
 export const explainDecision = ({ input, output, ...options }: DecisionToExplain): Explained =>
@@ -39,8 +39,9 @@ const maxCases = 1_000;
 const maxInText = 10_000;
 
 /**
- * Decides one case, or a batch of at most 1,000. Any other body is rejected with its first hundred violations: a
- * million would take the request thread longer to receive than this thread to find.
+ * Decides one case, or a batch of at most 1,000. Any other body is rejected with only its first hundred
+ * violations, since the main thread would take longer to receive a million than this worker thread takes to
+ * find them.
  */
 export const decideBody = (body: Uint8Array): BodyResponse => {
   // Rejects invalid UTF-8, because replacing bad bytes, as decoders do by default, would give two different
@@ -115,7 +116,8 @@ const sortByCase = (
 
 /** Validates and decides one case. @param read violations that the JSON parser already found in it. */
 const decideCase = (input: unknown, read: Violation[]): CaseAnswer => {
-  // `parseInput` would treat a string as JSON text, so it is quoted to be rejected as a non-object.
+  // `parseInput` would parse a string as JSON text, so a string is JSON-encoded first, and is then rejected
+  // for not being an object.
   const parsed = parseInput(typeof input === 'string' ? JSON.stringify(input) : input);
   if (parsed.ok && read.length === 0) return { text: canonicalJson(decide(parsed.input)) };
   return { refused: [...read, ...(parsed.ok ? [] : parsed.violations)] };

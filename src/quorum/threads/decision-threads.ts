@@ -90,8 +90,9 @@ const isQuick = (people: readonly unknown[], input: string): boolean =>
   people.length <= 12 && input.length <= 16_384;
 
 /**
- * CPU time that inline work may use per event-loop tick, since an order can have a hundred parties. The rest
- * goes to worker threads. It is not wall-clock time, because on a busy machine threads would only add work.
+ * CPU time that decisions on the main thread may use per event-loop tick, since an order can have a hundred
+ * parties. Further decisions go to worker threads. The limit is not in wall-clock time, because on a busy
+ * machine that would offload more decisions, which only adds work.
  */
 const maxMicrosPerTick = 50_000;
 
@@ -198,8 +199,8 @@ export const openDecisions = ({
       thread.client = client;
       thread.tasks = takeBatch(tasks);
       thread.worker.postMessage(thread.tasks.map(({ asked }) => asked) satisfies ThreadRequest);
-      // Starts the thread reserved for other clients in advance, since starting one takes longer than most
-      // decisions.
+      // One thread is always kept for other clients. It is started in advance, since starting a thread takes
+      // longer than most decisions.
       if (busy.length + 2 === most && threads.size < most) start();
       // Moves the client to the back of the queue if it has more tasks.
       waiting.delete(client);

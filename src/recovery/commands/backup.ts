@@ -103,7 +103,7 @@ const verify = async (
   await writeOutput(context, json, verdict, verdictText(verdict));
 };
 
-/** Ends the alert `BackupLost`, if the database is running and these backups are its own. */
+/** Clears the alert `BackupLost`, if the database is running and the verified backups belong to it. */
 const clearLoss = async (config: Config, { system }: BackupVerdict): Promise<void> => {
   const url = config.DATABASE_URL ?? (await findEmbeddedPostgres(config.LASTRO_HOME));
   if (url === undefined) return;

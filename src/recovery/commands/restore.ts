@@ -108,15 +108,20 @@ const restoreEmbedded = async (
     { backup: backup.id, timeline, lastCommit, home, seconds, reconciliation: result },
     `The database is back in ${home}, as of ${lastCommit.toISOString()}, in ${seconds.toFixed(1)} s.\n${text}`,
   );
-  // A rehearsal beside the running original succeeds, although its reconciliation never finishes.
+  // The exit code ignores `finished`: a trial restore while the original database is still running counts as
+  // a success, although its reconciliation never finishes.
   if (result.problems.length > 0) process.exitCode = 1;
 };
 
-/** Starts the restored server, which replays the WAL. If it falls short of its target, the attempt is removed. */
+/**
+ * Starts the restored server, which replays the WAL. If replay ends before the recovery target, the restored
+ * files are deleted.
+ */
 const replay = async (context: CliContext, { at }: RestoreRequest): Promise<Pool> => {
   try {
     const pool = await context.postgres();
-    // Base backups copy these settings, and a standby made from one would stop at the old target.
+    // Resets the recovery target, because base backups copy these settings, and a standby made from such a
+    // backup would stop at the old target.
     for (const name of ['recovery_target_time', 'recovery_target_lsn'])
       await pool.query(`ALTER SYSTEM RESET ${name}`);
     return pool;

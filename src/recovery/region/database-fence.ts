@@ -7,8 +7,9 @@ import { codeOf } from '../../shared/errors.ts';
 export type DatabaseClaim = { readonly region: string; readonly ageMs: number };
 
 /**
- * A database that fails over by itself (`DATABASE_URL`). Only its writer can accept orders, so it fences a region even
- * when the lease store is unreachable. Every function rejects if the database is unreachable or read-only.
+ * Fencing through an external database that fails over by itself (`DATABASE_URL`). Only the writer instance
+ * can accept orders, so it keeps a second region out even when the lease store is unreachable. Every function
+ * rejects if the database is unreachable or read-only.
  */
 export type DatabaseFence = {
   /** Returns the current claim, or undefined if no region has claimed this database yet. */
@@ -40,7 +41,7 @@ const readClaim = async (db: Db): Promise<DatabaseClaim | undefined> => {
   return found?.rows[0];
 };
 
-/** The fence of region `name`. `pool` needs two connections. */
+/** Opens the database fence for region `name`. `pool` must allow at least two connections. */
 export const openDatabaseFence = (pool: Pool, name: string): DatabaseFence => {
   const write = async (replace: boolean): Promise<void> => {
     await pool
@@ -61,11 +62,13 @@ export const openDatabaseFence = (pool: Pool, name: string): DatabaseFence => {
     renew: () => write(false),
     claim: (previous, isTakeover) =>
       transaction(pool, async (tx) => {
-        // All processes of the region get here together, and one new epoch is enough.
+        // All processes of the region get here at once. The lock ensures that only one of them starts a new
+        // transaction-id epoch.
         await tx.query('SELECT pg_advisory_xact_lock($1)', [takeoverLock]);
         const claimed = (await readClaim(pool))?.region ?? previous;
         const from = claimed === name && isTakeover ? previous : claimed;
-        // A promoted replica may lack the last commits and reuse their transaction ids. A new epoch keeps cursors valid.
+        // A promoted replica may lack the last commits and reuse their transaction ids. Starting a new epoch
+        // keeps readers' cursors, which are based on those ids, valid.
         if (from !== name)
           await ensureEpoch(pool, { by: 'lastro', reason: `failover from ${from}` }).catch(
             ignoreMissingTable,

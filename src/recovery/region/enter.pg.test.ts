@@ -16,7 +16,8 @@ it('a region that takes over an external database begins a new epoch, once', asy
   const { pool, url, drop } = await testDatabase();
   onTestFinished(drop);
   const store = await openDirectoryStore(folder);
-  // Left by a process of release 0.2.0 that took the lease and was killed before the database was promoted.
+  // A lease record left by a process of release 0.2.0 that took the lease and was killed before the database
+  // was promoted.
   const holder = { region: 'second', data: 'first', alone: true, at: new Date().toISOString() };
   await store.put('region/000000000001.json', JSON.stringify(holder));
   const config = parseConfig({
@@ -36,7 +37,10 @@ it('a region that takes over an external database begins a new epoch, once', asy
   expect((await readHolder(store))?.holder).toMatchObject({ region: 'second', data: 'second' });
 });
 
-/** An empty lease, and a way to start a region's process on it. `waits` resolves with its first reason to stand by. */
+/**
+ * Creates a lease store in which no region holds the lease, and a function that starts a region's process on
+ * it. `waits` resolves with that process's first reason to stay on standby.
+ */
 const withEmptyLease = async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-lease-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));

@@ -24,14 +24,14 @@ export const openRegion = async (config: Config): Promise<OpenedRegion | undefin
 };
 
 export type EnterRegion = Pick<RegionLeaseOptions, 'signal' | 'notice' | 'onStandby'> & {
-  /** Default: exits this process at once. */
+  /** Called when this region loses the lease. By default, the process exits at once. */
   readonly onLost?: (reason: string) => void;
 };
 
 /**
- * Waits until this region is the active one. If another region was active last, the embedded database is restored from
- * the backups, and the previous one is kept beside it. An external database (`DATABASE_URL`) must fail over by itself.
- * @throws AbortError @throws ExpectedError as `restoreHome`
+ * Waits until this region is the active one. If another region was active last, the embedded database is
+ * restored from the backups, and the old database folder is kept under another name. An external database
+ * (`DATABASE_URL`) must fail over by itself. @throws AbortError @throws ExpectedError if `restoreHome` does
  */
 export const enterRegion = async (
   config: Config,
@@ -66,7 +66,10 @@ export const enterRegion = async (
   return { close: () => kept.disposeAsync() };
 };
 
-/** When a second region is added to a running installation, the first lease belongs to the one that has the database. */
+/**
+ * Returns why this region may not take the first lease, if it may not: when a second region is added to a
+ * running installation, that lease must go to the region that has the database.
+ */
 const refuseWithoutDatabase = async (config: Config): Promise<string | undefined> => {
   if (hasEmbeddedDatabase(config.LASTRO_HOME)) return undefined;
   const proof = await findEarlierDatabase(config);
@@ -85,7 +88,8 @@ const restoreDatabase = async (
   const folder = join(home, 'postgres');
   notice(`${from} was the active region: restoring its database`);
   if (await stat(folder).catch(() => undefined)) {
-    // A process that lost the lease exits without stopping its server.
+    // A process that lost the lease exits without stopping its embedded PostgreSQL server, so that server is
+    // stopped here.
     if (await findEmbeddedPostgres(home)) await (await startEmbeddedPostgres({ home })).stop();
     if (await findEmbeddedPostgres(home))
       throw new ExpectedError(

@@ -7,7 +7,10 @@ import { pollMs, withTimeout } from './timing.ts';
 
 export type RegionLeaseOptions = RenewalOptions & {
   readonly signal: AbortSignal;
-  /** Returns why this region must not take a lease that no region has held yet, if it must not. */
+  /**
+   * Consulted if no region has ever held the lease. Returns a reason for this region not to take it, or
+   * undefined to allow it.
+   */
   readonly refuseEmptyLease?: () => Promise<string | undefined>;
   /** Called on every poll while this region stands by, with the time since it saw the lease change. */
   readonly onStandby?: (leaseAgeMs: number) => void;
@@ -21,7 +24,10 @@ export type RegionLease = {
   readonly close: () => void;
 };
 
-/** What a waiting process has read so far. Times are those of its own clock. */
+/**
+ * What a process has read from the lease store while waiting for the lease. Times are by the process's own
+ * clock.
+ */
 type Observed = {
   last: LeaseRecord | undefined;
   /** When `last` was first read. */
@@ -30,7 +36,7 @@ type Observed = {
   newestAt: number;
 };
 
-/** The lease, or the reason to wait for it. */
+/** The result of an attempt to acquire the lease: the lease, or the reason to keep waiting. */
 type Attempt = { readonly view: LeaseView; readonly data: string } | { readonly wait: string };
 
 /**
@@ -99,14 +105,15 @@ const tryLease = async (
     return { wait: `its database could not be taken over (${messageOf(error)})` };
   }
   if (database && next.data !== name) {
-    // If another process writes first, the next renewal records this.
+    // Record that this region's database now has all orders. If another process writes the lease first, the
+    // next renewal records it.
     const updated = await withTimeout(options, appendRecord(store, record, { ...next, data: name }));
     if (updated) Object.assign(view, { last: updated, isRenewer: true });
   }
   return { view, data: next.data };
 };
 
-/** Why this region must not take a lease that is empty or has expired; undefined if it may. */
+/** Returns why this region must not take a lease that was never held or has expired; undefined if it may. */
 const refuseTakeover = async (
   name: string,
   holder: Holder | undefined,
@@ -119,7 +126,8 @@ const refuseTakeover = async (
   if (!holder.alone || holder.data !== holder.region) return undefined;
   const advice = 'Wait for that region, or accept the loss with `lastro region give-up`';
   if (!database) return `${holder.region} is not responding and has orders without a second copy. ${advice}`;
-  // A replica of the holder's database has the holder's claim. A former writer that was never demoted does not.
+  // A replica of the lease holder's database names the holder as its last user (`claim`). A former primary
+  // that was never demoted does not.
   if (claim && claim.region !== holder.region)
     return `${holder.region} is not responding, and this database has not replicated its orders. ${advice}`;
   return undefined;

@@ -2,16 +2,20 @@ import { z } from 'zod';
 import { ObjectExistsError, ObjectNotFoundError, readText, type Store } from '../../platform/store/store.ts';
 import type { LeaseTiming } from './timing.ts';
 
-// The region lease is a sequence of numbered objects. Each is written only if its key is free, so exactly one of several
-// concurrent writers wins. The store is in a third region, so that it outlives either of the other two.
+// The region lease is a sequence of numbered objects in an object store. Each is written only if its key is
+// free, so exactly one of several concurrent writers wins. The store is in a third region, so that it
+// survives the loss of the active or the standby region.
 
-/** Earlier releases reject unknown fields and share the lease during an upgrade: do not add any. */
+/**
+ * Do not add fields: during an upgrade, earlier releases read the same lease records, and they reject unknown
+ * fields.
+ */
 const holderSchema = z.strictObject({
   /** The active region. It accepts orders as long as it keeps writing records. */
   region: z.string(),
   /** The region whose database has all orders so far. */
   data: z.string(),
-  /** Whether the active region may have orders without a second copy. */
+  /** Whether the active region may have accepted orders that are not yet copied to the backup store. */
   alone: z.boolean(),
   /** When the record was written. It is informational, since the clocks of two regions are never compared. */
   at: z.iso.datetime(),
@@ -26,9 +30,12 @@ export type Region = { readonly name: string; readonly store: Store };
 
 const folder = 'region/';
 const keyOf = (number: number): string => `${folder}${String(number).padStart(12, '0')}.json`;
-/** Older records are deleted. No writer is so far behind that it would reuse one of their numbers. */
+/**
+ * Number of lease records to keep; older ones are deleted. No writer lags so far behind that it would reuse a
+ * deleted record's number.
+ */
 const retainedRecords = 1_000;
-/** Beyond this many new records, one listing is faster than reading each. */
+/** Maximum number of new lease records to read one by one. Beyond that, listing the folder is faster. */
 const maxProbes = 3;
 
 const readRecord = async (store: Store, number: number): Promise<LeaseRecord | undefined> => {
@@ -41,9 +48,9 @@ const readRecord = async (store: Store, number: number): Promise<LeaseRecord | u
 };
 
 /**
- * Reads the newest record; undefined if no region has ever held the lease.
- * @param recent a record that was the newest less than one lease period ago. It saves the listing, which is larger and
- * costs twelve times as much on S3.
+ * Reads the newest lease record; undefined if no region has ever held the lease.
+ * @param recent a record that was the newest less than one lease period ago. Reading on from it avoids a LIST
+ * request, which is larger and costs twelve times as much on S3.
  */
 export const readHolder = async (store: Store, recent?: LeaseRecord): Promise<LeaseRecord | undefined> => {
   for (let probe = 0, newest = recent; newest && probe < maxProbes; probe++) {

@@ -7,7 +7,10 @@ export type RenewalOptions = LeaseTiming & {
   readonly notice: (line: string) => void;
   /** Called when the lease is lost. This process must then stop accepting orders at once. */
   readonly onLost: (reason: string) => void;
-  /** The fence of an external database. Absent with the embedded database, which only the lease fences. */
+  /**
+   * Records in an external database which region may use it. Absent with the embedded database, where only
+   * the region lease keeps two regions from being active.
+   */
   readonly database?: DatabaseFence | undefined;
 };
 
@@ -23,12 +26,16 @@ export type LeaseView = {
   isRenewer: boolean;
 };
 
-/** Polls without a new record after which another process of the region takes over the renewals. */
+/**
+ * Number of polls without a new lease record after which another process of the region takes over the
+ * renewals.
+ */
 const missedPollsToStepIn = 2;
 
 /**
- * Keeps the region's lease until the returned function is called. One process writes: the one that wrote the newest
- * record. The others only read, and count its records as their own renewals.
+ * Keeps the region's lease until the returned function is called. Only the process that wrote the newest
+ * lease record renews. The region's other processes only read, and count that process's records as their own
+ * renewals.
  */
 export const startLeaseRenewal = (region: Region, view: LeaseView, options: RenewalOptions): (() => void) => {
   const { ttlMs, clock, database } = options;
@@ -46,7 +53,7 @@ export const startLeaseRenewal = (region: Region, view: LeaseView, options: Rene
     }
   };
 
-  // Stops a third of the period before another region can take over.
+  // If renewals fail, stop accepting orders a third of the lease period before another region can take over.
   const checkExpiry = (): void => {
     const ageMs = clock.now() - view.renewedAt;
     if (ageMs > ttlMs * (2 / 3) - pollMs(ttlMs) / 2)
@@ -62,9 +69,11 @@ export const startLeaseRenewal = (region: Region, view: LeaseView, options: Rene
       if (!claim || claim.ageMs > ttlMs / 3) await withTimeout(options, fence.renew());
       [isWritable, writableAt] = [true, clock.now()];
     } catch {
-      // Reported by `lastro_database_up`. The lease expires meanwhile, which lets a promoted standby take it.
+      // The `lastro_database_up` metric reports this failure. Renewals pause, so the lease expires and a
+      // region with a promoted standby database can take it.
       isWritable = false;
-      // Otherwise this region would go on reporting itself as active after a failover that it cannot see.
+      // Give up if the lease store is unreachable too, or this region would keep reporting itself as active
+      // after a failover that it cannot see.
       if (clock.now() - Math.max(writableAt, view.newestAt) > ttlMs)
         lose('its database does not accept writes, and the lease store is unavailable');
     }
@@ -101,7 +110,8 @@ const openPoll = ({ name, store }: Region, view: LeaseView, options: PollOptions
     if (!last && !database) return lose('the lease has been deleted');
     if (last?.number === view.last?.number) missedPolls++;
     else {
-      // A restore or the WAL supervisor writes a single record with a change, and does not take over the renewals.
+      // A restore or the WAL supervisor writes a single lease record that changes `data` or `alone`. Such a
+      // record does not mean that another process has taken over the renewals.
       const [before, after] = [view.last?.holder, last?.holder];
       const isChange = before?.data !== after?.data || before?.alone !== after?.alone;
       // The record was written after the previous read began. Nothing more can be known without comparing

@@ -25,7 +25,8 @@ export type WalArchive = {
   readonly segmentBytes: number;
 };
 
-// `wal/SYSTEM/SEGMENT` is a whole segment. The one that is being written is in parts, `wal-parts/SYSTEM/SEGMENT/FROM-TO`.
+// `wal/SYSTEM/SEGMENT` is a whole segment. The segment that is still being written is stored as byte ranges
+// (parts), `wal-parts/SYSTEM/SEGMENT/FROM-TO`.
 const folderOf = ({ system }: WalArchive): string => `backup/wal/${system}/`;
 const partsOf = ({ system }: WalArchive, name = ''): string =>
   `backup/wal-parts/${system}/${name === '' ? '' : `${name}/`}`;
@@ -43,13 +44,16 @@ export const putPart = async (
   await archive.store.put(key, await compress(bytes, compression));
 };
 
-/** Stores a complete segment, after which its parts may be removed. */
+/** Stores a complete segment, after which its partial uploads (parts) may be removed. */
 export const putSegment = async (archive: WalArchive, segment: Segment, bytes: Buffer): Promise<void> => {
   const key = `${folderOf(archive)}${segmentName(segment, archive.segmentBytes)}`;
   await archive.store.put(key, await compress(bytes, compression));
 };
 
-/** Removes a segment's parts: all of them, or only those that the merged part `joined` replaces. */
+/**
+ * Removes a segment's partial uploads (parts): all of them, or only those within the merged byte range
+ * `joined`.
+ */
 export const removeParts = async (
   archive: WalArchive,
   segment: Segment,
@@ -110,7 +114,8 @@ export const listWal = async (archive: WalArchive): Promise<StoredWal> => {
     const lsn = segment.number * BigInt(archive.segmentBytes) + BigInt(bytes);
     if (lsn > (ends.get(segment.timeline)?.lsn ?? 0n)) ends.set(segment.timeline, { lsn, writtenAt });
   };
-  // Parts first: they are removed after their segment is stored, so one of the two is always seen.
+  // List the partial uploads first: they are removed only after the whole segment is stored, so one of the
+  // two listings always shows the segment.
   for await (const { key, lastModified } of archive.store.list(partsOf(archive))) {
     const [, name = '', to = '0'] = /(\w+)\/[0-9a-f]{8}-([0-9a-f]{8})$/.exec(key) ?? [];
     add(name, Number.parseInt(to, 16), lastModified);
@@ -141,7 +146,7 @@ const haveNoHole = (parts: readonly Part[]): boolean => {
 /** Whether a segment is stored whole, or in parts without a gap. */
 export const isSegmentStored = async (archive: WalArchive, segment: Segment): Promise<boolean> => {
   const name = segmentName(segment, archive.segmentBytes);
-  // A listing can miss parts while the receiver is joining them.
+  // Retry, because a listing can miss partial uploads while the WAL receiver is merging them.
   for (let tries = 0; tries < 3; tries++) {
     const parts = await listParts(archive, name);
     if (parts.length > 0 && haveNoHole(parts)) return true;

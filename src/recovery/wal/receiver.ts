@@ -22,8 +22,8 @@ export const receiverName = 'lastro_wal';
 /** Maximum bytes received but not yet stored. Beyond it the stream is paused. */
 const maxWaiting = 64 * 1024 ** 2;
 /**
- * After this many parts of a segment, they are merged into one, so that a quiet hour does not leave thousands
- * of objects.
+ * After this many partial uploads of a segment, they are merged into one object, so that a quiet hour does
+ * not leave thousands of objects.
  */
 const partsJoined = 64;
 /**
@@ -46,7 +46,10 @@ export type ReceiveWal = {
   readonly isRestorable: () => boolean;
   /** Called when streaming starts. `stored` returns the position up to which the WAL is stored. */
   readonly onStart?: (start: WalStart, stored: () => bigint) => void;
-  /** Shared between reconnects: the server process that held the slot for this receiver. */
+  /**
+   * Shared between reconnects: the PID of the server process that last held the replication slot for this
+   * receiver.
+   */
   readonly sender: { pid?: number };
   /** Shorter waits, for tests. */
   readonly timing?: { readonly idleTimeoutMs?: number; readonly quietMs?: number } | undefined;
@@ -121,7 +124,8 @@ const findStart = async (
     const { rows } = await client.query<{ content: string }>(`TIMELINE_HISTORY ${timeline}`);
     const history = String(rows[0]?.content);
     const began = await beginOf(db, `${archive.system}/${timeline}`);
-    // A receiver that followed the previous server itself knows that its stream has ended.
+    // If this receiver was streaming from the previous server, it knows that the stream has ended and need
+    // not wait for the old timeline to go quiet.
     const quietMs = sender.pid === undefined ? timing?.quietMs : 0;
     await claimTimeline(archive, timeline, { history, began, signal, quietMs });
     // The timeline has no segments before its branch point.
@@ -220,8 +224,8 @@ const storeReceived = async (
       confirm();
       if (to < size && !joined) continue;
       [parts, joinedTo] = to === size ? [0, 0] : [parts, to];
-      // Clean up in the background, so that no commit waits. Leftover parts are removed when their segment is
-      // complete.
+      // Remove the replaced partial uploads in the background, so that no commit waits. Any leftovers are
+      // removed when their segment is complete.
       cleaning = cleaning.then(() => removeParts(archive, segment, joined)).catch(() => {});
     }
   } finally {

@@ -42,7 +42,7 @@ export const checkSegmentHeader = (
   if (String(bytes.readBigUInt64LE(24)) !== system) throw damaged('belongs to another database');
 };
 
-/** What a reader has found so far. */
+/** The end of the WAL that has been read so far. */
 export type WalEnd = {
   /** Start of the last complete record. */
   lastRecord?: bigint;

@@ -59,9 +59,10 @@ export type Replay = {
 };
 
 /**
- * Plans the segments from `from` to the end of a timeline: its ancestors' up to each branch point, then its
- * own. The segment that contains a branch comes from the child timeline, which has both halves, or from the
- * parent if nothing of the child is stored yet.
+ * Plans the segments to replay from `from` to the end of a timeline: those of each ancestor timeline up to
+ * its branch point, then the timeline's own. The segment that contains a branch point comes from the child
+ * timeline, whose copy has the WAL before and after that point, or from the parent if no WAL of the child is
+ * stored yet.
  */
 export const planReplay = (
   stored: readonly Segment[],

@@ -7,7 +7,7 @@ import { superviseWal } from './supervisor.ts';
 it('does not ask for the WAL position without a receiver, because Aurora rejects that call', async () => {
   const { pool, url, drop } = await testDatabase();
   onTestFinished(drop);
-  // Sequences count calls even if the statement fails.
+  // Count the calls with sequences, which advance even if the statement fails.
   await pool.query(`
     CREATE SEQUENCE wal_calls; CREATE SEQUENCE polls;
     CREATE FUNCTION public.pg_current_wal_flush_lsn() RETURNS pg_lsn LANGUAGE plpgsql AS $$

@@ -4,7 +4,10 @@ import { openSyncPolicy, type ReceiverState, type Step } from './supervisor.ts';
 const near: ReceiverState = { waits: false, connected: true, behindBytes: 100, stored: '0/100' };
 const gone: ReceiverState = { waits: true, connected: false, behindBytes: null, stored: null };
 
-/** Runs the policy with a 5 s timeout on one state per second, and returns its decisions. */
+/**
+ * Runs the synchronous commit policy with a 5 s timeout, feeding it one receiver state per second, and
+ * returns its decisions.
+ */
 const judged = (situations: readonly ReceiverState[]): Step[] => {
   const decide = openSyncPolicy(5);
   return situations.map((situation, second) => decide(situation, second));

@@ -77,7 +77,8 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     );
     const now = rows[0];
     if (!now?.mine) {
-      // The lock's holder may change the region lease, so assume that it says `alone`.
+      // Another process holds the advisory lock and may change the region lease, so assume that the lease
+      // reports orders without a second copy (`alone`).
       isAlone = true;
       return;
     }
@@ -86,8 +87,8 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     const step = decide(now, performance.now() / 1_000);
     if (step === undefined) return;
     if (region && step === 'go on') {
-      // Record it in the lease first. Otherwise another region could take over without the orders
-      // acknowledged here.
+      // First record in the region lease that orders will have no second copy. Otherwise another region could
+      // take over without the orders acknowledged here.
       if (!(await renewLease(region, { alone: true }))) return;
       isAlone = true;
     }

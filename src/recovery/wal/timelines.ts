@@ -7,7 +7,9 @@ import { historyKey, listWal, type StoredHistory, type StoredWal, type WalArchiv
 /** A running installation writes WAL at least every 15 seconds, even without orders: it records its metrics. */
 const defaultQuietMs = 20_000;
 
-/** This server must not store its WAL here, because another server of the same database does. */
+/**
+ * This server must not write its WAL to this backup store, because another server of the same database does.
+ */
 export class TimelineConflictError extends ExpectedError {
   constructor(problem: string) {
     super(
@@ -42,9 +44,10 @@ export const findActiveTimeline = async (
 };
 
 /**
- * Stores a new timeline's history file, which makes it the one that later restores follow. The file also records when
- * the timeline started and where the others ended, in comments that PostgreSQL ignores.
- * @throws TimelineConflictError if another server has claimed it, or is still writing another timeline
+ * Stores a new timeline's history file, so that later restores follow that timeline. The file also records
+ * when the timeline started and where the other timelines ended, in comments that PostgreSQL ignores.
+ * @throws TimelineConflictError if another server has claimed the timeline, or is still writing another
+ * timeline
  */
 export const claimTimeline = async (
   archive: WalArchive,
@@ -83,7 +86,8 @@ const rivalsOf = ({ histories, ends }: StoredWal, timeline: number): number[] =>
   const recorded = new Map(lines.map(([, id, lsn = '']) => [Number(id), parseLsn(lsn)]));
   return [...ends].flatMap(([id, { lsn, writtenAt }]) => {
     const endThen = recorded.get(id);
-    // History files of release 0.2.0 record no ends.
+    // History files of release 0.2.0 do not record where the other timelines ended, so compare write times
+    // instead.
     const isLater = endThen === undefined ? writtenAt > history.writtenAt : lsn > endThen;
     return id < timeline && isLater ? [id] : [];
   });

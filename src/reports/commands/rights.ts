@@ -8,8 +8,8 @@ import {
 } from '../../platform/http/withdrawals-command.ts';
 
 /**
- * Formats a withdrawal. These commands call the right to a customer's orders `client`, whereas `lastro
- * access` calls it `document`.
+ * Formats the withdrawal of an access right. These commands call the right to a customer's orders `client`,
+ * whereas `lastro access` calls it `document`.
  */
 const viewOf = ({ right, ...withdrawal }: Withdrawal) => ({
   ...withdrawal,
@@ -24,7 +24,9 @@ const lineOf = ({ id, clientId, subject, right, reason, by, at }: ReturnType<typ
     `${at.toISOString()} ${by}: ${reason}`,
   ].join('  ');
 
-/** `lastro report rights list`: every withdrawal, because all of them apply to reports. */
+/**
+ * `lastro report rights list`: lists every withdrawal of access rights, because all of them apply to reports.
+ */
 export const listRightsCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
   const found = (await readWithdrawals(await context.postgres())).map(viewOf);
   await writeOutput(context, json, found, found.map(lineOf).join('\n') || 'No active withdrawals.');

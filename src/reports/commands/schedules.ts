@@ -17,7 +17,7 @@ type Row = {
 /** Cron equivalents of the run times that `../schedules.ts` computes in SQL. */
 const crons = { day: '0 6 * * *', week: '0 6 * * 1', month: '0 6 1 * *' };
 
-/** The report schedules of all API clients that have not expired. */
+/** The unexpired report schedules of all API clients. */
 export const reportSchedules = async (db: Db, now: Date): Promise<Schedule[]> => {
   const { rows } = await db.query<Row>(
     `SELECT programa_id AS id, cliente_id AS "clientId", pedido->>'kind' AS kind, pedido->>'format' AS format,

@@ -1,9 +1,9 @@
 import type { KindColumn } from './kind.ts';
 import { signingState } from './outcome.ts';
 
-// Columns that kinds share, so that the same thing has the same name and form in every report.
+// Columns that report kinds share, so that the same data has the same name and format in every report.
 
-/** A column of the order's own row. */
+/** Defines a report column that is read directly from the order's row. */
 const ofOrder = (
   name: string,
   title: string,
@@ -12,8 +12,8 @@ const ofOrder = (
 ): KindColumn => ({ name, title, type, sql: `o.${name}`, ...more });
 
 /**
- * Returns SQL for the name in the metadata of the participant at `place` (SQL, 1-based), falling back to the
- * id.
+ * Returns SQL for a participant's name from the order's metadata, falling back to `id`. `place` is SQL for
+ * the participant's 1-based position.
  */
 const nameOr = (id: string, place: string): string => {
   const name = `o.metadados_participante, '$[' || (${place} - 1) || '].nome'`;
@@ -36,10 +36,16 @@ export const status = ofOrder('status_ordem', 'Situação', 'text', {
       WHEN 'undetermined' THEN 'prazo_encerrado' WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END`,
 });
 
-/** The leading columns of reports that have one row per part of an order. */
+/**
+ * The leading columns of reports that have several rows per order, such as one per event, rule or
+ * participant.
+ */
 export const orderHead: readonly KindColumn[] = [orderId, area, created, status];
 
-/** The 1-based position of a row's element within its order; see elements.ts. */
+/**
+ * The 1-based position, within its order, of the list element (such as a rule or participant) that a report
+ * row shows; see elements.ts.
+ */
 export const position: KindColumn = { name: 'posicao', title: 'Posição', type: 'integer', sql: 'e.n' };
 export const participant: KindColumn = {
   name: 'cliente_participante_id',
@@ -49,7 +55,9 @@ export const participant: KindColumn = {
   onPaper: nameOr('e.id', 'e.n'),
 };
 
-/** Defines a JSON column. By default its value is the row's element, `e.item`. */
+/**
+ * Defines a JSON column. By default its value is `e.item`, the JSON array element that the report row shows.
+ */
 export const jsonDocument = (name: string, title: string, sql = 'e.item'): KindColumn => ({
   name,
   title,

@@ -32,8 +32,8 @@ const people = ({ participantId }: EachContext): string => {
 };
 
 /**
- * One row per participant, or only for the requested one. `e.n` is the position in the order, and `e.id` the
- * client id.
+ * One row per participant, or only for the requested participant. `e.n` is the position in the order's
+ * participant list, and `e.id` the client id.
  */
 export const eachParticipant = (context: EachContext): Each => ({
   list: people(context),

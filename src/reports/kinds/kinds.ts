@@ -79,7 +79,8 @@ const kinds: readonly ReportKind[] = [
         name: 'papel',
         title: 'Papel',
         type: 'text',
-        // The data model has no column for the role, so the archive stores it under `_atributos`.
+        // The data model has no column for a participant's role, so the archive stores it in their metadata
+        // under `_atributos`.
         sql: `json_extract_string(${participantEntry('metadados_participante')}, '/_atributos/papel')`,
       },
     ],

@@ -24,16 +24,16 @@ const deskSigningState = `CASE WHEN e.status_envelope = 'concluido' THEN coalesc
 type DerivedField = {
   /** The field's DuckDB type. */
   readonly type: string;
-  /** PostgreSQL expression over the desk's order `e`. */
+  /** PostgreSQL expression for the field, over the order's row `e` in the desk's database. */
   readonly desk: string;
   /**
-   * DuckDB expression over an archived order, and the column that it `needs`. If absent, the field is null
-   * for archived orders.
+   * DuckDB expression for the field over an archived order, and the archive column that it reads (`needs`).
+   * If absent, the field is null for archived orders.
    */
   readonly archive?: { readonly sql: string; readonly needs: string };
 };
 
-/** Fields that kinds may use beside the archive's own columns. */
+/** Derived fields that report kinds may use in addition to the archive's own columns. */
 export const derivedFields: Readonly<Record<string, DerivedField>> = {
   situacao_assinatura: { type: 'VARCHAR', desk: deskSigningState },
   resultado: {
@@ -45,7 +45,8 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
   },
   motivo: {
     type: 'VARCHAR',
-    // The reason that the area gave for a withdrawal is internal, so a fixed text is shown.
+    // The reason that a bank department (area) gave for withdrawing an order is internal, so a fixed text is
+    // shown.
     desk: `CASE e.desfecho_assinatura
       WHEN 'expirada' THEN 'O prazo para assinar terminou'
       WHEN 'retirada' THEN CASE WHEN EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = e.envelope_id AND NOT d.substituida)
@@ -78,7 +79,7 @@ export const derivedFromArchive = Object.entries(derivedFields)
   .map(([name, { type, archive }]) => `CAST(${archive?.sql ?? 'NULL'} AS ${type}) AS ${name}`)
   .join(', ');
 
-/** The signing state. PDFs omit this column and show it in the status column. */
+/** The order's signing state. PDFs omit this column and show its value in the status column. */
 export const signingState: KindColumn = {
   name: 'situacao_assinatura',
   title: 'Assinatura',
@@ -95,7 +96,7 @@ export const amount: KindColumn = {
   sql: 'o.valor_centavos',
 };
 
-/** The order's outcome. PDFs omit this column and show it in the status column. */
+/** The order's outcome. PDFs omit this column and show its value in the status column. */
 export const outcome: KindColumn = {
   ...signingState,
   name: 'resultado',

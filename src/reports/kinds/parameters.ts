@@ -8,7 +8,7 @@ import type { ParameterName } from '../contract.ts';
 export type ParameterCondition = {
   /** Column conditions, which also prune the archive's files. */
   readonly predicate?: Predicate;
-  /** Clients of whom one must be involved in the order. */
+  /** At least one of these clients must be involved in the order. */
   readonly client?: ClientCondition;
   /**
    * Keys in the archive's lookup index; a matching order has one of them. Absent if the index cannot help.
@@ -16,7 +16,10 @@ export type ParameterCondition = {
   readonly keys?: readonly OrderKey[];
 };
 
-/** One of these clients takes part in the order, or (`any`) requested it or takes part in it. */
+/**
+ * A condition that one of the clients in `ids` is a participant of the order or, if `part` is `any`, its
+ * requester or a participant.
+ */
 export type ClientCondition = { readonly part: 'participant' | 'any'; readonly ids: readonly string[] };
 
 /** Returns a client condition as DuckDB SQL. */
@@ -82,7 +85,7 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
   },
 };
 
-/** One of these clients requested the order or takes part in it. */
+/** Returns the condition that one of these clients requested the order or takes part in it. */
 export const anyOf = (ids: readonly string[]): ParameterCondition => ({
   client: { part: 'any', ids },
   keys: ids.flatMap((value): OrderKey[] => [

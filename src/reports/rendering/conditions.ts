@@ -16,7 +16,8 @@ export type OrderConditions = {
 };
 
 /**
- * Combines the request's filters with the viewer's restrictions. This is the only place that selects rows.
+ * Combines the request's filters with the requester's access rights. No other code decides which orders a
+ * report includes.
  */
 export const orderConditions = (
   { parameters, from, to, status }: ReportRequest,

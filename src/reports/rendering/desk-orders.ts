@@ -9,7 +9,7 @@ export type DeskOrderRow = { readonly ordem_id: string } & Readonly<Record<strin
 
 /**
  * SQL for an order's participants: guarantors, then the people who may sign. They are known only once the
- * order is decided. `n` is the position shared by the parallel participant lists.
+ * order is decided. `n` is a participant's position, which is the same in every per-participant list column.
  */
 const participants = `
   SELECT documento, papel, nome, email, telefone, row_number() OVER (ORDER BY ordem, parte, documento) AS n FROM (

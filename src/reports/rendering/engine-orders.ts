@@ -33,13 +33,13 @@ export type EngineOrders = {
 };
 
 /**
- * Selects the archived orders on a remote engine (Trino, Athena) and stages them as a file of the session.
- * The query pins the snapshot in our own catalog, even if the engine's catalog lags, so a newly archived
- * order cannot be missed. The row count is verified with a separate query.
+ * Selects the archived orders on a remote engine (Trino, Athena) and saves them to a local file of the DuckDB
+ * session. The query pins the snapshot that Lastro's own catalog has, even if the engine's catalog lags, so a
+ * newly archived order cannot be missed. The row count is verified with a separate query.
  *
  * Values are transferred as text and converted here, so nothing depends on how an engine encodes lists,
- * timestamps or long numbers, and the later steps (versions, masks, formats, counts) are the same for all
- * engines.
+ * timestamps or long numbers, and the later steps (version selection, masking, formatting, counting) are the
+ * same for all engines.
  * @throws QueryError or the engine client's error; Error if rows are missing
  */
 export const stageEngineOrders = async (

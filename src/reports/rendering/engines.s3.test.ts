@@ -36,8 +36,8 @@ beforeEach(() => {
 const left = async (): Promise<string[]> =>
   (await Array.fromAsync(fixture.store.list('reports/'))).map(({ key }) => key);
 
-// An engine only selects the orders; masking and formatting happen afterwards, and JSON travels as plain
-// text. render.crash.test.ts covers every combination.
+// Only NDJSON is tested here, because a query engine only selects the orders: masking and formatting happen
+// afterwards, and JSON travels as plain text. render.crash.test.ts covers every combination.
 for (const [at, [name, open]] of emulatedEngines.entries())
   reportSuite(name, () => onEngine(fixture, open), [
     { formats: ['ndjson'], ...everyType, ...(at === 0 ? {} : { kinds: ['area-orders'] }) },
@@ -80,7 +80,8 @@ const started = () =>
       : [],
   );
 
-// Both Athena modes behave the same until the row count is known. UNLOAD has its own tests below.
+// Athena's two modes, paged results and UNLOAD, behave the same until the row count is known. UNLOAD has its
+// own tests below.
 describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
   let engine: LakeEngine;
   beforeAll(() => {

@@ -20,8 +20,8 @@ export type ExactJson = {
 const tokens = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs;
 
 /**
- * Rewrites JSON text so that each number that a double would alter becomes a string of the marker and its
- * digits, and masks it if requested. Member names are masked too, since a map may be keyed by CPF.
+ * Rewrites JSON text so that each number that a double would alter becomes a string: `marker` followed by the
+ * number's digits. Masks personal data if requested, also in member names, since a map may be keyed by CPF.
  */
 export const exactJson = (json: string, { masked, marker }: ExactJson): string =>
   (masked ? maskPhoneFields(json) : json).replace(tokens, (token) => {
@@ -59,21 +59,21 @@ export const registerExactJson = (connection: DuckDBConnection, how: ExactJson):
   );
 };
 
-/** Returns SQL that turns the marked strings in JSON text back into numbers. */
+/** Returns SQL that turns the strings that start with `marker` in JSON text back into numbers. */
 export const unmarkedJson = (json: string, marker: string): string =>
   `CASE WHEN contains(${json}, '${marker}') THEN regexp_replace(${json}, '"${marker}([0-9.eE+-]+)"', '\\1', 'g') ELSE ${json} END`;
 
 /**
- * Returns SQL that removes the markers from a member extracted as text: a string, a number, or a list that
- * may contain numbers.
+ * Returns SQL that removes the `marker` prefixes from a JSON member extracted as text: a string, a number, or
+ * a list that may contain numbers.
  */
 export const unmarkedText = (text: string, marker: string): string =>
   `CASE WHEN starts_with(${text}, '${marker}') THEN substr(${text}, ${marker.length + 1}) ELSE ${unmarkedJson(text, marker)} END`;
 
 /**
- * Matches JSON that cannot be masked as plain text: an escape may hide a word boundary, and a digit run that
- * is not a whole quoted string may be part of a number, which must stay valid JSON. So must a decimal that
- * looks like a phone number with its country code (5511.98765432).
+ * Matches JSON that cannot be masked as plain text: an escape sequence may hide a word boundary, and masking
+ * digits that are part of a JSON number would make the JSON invalid. Such digits are a run that is not a
+ * whole quoted string, or a decimal that looks like a phone number with its country code (5511.98765432).
  */
 const riskyToMask =
   '\\\\|(?:^|[^"\\w])\\d{11,13}(?:\\W|$)|(?:^|\\W)\\d{11,13}(?:[^"\\w]|$)|\\b55\\d*\\.\\d{4}';
@@ -84,7 +84,7 @@ const riskyNumber =
 
 /**
  * Returns SQL that prepares a JSON column for extraction: it is masked if requested, and numbers that DuckDB
- * would alter become marked strings. Only the documents that need it go through JavaScript.
+ * would alter become strings with a marker prefix. Only the documents that need it go through JavaScript.
  */
 export const preparedJson = (column: string, masked: boolean): string => {
   const risk = masked ? `${riskyToMask}|${riskyNumber}` : riskyNumber;

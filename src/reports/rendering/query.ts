@@ -13,7 +13,7 @@ import { preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './e
 import { type FlatColumn, flatColumns, flatSql } from './flatten.ts';
 import { orderSchema } from './source.ts';
 
-/** A column of the file. `flat` is a member of a JSON column as text. */
+/** A column of the report file. The type `flat` holds one member of a JSON column, as text. */
 export type { OutputColumn };
 
 type RowsInput = {
@@ -37,9 +37,10 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const where = [predicateSql(orderSchema, conditions.predicate), ...conditions.clients.map(clientSql)].join(
     ' AND ',
   );
-  // A lookup by key matches few orders, so they are read once into a table, with only the kind's columns. The
-  // version columns (a third of that size) are added only if an order has several versions. Other results
-  // would be costly to materialise, so a view reads them twice: to count and to copy.
+  // An index lookup matches few orders, so they are read once into a table, with only the columns that the
+  // report kind uses. The columns that tell an order's versions apart (a third of that size) are added only
+  // if an order has several versions. Without a lookup, a table would be costly, so a view reads the orders
+  // twice: to count them and to write the file.
   const isLittle = conditions.keys.length > 0;
   const named = namedFields(kind, request);
   const read = async (fields: readonly string[]): Promise<void> => {
@@ -55,7 +56,8 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   });
 
   const masked = !viewer.unmasked;
-  // The marker has only letters, so that masking cannot mistake part of it for a number.
+  // The prefix that marks numbers turned into strings is made of letters, so that masking cannot mistake part
+  // of it for a number.
   const marker = `${[...randomBytes(20)].map((byte) => String.fromCharCode(97 + (byte % 26))).join('')}:`;
   registerExactJson(connection, { masked, marker });
   const prepared = named.map((name) => (isJson(name) ? `${preparedJson(name, masked)} AS ${name}` : name));
@@ -73,7 +75,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   return {
     columns: columns.map(({ column }) => column),
     expectedRows,
-    /** Columns to sort by where the order matters. */
+    /** Columns to sort the rows by, if the file is sorted. */
     order: order.filter((name) => columns.some(({ column }) => column.name === name)),
   };
 };
@@ -81,7 +83,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
 const eachOf = (kind: ReportKind, { parameters }: ReportRequest): Each | undefined =>
   kind.each?.({ participantId: parameters.participantId });
 
-/** Returns the order columns that a kind's SQL refers to, plus those in `always`. */
+/** Returns the columns of the orders table that a report kind's SQL refers to, plus those in `always`. */
 const namedFields = (
   kind: ReportKind,
   request: ReportRequest,
@@ -95,8 +97,8 @@ const namedFields = (
 };
 
 /**
- * Returns the columns that a kind refers to, the sources of its derived fields, and the columns that
- * distinguish an order's versions.
+ * Returns the columns that a report kind refers to, those from which its derived fields are computed, and
+ * those that distinguish an order's versions.
  */
 export const neededFields = (kind: ReportKind, request: ReportRequest): string[] =>
   namedFields(kind, request, [
@@ -156,9 +158,10 @@ const chooseOrders = async (
 };
 
 /**
- * SQL that picks each order's latest version. The desk's own row, which has no hash, is the oldest. Among the
- * others the highest version wins, and on a tie the archived row, which was verified. Without versions (an
- * old service wrote none) the current row wins, since it can only have changed after archiving.
+ * SQL that picks each order's latest version. A row from the desk's database, which has no version hash,
+ * counts as the oldest. Among archived rows and rows from the operational store, the highest version wins,
+ * and on a tie the archived row, which was verified. Without version numbers (an old service wrote none) the
+ * operational store's row wins, since any difference arose after archiving.
  */
 const latestVersions = `
   SELECT * FROM orders WHERE ordem_id NOT IN (SELECT ordem_id FROM repeated)

@@ -111,7 +111,7 @@ describe('produceReport', () => {
     );
     const others = { kind: 'client-orders', parameters: { clientId: 'cli_another' }, format: 'csv' } as const;
     await expect(produce(others, own)).rejects.toThrow("no access to this client's orders");
-    // A viewer's area is a condition of the query, whatever the request names.
+    // The viewer's bank departments (areas) always restrict the query, even if the request names no area.
     const limited = await produce(
       { kind: 'requester-orders', parameters: { requesterId: client }, format: 'ndjson' },
       { ...everyone, areas: ['ARE01'] },

@@ -222,8 +222,8 @@ type Hashed = Pick<ProducedReport, 'bytes' | 'sha256'>;
 
 /**
  * Hashes the file while it is being written. All formats write sequentially; a rewrite of earlier bytes would
- * be caught when the upload hashes it again. Waits for both tasks even on failure, because DuckDB must not be
- * closed during a write.
+ * be caught when the upload hashes it again. Waits for both the writing and the hashing even on failure,
+ * because DuckDB must not be closed during a write.
  */
 const writeHashed = async (
   path: string,
@@ -240,8 +240,8 @@ const writeHashed = async (
 };
 
 /**
- * Hashes a file as it grows, until `written` aborts. The file is not synced, because only the store's copy is
- * used after a crash.
+ * Hashes a file as it grows, until `written` aborts. The file is not synced to disk, because only its copy in
+ * the object store is used after a crash.
  */
 const hashGrowing = async (path: string, written: AbortSignal): Promise<Hashed> => {
   const hash = createHash('sha256');

@@ -75,16 +75,16 @@ class FinalFailure extends ExpectedError {
 }
 
 /**
- * Claims, generates and commits the next report in fair order, or the named one. Returns its id, or null if
- * none was available. A report's own failure is recorded in its row, not thrown. A dead process's claim is
- * taken over when its lease expires; housekeeping removes its leftovers.
+ * Claims, generates and commits the report with this `id`, or else the next one, with clients taking turns.
+ * Returns its id, or null if none was available. A report's own failure is recorded in its row, not thrown. A
+ * dead process's report is taken over when its lease expires; housekeeping removes its leftover files.
  *
- * Each execution is a run, with the usual lease, progress, log and cancellation (platform/jobs/runs.ts).
- * Reports differ in three ways:
+ * Each execution is tracked as a run (platform/jobs/runs.ts), with a lease, progress, a log and cancellation.
+ * Reports differ from other runs in three ways:
  * - Jobs do not name a report; it is picked and claimed in one transaction, so a client with a thousand
  *   reports cannot delay the others.
- * - Attempts are counted per report, because each retry of a job may pick a different one.
- * - The work runs in this process, because most reports take less time than starting another.
+ * - Attempts are counted per report, because each retry of a job may pick a different report.
+ * - The work runs in this process, because most reports take less time than starting a process.
  */
 export const runReport = async (
   deps: RunDeps,
@@ -187,7 +187,8 @@ const checkAttempts = async ({ db }: RunDeps, report: Report, run: LeasedRun): P
  */
 const checkRights = async ({ db }: RunDeps, report: Report): Promise<void> => {
   const held = withoutWithdrawnRights(report.viewer, report, await readWithdrawals(db));
-  // With only the remaining rights, the file would silently lack rows that were requested.
+  // Fail instead of using only the remaining rights, because the file would silently lack rows that were
+  // requested.
   if (!mayAccessFile(held, report.viewer))
     throw new ReportDeniedError('A required permission was revoked after the report was requested.');
   const mayStillAsk = held.scopes.includes('reports:write') || held.scopes.includes('admin');

@@ -21,7 +21,7 @@ import { stageEngineOrders } from './engine-orders.ts';
 
 let lastId = 0;
 
-/** The columns of an order, archived or current. Both have the same. */
+/** The columns of an order, which are the same for archived and current orders. */
 export const orderSchema: Schema = {
   type: 'struct',
   'schema-id': 0,
@@ -53,15 +53,15 @@ export type SourceInput = {
   readonly withoutDesk?: boolean | undefined;
   /** The columns that the report needs, in addition to the filter columns. */
   readonly fields: readonly string[];
-  /** Prefix of the lake's store for objects of this execution alone. */
+  /** Key prefix in the lake's object store for the temporary objects of this report execution. */
   readonly scratch?: string | undefined;
   readonly signal: AbortSignal;
 };
 
 /**
- * Opens all sources of orders. Current orders are read before the archive's newest snapshot: an order that
- * leaves the operational store in between is already archived, so it is seen at least once. In the reverse
- * order it could be missed in both. Orders never leave the desk this way.
+ * Opens all sources of orders. The operational store is read before the archive's newest snapshot: an order
+ * that leaves the operational store in between is already archived, so it is seen at least once. Reading the
+ * archive first could miss it in both. Archiving never removes orders from the desk's own database.
  */
 export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Promise<OrderSource> => {
   const { session, desk, currentOrders } = deps;
@@ -123,7 +123,7 @@ const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSo
   };
 };
 
-/** Selects the archived orders on a remote engine and stages them in the session's folder. */
+/** Selects the archived orders on a remote engine and saves them in the DuckDB session's folder. */
 const openOnEngine = async (
   { lake, session, engine }: SourceDeps & { engine: LakeEngine },
   { conditions, fields, scratch, signal }: SourceInput,

@@ -3,8 +3,8 @@ import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 
 /**
- * Deletes the report schedules that a restore brought back, which would otherwise keep sending reports.
- * Idempotent.
+ * Deletes again the report schedules whose deletion a database restore undid; they would otherwise keep
+ * sending reports. Idempotent.
  */
 export const replayDeletedSchedules = async (db: Db, backlog: Backlog): Promise<void> => {
   const ids = entriesOf(backlog, 'desk.schedule-deleted', z.object({ id: z.string() })).map(({ id }) => id);

@@ -35,7 +35,7 @@ export const lockOwner = async (tx: Tx, owner: Owner): Promise<void> => {
 };
 
 /**
- * Checks the owner's daily and open-report limits.
+ * Checks the owner's limits on requests per day and on unfinished reports.
  * @throws Problem `report-limit`, naming the limit and when to retry
  */
 export const checkLimits = async (

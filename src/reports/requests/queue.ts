@@ -15,12 +15,15 @@ export const reportQueue: Queue<object> = {
   retryLimit: 10,
   retryDelaySeconds: 2,
   retryDelayMaxSeconds: 60,
-  // Longer than any report may take: this is the upper bound of REPORT_MAX_SECONDS.
+  // Longer than any report may take: REPORT_MAX_SECONDS is at most five hours.
   expireInSeconds: 6 * 3_600,
   urgent: true,
 };
 
-/** Duration of a report's lease, which is how long a dead process blocks others from taking it over. */
+/**
+ * Duration of a report's lease: how long other processes must wait before taking over a dead process's
+ * report.
+ */
 export const leaseSeconds = 20;
 
 const pickLock = 5_278_000_061;
@@ -34,7 +37,9 @@ export const enqueueReportJob = (
 
 export type Claim = Pick<Report, 'id' | 'execution'>;
 
-/** Returns the fence of a report's claim. Its token is the report's execution number. */
+/**
+ * Returns the lease name and fencing token of a claimed report. The token is the report's execution number.
+ */
 export const fenceOf = ({ id, execution }: Claim): Fence => ({
   name: runLease(reportKind, id),
   token: BigInt(execution),
@@ -46,9 +51,10 @@ export const runningReportsSql = `
   JOIN leases ON name = ('${runLease(reportKind, '')}' || relatorio_id) COLLATE "default"
   WHERE status_relatorio = 'em_andamento' AND holder IS NOT NULL AND expires_at > clock_timestamp()`;
 
-// Picks the next report. Among owners with pending work who are below their limit, it prefers the one with
-// the fewest running reports, then the one served longest ago, and takes their oldest report. A running
-// report without a lease belongs to a dead process and can be picked too.
+// Picks the next report. Among the owners (API clients or portal users) who have pending reports and are
+// below their concurrency limit, it prefers the owner with the fewest running reports, then the owner served
+// longest ago, and takes that owner's oldest report. A running report without a lease belongs to a dead
+// process and can be picked too.
 const pickSql = `
   WITH em_curso AS MATERIALIZED (${runningReportsSql})
   SELECT r.relatorio_id FROM relatorios r
@@ -98,7 +104,7 @@ export const claimReport = async (
     if (!picked[0]) return null;
     const name = runLease(reportKind, picked[0].relatorio_id);
     const taken = await acquireLease(tx, { name, holder, ttlMs: leaseMs });
-    // The previous holder's lease had expired, but it has just renewed it.
+    // The previous holder renewed its expired lease just after the report was picked.
     if (!taken.acquired) return null;
     const claimed = [picked[0].relatorio_id, String(taken.lease.token), now];
     const [report] = (await tx.query<Report>(claimSql, claimed)).rows;

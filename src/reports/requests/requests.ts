@@ -80,7 +80,8 @@ export type ReportPage = {
 };
 
 /**
- * Lists the owner's reports, newest first, with the count of finished unread ones for the portal's notice.
+ * Lists the owner's reports, newest first, with the number of finished, unread reports, which the portal
+ * shows as a notification.
  */
 export const listReports = async (
   { db, clock }: Pick<OwnerDeps, 'db' | 'clock'>,
@@ -121,7 +122,7 @@ export const listReports = async (
   };
 };
 
-/** Marks the notice of a report as read; doing so again changes nothing. */
+/** Marks a finished report's portal notification as read. Idempotent. */
 export const markRead = async (
   { db, clock }: Pick<OwnerDeps, 'db' | 'clock'>,
   owner: Owner | null,

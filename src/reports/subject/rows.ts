@@ -78,7 +78,7 @@ type CreditDecision = {
   score: number;
 };
 
-/** The credit decisions that were requested for a person as their `customer`. */
+/** Returns the credit decisions whose request named this person as the `customer`. */
 export const creditDecisions = async (db: Pool, personIds: readonly string[]) => {
   const { rows } = await db.query<CreditDecision>(
     `SELECT decisao_id AS "decisionId", modelo AS model, proposta_id AS "applicationId", data_decisao AS "decidedAt",

@@ -59,7 +59,10 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
   return { cpf, purpose: purpose.data };
 };
 
-/** The places in which an erasure finds the person, and their credit decisions. */
+/**
+ * Returns where the person's data is held (database, object store and lake), using the same search as an
+ * erasure, and their credit decisions.
+ */
 const placesOf = ({ config, db: pool }: SubjectDeps, cpf: string) =>
   withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
     const personIds = await idsOfPerson(openJournal(config, pool, lake.store), cpf);

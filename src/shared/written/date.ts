@@ -19,7 +19,7 @@ export type WrittenDate = {
   readonly zone?: string;
 };
 
-/** Two-digit years are read as this year or one of the 99 after it. */
+/** The first year of the 100-year range in which two-digit years are read. */
 export const defaultCenturyStart = 1950;
 
 const monthNames = [
@@ -83,7 +83,10 @@ const readDay = (text: string, centuryStart: number): WrittenDate | undefined =>
   return fixed(isoDay(yearOf(year), months.get(name.toLowerCase()) ?? 0, Number(day)), year.length === 2);
 };
 
-/** Both readings of a date with an optional time. Undefined if the text is not a date in either order. */
+/**
+ * Parses a date with an optional time, both as day first and as month first. Undefined if the text is not a
+ * date in either order.
+ */
 export const readDate = (written: string, centuryStart = defaultCenturyStart): WrittenDate | undefined => {
   if (written.length < 6 || written.length > 50 || !dateStart.test(written)) return undefined;
   const text = written.trim();

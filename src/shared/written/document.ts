@@ -20,7 +20,10 @@ export const readDocument = (text: string, kind?: DocumentKind): string | undefi
   return checks[kind](whole) ? whole : undefined;
 };
 
-/** The ways in which a client's id may be stored: a CPF or CNPJ plain or punctuated, anything else as it is. */
+/**
+ * The spellings in which a client's id may be stored: a CPF or CNPJ with or without punctuation, any other id
+ * unchanged.
+ */
 export const documentSpellings = (id: string): string[] => {
   if (isCpf(id)) return [id, id.replace(/(...)(...)(...)(..)/, '$1.$2.$3-$4')];
   return isCnpj(id) ? [id, id.replace(/(..)(...)(...)(....)(..)/, '$1.$2.$3/$4-$5')] : [id];

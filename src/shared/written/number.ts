@@ -14,13 +14,16 @@ export type WrittenNumber = {
 const maxLength = 80;
 const plainInteger = /^-?(?:0|[1-9]\d*)$/;
 /**
- * The most common form after integers. It excludes a leading zero and exactly three decimals, which could be
- * thousands.
+ * A plain decimal such as `12.50`, the most common format after integers. It excludes a leading zero, and
+ * exactly three decimals, where the point could be a thousands separator.
  */
 const plainFraction = /^-?[1-9]\d*\.(?:\d\d?|\d{4,})$/;
 const decorated =
   /^(\()?([-+−])?\s?(R\$\s*)?([-−(])?([\d.,](?:[\d.,\s]*\d)?)(?:[eE]([-+]?\d{1,3}))?\s?(%)?([-)])?$/;
-/** An amount on a bank statement. It needs cents, because `12 C` may be an apartment. */
+/**
+ * An amount with a credit or debit suffix, as on a bank statement (`1,00 D`). Cents are required, because `12
+ * C` may be an apartment number.
+ */
 const debitCredit = /^(R\$\s*)?\d[\d.,]*[.,]\d\d\s?[CD]$/;
 const bodies = {
   '.': /^(\d*|[1-9]\d{0,2}(?:,\d{3})+|[1-9]\d{0,2}(?:\s\d{3})+)(?:\.(\d+))?$/,
@@ -28,8 +31,9 @@ const bodies = {
 } as const;
 
 /**
- * Both readings of a number: `1.234` is 1.234 or 1234, and `1.234,5` has only one. Accepts thousands separators, `R$`,
- * `%` (12,5% is 0.125), exponents, and negatives as `-1`, `1-`, `(1,00)` or `1,00 D`. Undefined if the text is not a number.
+ * Parses a number both with a decimal point and with a decimal comma: `1.234` is 1.234 or 1234, whereas
+ * `1.234,5` has only one value. Accepts thousands separators, `R$`, `%` (12,5% is 0.125), exponents, and
+ * negatives as `-1`, `1-`, `(1,00)` or `1,00 D`. Undefined if the text is not a number.
  */
 export const readNumber = (text: string): WrittenNumber | undefined => {
   if (text.length > maxLength) return undefined;
@@ -74,14 +78,14 @@ export const isShortenedNumber = (text: string): boolean => {
 };
 
 /**
- * An amount of money in cents: `1.250,50`, `R$ 1250.5`, `25.000`. Money has at most two decimals, so a mark before
- * exactly three digits separates thousands, unless `mark` says that it is the decimal mark.
- * Undefined if the text is not an amount or has a fraction of a cent.
+ * Parses an amount of money into cents: `1.250,50`, `R$ 1250.5`, `25.000`. Money has at most two decimals, so
+ * a point or comma before exactly three digits separates thousands, unless `mark` names it as the decimal
+ * separator. Undefined if the text is not an amount or has a fraction of a cent.
  */
 export const readCents = (text: string, mark?: DecimalMark): bigint | undefined => {
   const number = readNumber(text);
   if (!number || number.unit === '%' || isShortenedNumber(text)) return undefined;
-  // After an exponent, trailing zeros say nothing about the mark.
+  // With an exponent, allow extra trailing zeros: they do not indicate a thousands separator.
   const digits = number.exponent === undefined ? /^(-?\d+)(?:\.(\d{1,2}))?$/ : /^(-?\d+)(?:\.(\d{1,2})0*)?$/;
   for (const value of mark ? [number[mark]] : [number[','], number['.']]) {
     const [, whole, fraction = ''] = digits.exec(value ?? '') ?? [];

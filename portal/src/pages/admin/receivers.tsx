@@ -80,7 +80,8 @@ const statusOf = (error: string | null): string | undefined =>
 export const ReceiverPanel = ({ target, close }: { target: string; close: () => void }) => {
   const { call, may } = useDesk();
   const deliveries = useApiQuery('GET /v1/deliveries', { query: { target, limit: 20 } });
-  // The list above has only the latest deliveries, and a dead one may be older.
+  // Count dead-lettered deliveries from the receivers' totals, because the query above returns only the
+  // latest deliveries.
   const { data: receivers } = useApiQuery('GET /v1/receivers');
   const dead = (receivers?.items ?? []).reduce((sum, one) => sum + (one.target === target ? one.dead : 0), 0);
   const resend = useChange(async () => {

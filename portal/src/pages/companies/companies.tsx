@@ -68,7 +68,7 @@ export const CompaniesPage = () => {
   );
 };
 
-/** The changes and documents that wait for somebody. */
+/** Lists the proposed mandate changes and the submitted documents that await action. */
 export const Waiting = () => {
   const { data } = useApiQuery('GET /v1/mandates/changes');
   if (!data) return null;

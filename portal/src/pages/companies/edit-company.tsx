@@ -88,7 +88,10 @@ const useProposal = ({ view, templates }: Props) => {
   return { ...state, tables, record, send, change };
 };
 
-/** The first instrument's file that the stored record does not have yet. */
+/**
+ * Returns the first file attached to a legal instrument in the edited record that is not in the stored
+ * record.
+ */
 const addedFile = (before: MandateCompany | undefined, { instruments = [] }: MandateCompany) =>
   instruments.find(
     (one) => one.document && !before?.instruments?.some((old) => old.document === one.document),

@@ -11,7 +11,10 @@ const stateWords = {
   expired: { tone: 'bad', word: 'Vencido' },
 } as const;
 
-/** Shows an entry's state unless it is simply in force, and the time of any scheduled revocation. */
+/**
+ * Shows the state of a mandate entry, such as a representative or a rule, unless it is simply in force. Also
+ * shows the time of any scheduled revocation.
+ */
 const EntryState = ({ state, revokedAt, doubt }: MandateEntryState) => {
   const when = revokedAt && `${day(revokedAt)}, às ${time(revokedAt)}`;
   if (state === 'revoked') return <StateWord tone="off">Revogada em {when}</StateWord>;
@@ -24,7 +27,10 @@ const EntryState = ({ state, revokedAt, doubt }: MandateEntryState) => {
   );
 };
 
-/** An entry's effective term, which its instrument or its delegator may have shortened, and its state. */
+/**
+ * Shows a mandate entry's state and its effective term. The term may be cut short by the instrument that
+ * grants it or by the delegator's own term.
+ */
 export const EntryTerm = ({ state }: { state: MandateEntryState | undefined }) =>
   state && (
     <>

@@ -15,7 +15,10 @@ import type { Names } from './words/phrases.ts';
 
 type Props = { view: CompanyMandate; names: Names };
 
-/** The documents that the bank lacks: approvals that rules depend on, and renewals while some act has no signer. */
+/**
+ * Lists the documents that the bank lacks: approvals that signing rules depend on and, if some act has no
+ * signer or needs review, renewals of expired terms of office.
+ */
 export const missingOf = ({
   record: { people = [], active },
   facts,
@@ -26,7 +29,8 @@ export const missingOf = ({
   const isStuck = signing.some(({ outcome }) => outcome === 'nobody' || outcome === 'needs_review');
   const stateOf = (index: number) => states.people[index]?.state;
   const hasLapsed = (index: number) => stateOf(index) === 'expired' || stateOf(index) === 'unconfirmed';
-  // A later term answers the lapse, also if it was revoked since.
+  // An expired term counts as renewed if the person has another term in the same role that has not expired,
+  // even one that was later revoked.
   const isRenewed = ({ name, role }: MandateRepresentative) =>
     people.some((other, index) => other.name === name && other.role === role && !hasLapsed(index));
   return [

@@ -198,7 +198,9 @@ const Plans = ({ wish, found, change }: Fields & { found: ConsorcioSimulation | 
   );
 };
 
-/** Opens a member's quota by the group and quota numbers on their contract. */
+/**
+ * A form that opens a consórcio membership (quota) by the group and quota numbers on the member's contract.
+ */
 const FindQuota = () => {
   const navigate = useNavigate();
   const [group, setGroup] = useState('');

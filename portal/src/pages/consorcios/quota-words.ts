@@ -2,7 +2,9 @@ import type { ConsorcioQuota } from '../../../../src/client/openapi.ts';
 import { counted, date } from '../../format.ts';
 import { reais } from './simulation.ts';
 
-/** Returns a quota's status label: overdue, else awarded, else up to date. */
+/**
+ * Returns the status label of a consórcio membership (quota): overdue, else credit awarded, else up to date.
+ */
 export const quotaWords = ({
   emAtraso,
   contemplacao,

@@ -11,7 +11,10 @@ import { percentage, reais } from './simulation.ts';
 
 const route = getRouteApi('/consorcios/$grupo/$cota');
 
-/** A quota's page: the amounts paid and outstanding, and whether the credit has been awarded. */
+/**
+ * The page of a consórcio membership (quota): the amounts paid and outstanding, and whether the credit has
+ * been awarded.
+ */
 export const QuotaPage = () => {
   const path = route.useParams();
   const quota = useApiQuery('GET /v1/consorcios/cotas/{grupo}/{cota}', { path });

@@ -15,7 +15,9 @@ export type SimulationForm = {
   readonly by: 'credito' | 'parcela';
   readonly value: string;
   readonly months: string;
-  /** Assumed yearly price adjustment, in percent. If empty, that of the last twelve months is used. */
+  /**
+   * Assumed yearly price adjustment, in percent. If empty, the adjustment of the last twelve months is used.
+   */
   readonly change: string;
   readonly hasBid: boolean;
   /**

@@ -54,7 +54,10 @@ const changeRules = (state: LabCase, rules: LabRule[]): LabCase => ({
   input: { ...state.input, rules },
 });
 
-/** Changes a rule's upper limit. A rule that started at the old limit moves to the new one. */
+/**
+ * Changes the upper limit of a rule's amount range. Any rule whose range started at the old limit now starts
+ * at the new limit.
+ */
 export const withEnd = (state: LabCase, changed: LabRule, toCents: number | null): LabCase => {
   const before = changed.band?.maxCents;
   const end = toCents === null ? null : toCents + 1;
@@ -69,7 +72,10 @@ export const withEnd = (state: LabCase, changed: LabRule, toCents: number | null
   );
 };
 
-/** Adds a rule that starts at the highest upper limit, or covers all amounts if there is none. */
+/**
+ * Adds a rule for the amounts above the highest upper limit of the existing rules, or for all amounts if no
+ * rule has an upper limit.
+ */
 export const withNewRule = (state: LabCase): LabCase => {
   const { rules, groups, act } = state.input;
   const minCents = Math.max(0, ...rules.map(({ band }) => band?.maxCents ?? 0));
@@ -90,7 +96,7 @@ export const withoutRule = (state: LabCase, { id }: LabRule): LabCase =>
     state.input.rules.filter((rule) => rule.id !== id),
   );
 
-/** Describes an alternative's conditions other than the number of signers per group. */
+/** Describes a signer combination's conditions other than the number of signers per group. */
 const noteOf = (
   { counting, mandatory = [], notTogether = [], excludesRequester, needs = [] }: Combination,
   nameOf: (id: string) => string,
@@ -105,7 +111,7 @@ const noteOf = (
     .filter(Boolean)
     .join(', ');
 
-/** The alternatives of a rule as sentences. */
+/** Converts a rule's signer combinations to the format of the sentence editor. */
 export const sentencesOf = ({ alternatives = [] }: LabRule, state: LabCase): Alternative[] =>
   alternatives.map((alternative, index) => ({
     id: index + 1,

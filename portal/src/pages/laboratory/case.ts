@@ -23,7 +23,7 @@ export type LabCase = {
   /** The engine's input. It identifies people by id only. */
   readonly input: QuorumInput;
   readonly names: Readonly<Record<string, string>>;
-  /** Overrides of whether a person may sign, by id. They take precedence over the record. */
+  /** The user's overrides of whether a person may sign, by person id. They take precedence over `input`. */
   readonly switched: Readonly<Record<string, boolean>>;
   /** The loaded company, or null for a fictitious case. */
   readonly company: LabCompany | null;
@@ -39,7 +39,10 @@ const requires = (id: string, ...needs: [group: string, min: number][]) => ({
 
 const rule = { version: 1, coverage: 'complete', power: 'sign' } as const;
 
-/** The initial case: small enough to understand at a glance, and on the edge of having a quorum. */
+/**
+ * The initial example: small enough to understand at a glance, and one small change away from a different
+ * verdict.
+ */
 export const example: LabCase = {
   amountCents: 24_000_000,
   names: { 1: 'Alma', 2: 'Breno', 3: 'Ivo', 4: 'Lia' },
@@ -103,15 +106,18 @@ export const caseOf = (
 };
 
 /**
- * Returns an area's acts whose signers are looked up at partners. For other acts, each order declares its
- * signers.
+ * Returns the acts for which a bank department (area) looks up the signers in partner systems. For other
+ * acts, each order declares its signers.
  */
 export const knownActs = ({ powers }: AreaStandards): AreaStandards['powers'] =>
   powers.filter(({ consultsPowers }) => consultsPowers);
 
 type Scope = { powers?: string[]; channels?: string[]; products?: string[] };
 
-/** Whether a scope covers an act. An absent or empty list matches everything. */
+/**
+ * Whether lists of powers, channels and products all match an act. An absent or empty list matches
+ * everything.
+ */
 export const isFor = (
   { powers, channels, products }: Scope,
   { power, channel, product }: QuorumInput['act'],
@@ -136,7 +142,7 @@ export const edgesOf = ({ input: { act, rules, people, groups } }: LabCase): num
   return [...new Set(edges)].toSorted((a, b) => a - b);
 };
 
-/** An operator who may act in any channel. */
+/** The operator status of a person who may sign in any channel: active, with access to the account. */
 const operator = { active: true, accountAccess: true };
 
 /** Returns the person with every impediment removed except amount limits. */
@@ -256,7 +262,8 @@ export const withoutPerson = (state: LabCase, id: string): LabCase =>
   changePeople(inGroup(state, id, null), (people) => people.filter((person) => person.id !== id));
 
 /**
- * Whether a rule or a delegation references the person. Such a person can be switched off but not removed.
+ * Whether a rule or a delegation references the person. Such a person can be marked as unable to sign, but
+ * not removed.
  */
 export const isNamed = ({ input: { rules, groups } }: LabCase, id: string): boolean =>
   groups.some(({ members }) => members.some(({ source }) => source?.person === id)) ||
@@ -285,7 +292,8 @@ const repairLabels = {
 } as const;
 
 /**
- * Describes a step towards quorum: the specific fix if there is one repair, otherwise the people to unblock.
+ * Describes a suggested step towards a quorum. Names the specific fix if the step has only one, and otherwise
+ * the people to unblock.
  */
 export const stepWords = (state: LabCase, repairs: readonly Repair[]): string => {
   const [first] = repairs;
@@ -303,8 +311,8 @@ export const stepWords = (state: LabCase, repairs: readonly Repair[]): string =>
 };
 
 /**
- * Applies a step towards quorum: switches on each repaired person, and removes their limit if it is below the
- * amount.
+ * Applies a suggested step towards a quorum: marks each person in it as able to sign, and removes their limit
+ * if it is below the case's amount.
  */
 export const repaired = (state: LabCase, repairs: readonly Repair[]): LabCase =>
   [...new Set(repairs.map(({ person }) => person))].reduce((before, id) => {

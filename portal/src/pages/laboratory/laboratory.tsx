@@ -148,7 +148,10 @@ const Amount = ({
 }: {
   cents: number;
   most: number;
-  /** Each band's upper limit and verdict. `isNamed` labels the limits at which a rule ends. */
+  /**
+   * Each amount band's upper limit and verdict. If `isNamed` is true, a rule ends at that limit, and the
+   * slider labels it.
+   */
   bands: readonly { cents: number; verdict: keyof typeof tones; isNamed: boolean }[];
   onChange: (cents: number) => void;
   /** Controls shown next to the amount. */

@@ -16,7 +16,10 @@ const verdicts = {
   undetermined: { tone: 'warn', word: 'Em dúvida' },
 } as const;
 
-/** Shows whether there is a quorum and by whom, and each step that would lead to one. A click applies the step. */
+/**
+ * Shows whether there is a quorum, who forms it, and the suggested steps that would produce one. Clicking a
+ * step applies it.
+ */
 export const ResultPanel = ({
   asked: state,
   decision,
@@ -30,7 +33,7 @@ export const ResultPanel = ({
   asked: LabCase;
   decision: Decision | undefined;
   presentation: Presentation | undefined;
-  /** The highest lower amount that has a quorum. */
+  /** The highest amount below the case's amount for which there is a quorum. */
   lowerCents: number | undefined;
   /** The amount above which no rule applies. */
   uncoveredCents: number | undefined;

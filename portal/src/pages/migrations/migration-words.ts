@@ -14,7 +14,10 @@ export const states: Record<Migration['phase'], { tone: Tone; word: string }> = 
   rolled_back: { tone: 'off', word: 'Desfeita' },
 };
 
-/** Describes a migration's status. It says that all rows arrived only if there is a certificate. */
+/**
+ * Describes a database migration's status. Claims that all rows were copied only if the migration has a
+ * verification certificate.
+ */
 export const claimOf = ({
   state,
   phase,

@@ -165,7 +165,10 @@ const outcomes = [
   { value: 'changed', name: 'Mudar' },
 ] as const;
 
-/** A referred application is stored as refused, so upholding refuses it and changing approves it. */
+/**
+ * A credit application referred to human review is stored as refused. The review outcome `upheld` therefore
+ * refuses it, and `changed` approves it.
+ */
 const referralOutcomes = [
   { value: 'upheld', name: 'Recusar' },
   { value: 'changed', name: 'Aprovar' },

@@ -25,7 +25,7 @@ const Unfair = ({ words }: { words: readonly string[] }) =>
     </Notice>
   );
 
-/** Changes that one person requested and a second has yet to approve. */
+/** Lists the changes to a credit model that one person requested and a second person has yet to approve. */
 export const Pending = ({ model: { pending } }: { model: CreditModel }) =>
   pending.length > 0 && (
     <Section title="Aguarda uma segunda pessoa">
@@ -77,7 +77,8 @@ const ChangeCutOff = ({
   close: () => void;
 }) => {
   const { call } = useDesk();
-  // The request as it was when the dialog opened, so that a later one is not approved unseen.
+  // Keep the pending cut-off request from when the dialog opened, so that the user cannot approve a newer
+  // request without seeing it.
   const [requested] = useState(pending.find(({ change }) => change === 'cut_off'));
   const [score, setScore] = useState(String(requested?.value ?? cutOff));
   const maxProbability = requested?.value === Number(score) ? requested.maxProbability : null;

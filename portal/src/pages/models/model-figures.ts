@@ -14,7 +14,8 @@ export type Point = {
 };
 
 /**
- * Builds a chart line of known values, continued with expected values for months whose outcomes are immature.
+ * Builds a chart line of known values, continued with expected values for the months whose loan outcomes are
+ * not yet known.
  */
 export const lineOf = (
   figures: readonly Month[],

@@ -7,8 +7,8 @@ import { Part } from './fields.tsx';
 import { companiesOf, type NewOrderState } from './form.ts';
 
 /**
- * Fields for each company's representatives and signing clause, used if the area does not look up powers for
- * the act.
+ * Fields for each company's representatives and signing clause. They are used if the bank department (area)
+ * does not look up signing powers for the chosen act.
  */
 export const DeclaredSigning = ({
   state,

@@ -12,7 +12,7 @@ import './new-order.css';
 
 type Fields = {
   state: NewOrderState;
-  /** The area's parameters, or undefined while they load. */
+  /** The parameters of the order's bank department (area), or undefined while they load. */
   standards: AreaStandards | undefined;
   change: (part: Partial<NewOrderState>) => void;
   field: ReturnType<typeof fieldsOf<NewOrderState>>;
@@ -40,7 +40,8 @@ export const AreaField = ({
     pointer="/areaId"
     value={state.areaId}
     onChange={(areaId) => change({ areaId, platform: '', signatureMethod: '', power: '' })}
-    // The area list may have been fetched before the server knew this area's name.
+    // Use the name from the selected department's (area's) parameters, because the list of areas may have
+    // been fetched before the server knew that name.
     options={areas.choices.map((one) =>
       one.value === standards?.areaId ? { ...one, name: standards.name } : one,
     )}

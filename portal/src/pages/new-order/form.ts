@@ -111,8 +111,8 @@ export const repeatedBy = (
 };
 
 /**
- * Fills in the platform, method and act if the user has not chosen them: with the only option, or else with
- * the last order's value.
+ * Fills in the platform, signature method and act if the user has not chosen them. Each gets its only option
+ * if there is just one, or else its value in the `last` order.
  */
 export const filledIn = (
   state: NewOrderState,
@@ -163,7 +163,10 @@ export const companiesOf = ({ requester, guarantors }: NewOrderState): string[] 
   ),
 ];
 
-/** Whether the order itself says who represents and who signs, because the area does not consult powers for the act. */
+/**
+ * Whether the order must declare its representatives and signing rules, because the bank department (area)
+ * does not look up signing powers for the chosen act.
+ */
 export const declaresSigning = (state: NewOrderState, standards: AreaStandards | undefined): boolean =>
   companiesOf(state).length > 0 &&
   standards?.powers.some(({ key, consultsPowers }) => key === state.power && !consultsPowers) === true;

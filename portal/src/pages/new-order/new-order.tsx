@@ -41,7 +41,8 @@ export const NewOrderPage = () => {
   const last = company?.last ?? mine.data?.items[0];
   const { areas, areaId, standards } = useArea(state.areaId || last?.areaId);
   const filled = filledIn({ ...state, areaId }, standards.data, last);
-  // Once the company is known, an edit also saves the prefilled values, so that they no longer change.
+  // Once the company has been found, an edit also saves the prefilled values in the draft, so that they are
+  // no longer recomputed.
   const change = (part: Partial<NewOrderState>): void =>
     draft.setState({ ...(company ? filled : { ...state, areaId }), ...part });
   useCopy(como, draft);
@@ -96,7 +97,9 @@ export const NewOrderPage = () => {
   );
 };
 
-/** Copies another order's data into the form once, unless a draft of the copy was restored. */
+/**
+ * Copies another order's data into the form once. Does nothing if the form was restored from a saved draft.
+ */
 const useCopy = (
   orderKey: string | undefined,
   { setState, wasRestored }: { setState: (state: NewOrderState) => void; wasRestored: boolean },

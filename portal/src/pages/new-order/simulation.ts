@@ -96,7 +96,8 @@ export const useSimulation = (
     );
     forget();
     await onCreated(placed.orderKey);
-    // The area list may have been fetched before the server knew this area's name.
+    // Refetch the list of bank departments (areas), which may have been fetched before the server knew the
+    // name of this order's area.
     void queries.invalidateQueries({ queryKey: ['GET /v1/areas'] });
     await navigate({ to: '/ordens/$orderKey', params: { orderKey: placed.orderKey } });
   });

@@ -55,7 +55,10 @@ const queues: Record<string, string> = {
 /** Returns a queue's display name, or its key if it has none. */
 export const queueName = (queue: string): string => queues[queue] ?? queue;
 
-/** An alert's summary with names in place of the keys of its queue, kind of run and partner. */
+/**
+ * Returns an alert's summary with the keys of its queue, job kind and partner system replaced by display
+ * names.
+ */
 export const alertSummary = ({
   summary,
   labels,
@@ -66,7 +69,8 @@ export const alertSummary = ({
     [kind, `“${queueName(kind)}”`],
     [system, `de ${partner[system] ?? system}`],
   ]);
-  // Each key is replaced once: the rest of the sentence may use the same word.
+  // Replace only the first occurrence of each key, because the rest of the summary may use the same word in
+  // its ordinary sense.
   return summary.replace(/[\w-]+/g, (word) => {
     const name = names.get(word) ?? word;
     names.delete(word);

@@ -6,8 +6,8 @@ import { StateWord } from '../../parts/state.tsx';
 type Source = Operation['sources'][number];
 
 /**
- * Label suffixes for the ledger's source names that denote a pipeline's cadence. Such a row is labelled with
- * the pipeline's name.
+ * Label suffixes by pipeline cadence. If the run ledger's `source` is one of these cadences, the heat map row
+ * is labelled with the pipeline's name and this suffix.
  */
 const cadences: Record<string, string> = {
   full: '',
@@ -41,13 +41,13 @@ const words: Record<Source['days'][number]['state'], string> = {
   planned: 'planejado',
 };
 
-/** Returns a day's shade, from 0 to 3, by its row count relative to the source's busiest day. */
+/** Returns a day's shade, from 0 to 3, by its row count relative to the data source's busiest day. */
 const depth = (rows: number | null, most: number): number =>
   rows === null || most === 0 ? 2 : rows === 0 ? 0 : 1 + Math.round((rows / most) * 2);
 
 /**
- * A heat map of runs, with one row per source and one column per day. Status colours are used only for days
- * that are not done.
+ * A heat map of data loads, with one row per data source and one column per day. Status colours mark only the
+ * days whose load is not complete.
  */
 export const RunMap = ({ sources, today }: { sources: readonly Source[]; today: string }) => {
   const last = isoDay(new Date(today));

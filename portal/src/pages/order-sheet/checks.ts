@@ -44,7 +44,10 @@ const findSame = async (
 /** Rows per request, so that the first results show while the others are still being checked. */
 const rowsAtOnce = 10;
 
-/** Validates and simulates each order. Only rows without a result are sent, so a correction is quick. */
+/**
+ * Validates and simulates each order. Only rows without a cached result are sent to the API, so a corrected
+ * row is rechecked quickly.
+ */
 export const useChecks = (orders: readonly Order[]) => {
   const { call } = useDesk();
   const [answers, setAnswers] = useState<ReadonlyMap<string, CheckedRow>>(new Map());
@@ -62,7 +65,7 @@ export const useChecks = (orders: readonly Order[]) => {
       const same = await Promise.all(
         body.orders.map((order, at) =>
           items[at]?.violations.length === 0
-            ? // Someone who may create orders but not read them gets no warning.
+            ? // A user who may create orders but not read them gets no duplicate warning.
               findSame(call, order, signal).catch((problem: ApiProblem) =>
                 problem.status === 403 ? undefined : Promise.reject(problem),
               )

@@ -53,7 +53,7 @@ const optionsOf = (names: Record<string, string>) =>
 
 const titleOf = (sheet: OrderSheet, at: number): string => sheet.titles[at] || `Coluna ${at + 1}`;
 
-/** What was read from a file, what was left out, and the controls that change it. */
+/** Shows what was read from a spreadsheet and what was left out, with controls for the parsing options. */
 export const Reading = ({ source, change }: { source: Source; change: Change }) => {
   const { sheet, name, options } = source;
   const [isOpen, setOpen] = useState(false);
@@ -124,7 +124,8 @@ const Controls = ({
   change: Change;
   isPasted: boolean;
 }) => {
-  // The columns are detected again when the table itself changes.
+  // Leave out the column mapping, so that the columns are detected again when the header line or the
+  // separator changes.
   const { columns: _, ...layout } = options;
   const lines = [...new Set([...Array(21).keys(), sheet.headerLine ?? 0])];
   return (

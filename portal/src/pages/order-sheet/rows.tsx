@@ -31,7 +31,7 @@ export const Rows = ({
   found: readonly (CheckedRow | undefined)[] | null;
   powers: AreaStandards['powers'];
   change: (rows: readonly Row[]) => void;
-  /** For each filled row, the id of an earlier row that is the same. */
+  /** For each filled row, the id of an earlier row that it duplicates, if any. */
   repeats: readonly (number | undefined)[];
   reader: ReturnType<typeof useSource>;
 }) => {
@@ -187,7 +187,8 @@ const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
 /** Returns the status label of a checked row. */
 export const checkedState = ({ simulation, violations }: CheckedRow): State => {
   if (violations.length > 0) return { tone: 'bad', word: 'Corrija a linha' };
-  // A valid row that could not be simulated is still created, and is decided once the partner is back.
+  // A valid row that could not be simulated still becomes an order, which is decided once the partner system
+  // responds again.
   if (!simulation) return { tone: 'warn', word: 'Um parceiro não responde' };
   const status = { quorum: 'completed', no_quorum: 'failed', undetermined: 'processing' } as const;
   return orderState({ ...simulation, status: status[simulation.verdict ?? 'undetermined'] });

@@ -32,7 +32,7 @@ export const emptyRow = (id: number): Row => ({ id, document: '', amount: '', co
 export const isFilled = ({ document, amount, contractId, problems = {} }: Row): boolean =>
   [document, amount, contractId].some((text) => text.trim() !== '') || Object.values(problems).some(Boolean);
 
-/** The row after the person changed some fields. */
+/** Returns the row with the user's edits applied. */
 export const edited = (row: Row, change: Partial<Row>): Row => ({
   ...row,
   ...change,
@@ -62,8 +62,8 @@ export const withSheet = (
 };
 
 /**
- * Returns a row's requester. A typed document is a CPF if it has eleven digits and the area accepts
- * individuals. No zeros are padded.
+ * Returns a row's requester. Unless the file stated the type, the number is a CPF if it has eleven digits and
+ * the bank department (area) accepts individuals. Missing leading zeros are not added.
  */
 const requesterOf = (
   { document, documentType }: Row,
@@ -119,7 +119,7 @@ export const ordersOf = (
   });
 };
 
-/** For each order, the position of an earlier one that is the same, or -1. */
+/** Returns, for each order, the index of an earlier order that it duplicates, or -1. */
 export const repetitions = (orders: readonly Order[]): number[] => {
   const keys = orders.map(({ body }) =>
     JSON.stringify([body.requester, body.power, body.amountCents, body.contractId]),

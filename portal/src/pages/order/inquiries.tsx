@@ -9,7 +9,7 @@ import { partnerName } from '../../words/words.ts';
  * deadline.
  */
 export const Inquiries = ({ order, waiting }: { order: Order; waiting: NonNullable<Order['waiting']> }) => {
-  // Exclude the awaited partner, which may have returned only part of the data.
+  // Exclude the partner system that the order is waiting for, which may have returned only part of the data.
   const answered = new Map(
     order.evidence
       .filter((one) => one.partner !== waiting.partner)

@@ -75,8 +75,8 @@ const Withdraw = ({ order: { orderKey, requester, remindable }, close }: DialogP
 };
 
 /**
- * Confirms deciding the order again with current data. If there is no quorum, the order is put on hold
- * instead of ended.
+ * A confirmation dialog for re-evaluating the order with current data. If there is then no quorum, the order
+ * is put on hold instead of ended.
  */
 const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
   const { call } = useDesk();

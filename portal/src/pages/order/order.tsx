@@ -30,7 +30,7 @@ export const OrderPage = () => {
     refetch,
   } = useApiQuery('GET /v1/orders/{orderKey}', {
     path: { orderKey },
-    // Poll, because a change that leaves the order as it was sends no event.
+    // Poll, because no event is sent when a change in the underlying data leaves the order's state the same.
     again: (answer) => (answer?.hold === 'changed' ? 1_000 : answer && isOpen(answer) ? 15_000 : false),
   });
   const nameOf = useNames();

@@ -14,7 +14,9 @@ import { useDesk } from '../../session/session.tsx';
 import { useIsClient } from '../companies/links.tsx';
 import { checkSignatureForm, type SignatureForm, signersOf, signersToAsk } from './signature-form.ts';
 
-/** The scans of an order's signed paper, and the button that records signatures from one. */
+/**
+ * Lists the scans of an order's hand-signed documents, with a button that records the signatures on a scan.
+ */
 export const Papers = ({ order }: { order: Order }) => {
   const { orderKey, signing, signingState } = order;
   const { may } = useDesk();
@@ -48,7 +50,10 @@ export const Papers = ({ order }: { order: Order }) => {
 
 type Fields = { form: SignatureForm; change: (part: Partial<SignatureForm>) => void };
 
-/** Records who signed a paper and when. The server decides whether those signatures count. */
+/**
+ * A dialog that records who signed a paper document and when. The server decides whether those signatures
+ * count.
+ */
 const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
   const { call } = useDesk();
   const formId = useId();

@@ -8,7 +8,7 @@ export type OrderSearch = {
   visao?: string;
   busca?: string;
   area?: string;
-  /** Why there is no quorum, as the API names it. */
+  /** Filters by the reason for no quorum, given as the API's code. */
   motivo?: string;
   de?: string;
   ate?: string;

@@ -35,7 +35,10 @@ const KindLink = ({ kind }: { kind: RecordKind }) => (
   </Link>
 );
 
-/** Proposes a new area, individual, power, platform or signature method, or a change to one. */
+/**
+ * Proposes a new record, or a change to one: a bank department (area), individual, power, platform or
+ * signature method.
+ */
 export const EditRecordPage = () => {
   const kind = kindOfSlug(route.useParams().tipo);
   const { item } = route.useSearch();
@@ -74,7 +77,10 @@ export const EditRecordPage = () => {
   );
 };
 
-/** Returns a lookup of a field's options: the stored keys, and those of a partner system if there is one. */
+/**
+ * Returns a lookup of a select field's options: the records stored in Lastro, and those of a partner system
+ * if there is one.
+ */
 const useOptions = (): ((spec: FieldSpec) => Option[]) => {
   const { may } = useDesk();
   const catalog = useApiQuery('GET /v1/mandates/catalog').data;
@@ -90,7 +96,10 @@ const useOptions = (): ((spec: FieldSpec) => Option[]) => {
   };
 };
 
-/** If a built-in record sets the field, shows that value as the field's default instead of the usual one. */
+/**
+ * If the edited record has a built-in version that sets this field, shows the built-in value as the field's
+ * default.
+ */
 const withDefault = (spec: FieldSpec, { builtIn }: Loaded): FieldSpec =>
   builtIn?.[spec.name] === undefined || spec.required
     ? spec

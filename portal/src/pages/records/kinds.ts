@@ -28,7 +28,7 @@ export type FieldSpec = {
 };
 
 type KindSpec = {
-  /** The kind's name in URLs. */
+  /** The name of this kind of record in URLs. */
   readonly slug: string;
   readonly plural: string;
   readonly newOne: string;

@@ -53,8 +53,8 @@ const answerWords = ({ party, text, outcome, person, group, relative, alternativ
 };
 
 /**
- * Lists the reusable review answers whose amount ceiling exceeds the reviewed order's amount, which a second
- * person must approve.
+ * Lists the review answers that await a second person's approval, because they would be reused for later
+ * orders up to a higher amount than that of the reviewed order.
  */
 export const Ceilings = () => {
   const { person } = useDesk();

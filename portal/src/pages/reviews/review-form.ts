@@ -7,12 +7,15 @@ type Review = Body<'POST /v1/orders/{orderKey}/review'>;
 type Settlement = Review['settlements'][number];
 
 /**
- * The reviewer's answer to one question. The outcome `named` means that they identified a spouse or
- * assistant.
+ * The reviewer's answer to one question. The outcome `named` means that the reviewer identified a signer's
+ * spouse or legal assistant.
  */
 export type Answer = {
   readonly outcome: 'applies' | 'does_not_apply' | 'holds' | 'does_not_hold' | 'renewed' | 'ended' | 'named';
-  /** For a permitting rule that applies, the signer combinations, any one of which is sufficient. */
+  /**
+   * The signer combinations, any one of which is sufficient. Set if the reviewer finds that a rule permitting
+   * the act applies.
+   */
   readonly alternatives?: readonly Alternative[];
   readonly cpf?: string;
   readonly name?: string;
@@ -122,7 +125,10 @@ const settlementOf = (question: ReviewQuestion, answer: Answer): Settlement => {
   }
 };
 
-/** The questions that have an answer, in the order of the request's settlements. */
+/**
+ * Returns the answered questions with their answers, in the same order as `settlements` in the review
+ * request.
+ */
 export const answered = (
   questions: readonly ReviewQuestion[],
   { answers }: ReviewState,
@@ -132,7 +138,10 @@ export const answered = (
     return answer ? [[question, answer]] : [];
   });
 
-/** Builds the review request. An unparsable ceiling becomes -1, so that the API rejects that field. */
+/**
+ * Builds the review request. If the maximum amount for reusing the answers cannot be parsed, it is sent as
+ * -1, so that the API rejects that field.
+ */
 export const reviewBody = (questions: readonly ReviewQuestion[], state: ReviewState): Review => ({
   reason: state.reason.trim(),
   evidence: state.evidence.trim(),
@@ -144,7 +153,8 @@ export const reviewBody = (questions: readonly ReviewQuestion[], state: ReviewSt
 });
 
 /**
- * Converts an earlier review's settlement to an answer. Returns undefined if the form cannot represent it.
+ * Converts an answer stored by an earlier review (a `Settlement`) to the form's format. Returns undefined if
+ * the form cannot represent it.
  */
 export const answerFrom = (settlement: Settlement): Answer | undefined => {
   if (settlement.kind === 'relative')

@@ -87,7 +87,7 @@ export const Review = ({
   );
 };
 
-/** Returns the text that a question is about, and a description of its source. */
+/** Returns the text that a review question quotes, and a label that says where the text comes from. */
 const quoteOf = (question: ReviewQuestion): [text: string, source: string] => {
   switch (question.kind) {
     case 'reservation':

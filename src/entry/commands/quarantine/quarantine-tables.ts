@@ -19,7 +19,7 @@ import type { QuarantineKind } from '../../../platform/cli/quarantine-kind.ts';
 import { workFolder } from '../../../platform/cli/temp-dir.ts';
 import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
 
-/** The quarantine kinds of all capabilities. */
+/** All kinds of quarantine: those of consolidations, pipelines, streams and loads. */
 export const quarantineKinds = [...consolidateQuarantines, ...pipelineQuarantines, ...loadQuarantines];
 
 /** The quarantine of `table`, stored in the lake table `stored`. */
@@ -54,7 +54,10 @@ const isoTime = (sql: string): string =>
 
 const entryColumns = `id, reason, message, key, position::VARCHAR AS position, "runId", ${isoTime('"quarantinedAt"')} AS "quarantinedAt"`;
 
-/** Reads the quarantines of all kinds. They are found in the lake, so those of removed definitions are included. */
+/**
+ * Opens a reader for quarantines of all kinds. It finds them by their lake tables, so it includes those whose
+ * pipeline or stream is no longer defined.
+ */
 export const openQuarantines = async (context: CliContext) => {
   const config = context.config();
   const pool = await context.postgres();
@@ -65,7 +68,10 @@ export const openQuarantines = async (context: CliContext) => {
   const session = opened.use(await openSession(lake, { temporaryParent }));
   const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
 
-  /** Runs `SELECT columns FROM entries rest` over the entries that match and were not replayed. */
+  /**
+   * Selects `columns` from the quarantine entries that match the filter and were not replayed. `rest` is SQL
+   * appended to the query.
+   */
   const select = async <Row>(
     { kind, table, stored }: Quarantine,
     { id, reason, key, run }: EntryFilter,

@@ -35,7 +35,7 @@ const writePipeline = async (version: number, max: number): Promise<void> => {
   );
 };
 
-/** Fills each kind of quarantine through the capability that writes it. */
+/** Fills the four kinds of quarantine by running a consolidation, a pipeline, a stream and a load. */
 beforeAll(async () => {
   database = await testDatabase();
   home = await mkdtemp(join(tmpdir(), 'lastro-quarantine-'));

@@ -117,7 +117,8 @@ const list = async (context: CliContext, options: ListOptions): Promise<void> =>
   const found = await find(quarantines, options);
   const [first] = found;
   if (table !== undefined && first) {
-    // Release 0.1.0 defined this output, which has more fields than the common one.
+    // Keep the output of release 0.1.0 for consolidated tables. It has more fields than the format shared by
+    // all quarantine kinds.
     if (first.kind.name === 'consolidate' && options.kind === undefined)
       return (await loadConsolidateQuarantine()).listCommand(context, { ...options, table });
     if (options.run !== undefined && first.kind.fields.runId === undefined)

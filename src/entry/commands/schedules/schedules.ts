@@ -87,8 +87,8 @@ const remove = async (context: CliContext, kind: Kind, name: string): Promise<bo
 type CronSchedule = Pick<Schedule, 'kind' | 'name' | 'cron' | 'timeZone' | 'details'>;
 
 /**
- * Reads the job queue's schedules. A run's schedule has the run's subject as its key; one without a key is a
- * housekeeping job.
+ * Reads the job queue's schedules. A schedule's key names what its runs work on, such as a table. A schedule
+ * without a key is a housekeeping job.
  */
 const queueSchedules = async (db: Db): Promise<CronSchedule[]> => {
   const { rows } = await db.query<CronSchedule>(

@@ -38,8 +38,8 @@ export async function* runInChildProcess(
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  // A failed spawn emits two errors, one for the spawn and one for the send. `on` below handles only the
-  // first, and an unhandled one would crash this process.
+  // A failed spawn emits two errors, one for the spawn and one for `child.send`. The `events.on` iterator
+  // below handles only the first, and an unhandled error would crash this process.
   child.on('error', () => {});
   try {
     const maxMemory = ownMemory + bytesOf(limits.memoryLimit ?? '400MB');

@@ -22,7 +22,7 @@ import {
 } from './records.ts';
 import { avroType, decimalBytes, type PartitionColumn, partitionColumns } from './schemas.ts';
 
-/** A manifest as a manifest list names it. */
+/** A manifest's entry in a manifest list. */
 export type ManifestFile = {
   readonly path: string;
   readonly length: number;
@@ -37,7 +37,7 @@ export type ManifestFile = {
   readonly addedRows: number;
   readonly existingRows: number;
   readonly deletedRows: number;
-  /** Ranges of the partition values, in the spec's order; absent: unknown. */
+  /** Ranges of the partition values, in the order of the partition spec's fields. Absent if unknown. */
   readonly partitions?: readonly PartitionSummary[];
   readonly keyMetadata?: Uint8Array;
 };
@@ -90,8 +90,8 @@ const readPartitionValue = (type: Type, raw: unknown): PartitionValue => {
 };
 
 /**
- * Avro codec for a partition: a record with one field per spec column, represented in memory as an array of
- * values in spec order.
+ * Avro codec for a partition: a record with one field per column of the partition spec, represented in memory
+ * as an array of values in the same order.
  */
 const partitionOf = (columns: readonly PartitionColumn[]): Kind<readonly PartitionValue[]> => ({
   type: {

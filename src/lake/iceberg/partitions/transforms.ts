@@ -124,7 +124,10 @@ export const hashInput = (source: Type, value: Value): Uint8Array => {
 /** Name of the SQL function that `registerBucket` (parquet/bucket-function.ts) adds to a DuckDB connection. */
 export const bucketFunction = 'lastro_bucket';
 
-/** The transform as a DuckDB expression over a column, giving the type of `resultType`. The session is in UTC. */
+/**
+ * Returns the transform as a DuckDB expression over a column; its type is the one that `resultType` gives.
+ * Assumes that the DuckDB session's time zone is UTC.
+ */
 export const transformSql = (transform: string, source: Type, column: string): string => {
   const { kind, width } = parseTransform(transform, source);
   const name = quoteName(column);

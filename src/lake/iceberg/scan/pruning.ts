@@ -102,7 +102,8 @@ const partitionMayMatch = (range: Range, column: PartitionColumn, condition: Bou
   if (condition.op === 'is null' || condition.op === 'is not null') return rangeMayMatch(range, condition);
   if (condition.op === '!=')
     return column.transform === 'identity' ? rangeMayMatch(range, condition) : range.mayHaveValue;
-  // If the column was widened, stored values were transformed as its old type, which gives the same result.
+  // If the column was widened, older partition values were computed from its old type, but the transform
+  // gives the same result for both types.
   const transformed = condition.values.map((value) =>
     applyTransform(column.transform, column.sourceType, value),
   );

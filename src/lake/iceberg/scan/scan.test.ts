@@ -49,7 +49,10 @@ const file = (path: string, more: Partial<DataFile> = {}): DataFile => ({
 
 type Entry = { file: DataFile; sequence: number };
 
-/** A table whose one snapshot has the entries, each in a manifest of its own, and each sequence number explicit. */
+/**
+ * Builds a table with one snapshot that holds these entries, each in its own manifest and with an explicit
+ * sequence number.
+ */
 const tableOf = async (
   entries: readonly Entry[],
   change: (metadata: TableMetadata) => TableMetadata = (same) => same,

@@ -23,7 +23,7 @@ export type ScanOptions = {
   /** Time travel: this snapshot, or the one that was current at `at`, with its schema. Default: the current state. */
   readonly snapshotId?: string;
   readonly at?: Date;
-  /** Reads a branch or tag: its newest snapshot, with the schema of that. */
+  /** Reads the newest snapshot of this branch or tag, with that snapshot's schema. */
   readonly ref?: string;
   /**
    * Prunes files that cannot contain a matching row. Rows are NOT filtered, so keep the condition in the SQL.
@@ -173,16 +173,18 @@ export const scanSql = (
 };
 
 /**
- * The name under which a column is read from data files. DuckDB's reader claims two names when it numbers rows: it would
- * compare a condition on a column `filename` with the paths of the files, and skip all of them.
+ * Returns the name under which a column is read from data files. When it numbers rows, DuckDB's Parquet
+ * reader reserves `filename` and `file_row_number`, so columns with those names get an alias. Otherwise
+ * DuckDB would test a condition on `filename` against the file paths, and skip every file.
  */
 const readName = ({ id, name }: Field): string =>
   /^(filename|file_row_number)$/i.test(name) ? `__lastro_column_${id}` : name;
 
 /**
- * The schema's columns as a SELECT lists them. DuckDB orders NaN above every number, but skips row groups by the
- * statistics in the Parquet file, which leave NaN out where other engines wrote it: `x > 5` would miss such rows. A
- * product is not compared with statistics; times one, every value stays as it is (the sign of -0 too).
+ * Returns the SELECT list for the schema's columns. Float columns that may hold NaN are multiplied by one,
+ * which changes no value (not even -0) but stops DuckDB from skipping row groups by their Parquet statistics.
+ * DuckDB orders NaN above every number, but other engines leave NaN out of the statistics, so `x > 5` would
+ * otherwise miss such rows.
  */
 const selectedColumns = (plan: ScanPlan): string =>
   plan.schema.fields
@@ -220,7 +222,10 @@ const idGuard = (plan: ScanPlan, paths: readonly string[]): string[] => {
   ];
 };
 
-/** DuckDB refuses this option for a file that has a column of the same name, and then offers a virtual column instead. */
+/**
+ * Returns the `file_row_number` option of `read_parquet`, or nothing if the table ever had a column of that
+ * name: DuckDB refuses the option for such files, and offers a virtual column instead.
+ */
 const rowNumberOption = ({ table }: ScanPlan): string =>
   table.metadata.schemas.some(({ fields }) => fields.some(({ name }) => /^file_row_number$/i.test(name)))
     ? ''

@@ -10,7 +10,10 @@ import {
   type Schema,
 } from './schema.ts';
 
-/** A change of a table's top-level columns. Files stay as they are: columns are found in them by id. */
+/**
+ * A change to a table's top-level columns. Data files are not rewritten, because their columns are matched by
+ * field id.
+ */
 export type SchemaChange =
   /** Adds a column. It cannot be required, because existing rows have null. */
   | { readonly add: Column }
@@ -18,9 +21,12 @@ export type SchemaChange =
   /** int → long, float → double, decimal(P, S) → more digits with the same scale. */
   | { readonly widen: string; readonly to: PrimitiveType }
   | { readonly drop: string }
-  /** Exactly these columns (see `fieldsFor`). Replaced ones lose their values, so commit it with all rows. */
+  /**
+   * Gives the table exactly these columns (see `fieldsFor`). A replaced column loses its values, so commit
+   * this change together with a rewrite of all rows.
+   */
   | { readonly columns: readonly Column[] }
-  /** The columns of an earlier schema, with their field ids. */
+  /** Restores the columns of an earlier schema, with their field ids. */
   | { readonly restore: Schema };
 
 /**

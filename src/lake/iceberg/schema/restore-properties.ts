@@ -4,7 +4,10 @@ import type { Table } from '../table.ts';
 
 const summaryKey = 'lastro.replaced-properties';
 
-/** The summary of a snapshot whose commit replaces these table properties, so that a rollback can restore them. */
+/**
+ * Returns the snapshot summary entry that records the previous values of the table properties that a commit
+ * replaces, so that a rollback can restore them.
+ */
 export const replacesProperties = (before: Readonly<Record<string, string>>): Record<string, string> => ({
   [summaryKey]: JSON.stringify(before),
 });

@@ -1,4 +1,7 @@
-/** Schemas of Iceberg tables, in the JSON form of the table spec (its appendix C), so that nothing is lost on the way. */
+/**
+ * Schemas of Iceberg tables, kept in the JSON form of the table spec (appendix C) so that reading and writing
+ * them loses nothing.
+ */
 
 export type PrimitiveType =
   | 'boolean'
@@ -150,7 +153,7 @@ export const childrenOf = (type: Type): Field[] => {
 };
 
 export type FoundField = Field & {
-  /** Names from the top, for example `['address', 'street']`. */
+  /** The field's path from its top-level column, for example `['address', 'street']`. */
   readonly path: readonly string[];
   /** True inside a list or map, where a row has many values and the field has no bounds. */
   readonly repeated: boolean;

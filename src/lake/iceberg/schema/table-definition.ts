@@ -63,7 +63,8 @@ export const withPartitioning = (
   const specs = metadata['partition-specs'];
   const known = specs.flatMap((spec) => spec.fields);
   let lastId = metadata['last-partition-id'];
-  // The spec requires that a partition field keeps its id in every spec that has it.
+  // The Iceberg specification requires a partition field to keep its id in every partition spec that contains
+  // it.
   const fields = partitionBy.map((by, at) => {
     const field = partitionField(currentSchema(metadata), by, at);
     const same = known.find(

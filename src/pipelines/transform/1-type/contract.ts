@@ -10,10 +10,16 @@ import type { IndexedCapture } from '../../extract/capture-sets.ts';
 import { type Fields, fieldPaths, type OtherField } from './fields.ts';
 import { maxNewColumns, openNames, variantColumn } from './new-columns.ts';
 
-/** A record's outcome: a row, a deletion of its key or of all keys (see absences.ts), or quarantined. */
+/**
+ * What a record becomes: a row, a deletion of its key, a deletion of all keys (see absences.ts), or a
+ * quarantine entry.
+ */
 export type Outcome = 'row' | 'delete' | 'truncate' | 'rejected';
 
-/** A row of `faults`. `scope` is stored in the quarantine: `linha` rejects the row, `valor` only the value. */
+/**
+ * A validation error, as a row of the `faults` relation. `scope` is stored in the quarantine: `linha` rejects
+ * the row, `valor` only the value.
+ */
 export type Fault = {
   readonly _registro: number;
   readonly field: string | null;
@@ -24,11 +30,14 @@ export type Fault = {
 
 /** Findings about a batch as a whole, as opposed to single records. */
 export type ReadingSummary = {
-  /** The text columns after the declared ones, in the order of their first appearance. A variant has no field. */
+  /**
+   * The text columns after the declared ones, in the order of their first appearance. `field` is absent for a
+   * column that holds another column's mistyped values.
+   */
   readonly extras: readonly { readonly column: string; readonly field?: string }[];
   /** Declared columns whose field no record has. */
   readonly missing: readonly string[];
-  /** The largest number of fields in one record that exceeded the limit on new columns. */
+  /** The largest number of fields that any one record lost because the limit on new columns was reached. */
   readonly tooMany: number;
 };
 
@@ -56,7 +65,7 @@ const openSchemaCheck = (schema: RecordSchema): ((record: unknown) => string | u
   };
 };
 
-/** The value of a column that comes from the request. */
+/** Returns the value of a column that is filled from the request's parameters instead of the response. */
 const requestText = (
   { from, format, type }: SilverColumn,
   capture: IndexedCapture,
@@ -81,10 +90,10 @@ const planColumns = (pipeline: Pipeline, paths: readonly string[]) =>
       isText: declared.type === 'string',
       isKey,
       isRequired: isKey || declared.required === true,
-      /** The value in the current response, if it comes from the request. */
+      /** The column's value for all records of the current response, if it is filled from the request. */
       constant: null as string | null,
       isSeen: typeof from !== 'string',
-      /** The text of the current record, if it does not fit the type. */
+      /** The column's text in the current record, if that text does not fit the column's type. */
       misfit: undefined as string | undefined,
     };
   });
@@ -96,7 +105,10 @@ type Column = ReturnType<typeof planColumns>[number];
  * parser.
  */
 export class Contract {
-  /** The canonical texts of the last record: the declared columns, then the `extras`. */
+  /**
+   * The values of the record checked last, as canonical text: the declared columns, then the extra text
+   * columns.
+   */
   readonly values: (string | null)[];
   readonly #pipeline: Pipeline;
   readonly #report: (fault: Fault) => void;
@@ -139,7 +151,10 @@ export class Contract {
     return 'rejected';
   }
 
-  /** Fills `values`. `record` is needed only for `silver.schema`. @throws ContractError if the contract says to stop */
+  /**
+   * Validates a record and writes its column values to `values`. `record` is needed only for `silver.schema`.
+   * @throws ContractError if the contract says to stop
+   */
   check(id: number, fields: Fields, record: unknown): Outcome {
     this.#id = id;
     this.#isRejected = false;
@@ -185,8 +200,8 @@ export class Contract {
   }
 
   /**
-   * Formats a value for a text column. Without the common rules, numbers are written without an exponent and
-   * with the column's decimal separator.
+   * Formats a value for a text column. Unless `silver.rules` is 'common', numbers are written without an
+   * exponent and with the column's decimal separator.
    */
   #asText(text: string, kind: JsonKind, mark = '.'): string {
     return kind === 'number' && this.#pipeline.silver.rules !== 'common'

@@ -9,7 +9,7 @@ import { eventFields } from '../../streams/captured-events.ts';
  */
 export type OtherField = { readonly path: string; readonly text: string | null; readonly kind: JsonKind };
 
-/** A record as the contract sees it. `texts` and `kinds` follow the order of `fieldPaths`. */
+/** A record's field values, ready for validation. `texts` and `kinds` follow the order of `fieldPaths`. */
 export type Fields = {
   readonly texts: readonly (string | null)[];
   readonly kinds: readonly JsonKind[];
@@ -28,7 +28,7 @@ export const fieldPaths = ({ silver, source }: Pipeline): string[] => [
   ),
 ];
 
-/** The paths of the objects that contain these paths. */
+/** Returns all ancestors of these dotted paths: `a.b.c` gives `a` and `a.b`. */
 export const parentPaths = (paths: readonly string[]): Set<string> =>
   new Set(
     paths.flatMap((path) => {
@@ -44,7 +44,7 @@ export const openFieldReader = (paths: readonly string[]): ((record: object) => 
     Object.entries(record).flatMap(([name, value]) => {
       const path = prefix + name;
       if (read.has(path) || (parents.has(path) && value === null)) return [];
-      // A parent that is not an object is kept as a field of its own.
+      // If a value that should contain nested fields is not an object, it is kept as an undeclared field.
       return parents.has(path) && isRecord(value)
         ? collect(value, `${path}.`)
         : [{ path, ...valueText(value) }];

@@ -6,8 +6,8 @@ import { fieldPaths, openFieldReader } from './fields.ts';
 import { findList, RecordScanner } from './scan-records.ts';
 
 /**
- * The multiplier in record ids: id = response index × this + position. Ids are therefore the same in every
- * process.
+ * The multiplier in record ids: id = response index × this constant + the record's position in the response.
+ * Ids are therefore the same in every process.
  */
 export const recordsPerResponse = 2 ** 28;
 

@@ -1,6 +1,6 @@
-// The fast path: finds the fields of a record in a response's text, without building objects. It gives up on a record
-// that is not plain (a repeated member, an unusual name, a list in place of an object), and only that record is parsed.
-// The text must be valid JSON, which bronze has checked.
+// The fast path: finds the fields of a record in a response's text, without building objects. It handles only
+// plain records, with no repeated member, unusual name or list in place of an object. Any other record goes
+// to the full JSON parser. The text must be valid JSON, which was checked when it was stored in bronze.
 
 import { type JsonKind, parseExact, valueText } from '../../../platform/columns/json.ts';
 import { closingQuote } from '../../../platform/columns/native-json.ts';
@@ -45,7 +45,10 @@ const valueEnd = (text: string, from: number): number => {
   throw new SyntaxError('the response ends inside a value');
 };
 
-/** Where the list at `path` starts in the value at `from`. Undefined if there is none, or its path is not plain. */
+/**
+ * Returns the offset of the JSON array at `path` within the value that starts at `from`. Undefined if there
+ * is none, or if finding it needs the full parser.
+ */
 export const findList = (
   text: string,
   path: readonly string[],
@@ -73,9 +76,12 @@ type Member = {
   /** The member's index in `Fields`, or -1. */
   readonly slot: number;
   readonly children: Level | undefined;
-  /** The number of the last record that had this member. */
+  /** The sequence number of the last record that had this member. */
   seenIn: number;
-  /** The member that followed this one last time. Most records list their members in the same order. */
+  /**
+   * The member that came next when this member was last seen. Most records list their members in the same
+   * order.
+   */
   next: Member | undefined;
 };
 
@@ -111,7 +117,10 @@ export class RecordScanner implements Fields {
     this.kinds = paths.map(() => 'absent');
   }
 
-  /** Visits each record of the list that starts at `from`. `fields` is undefined if the record is not plain. */
+  /**
+   * Visits each record of the list that starts at `from`. `fields` is undefined if the record needs the full
+   * parser.
+   */
   scan(
     text: string,
     from: number,
@@ -133,7 +142,7 @@ export class RecordScanner implements Fields {
     }
   }
 
-  /** Returns the end of the object, or -1 if it is not plain. */
+  /** Returns the offset at which the object ends, or -1 if it needs the full parser. */
   #object(text: string, from: number, level: Level): number {
     if (text.charCodeAt(from) !== openObject) return -1;
     let previous: Level | Member = level;
@@ -158,7 +167,8 @@ export class RecordScanner implements Fields {
 
   #member({ prefix, members }: Level, literal: string): Member | undefined {
     const known = members.get(literal);
-    // An escape or a dot gives a path a second spelling, and JavaScript reorders names that are integers.
+    // Leave unusual names to the full parser: with an escape or a dot, two names could mean the same path,
+    // and JavaScript reorders names that are integers.
     if (known || members.size >= maxMembers || /^"\d+"$|[\\.]/.test(literal)) return known;
     const name = JSON.parse(literal) as string;
     const path = prefix + name;

@@ -19,8 +19,8 @@ afterAll(async () => {
 });
 
 /**
- * Each page forms its own group. The new fields of the first two map to the same column name, and the third
- * has an invalid value.
+ * Each page forms its own batch. The new fields of the first two pages map to the same column name, and the
+ * third page has an invalid value.
  */
 const pages = [
   [{ id: 1, nomeSocial: 'a' }],

@@ -31,18 +31,18 @@ type TypingTask = {
   readonly pipeline: string;
   readonly codeHash: string;
   readonly known: readonly (readonly [string, string])[];
-  /** Where an assistant puts its files in the lake's store. */
+  /** The object store prefix under which an assisting worker puts its files. */
   readonly prefix: string;
   /**
-   * Release 0.3.0 named this field `group`. The new name makes its workers fail on this task instead of
-   * returning incompatible files.
+   * Release 0.3.0 named this field `group`. The different name makes 0.3.0 workers fail on this task instead
+   * of returning incompatible files.
    */
   readonly batch: Batch;
 };
 
 /**
- * `key` is the store key of an assistant's files, without their extensions. It is absent if the run typed the
- * batch itself.
+ * `key` is the object store key of an assisting worker's files, without their extensions. It is absent if the
+ * run's own process converted the batch.
  */
 type TypingResult = { readonly key?: string; readonly summary?: string };
 
@@ -51,7 +51,10 @@ export type SharingDeps = ReadDeps &
 
 const filesOf = ({ counts }: BatchSummary) => batchFiles.filter((kind) => counts[kind] > 0);
 
-/** Types the batches together with other workers, and returns them in order. */
+/**
+ * Converts the batches to typed Parquet files with the help of other workers, and returns the results in
+ * order.
+ */
 export const typeShared = async (
   deps: SharingDeps,
   pipeline: Pipeline,
@@ -109,9 +112,9 @@ const revived = ({ first, captures }: Batch): Batch => ({
 });
 
 /**
- * Types batches for a run owned by another process until none is left, and returns how many it typed.
- * @throws ExpectedError if this process has another version of the pipeline
- * @throws ContractError on a violation, which the owning run then encounters too
+ * Converts batches to typed files for another process's run until none is left, and returns how many it
+ * converted. @throws ExpectedError if this process has another version of the pipeline @throws ContractError
+ * on a contract violation, which the other process then encounters too
  */
 export const assistTyping = (
   deps: PipelineDeps & ReadDeps,

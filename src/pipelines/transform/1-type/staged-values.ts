@@ -1,6 +1,6 @@
-// Values reach DuckDB through a file, because its appender costs more per value than all of the typing. The file has a
-// line for each row and no quoting. An empty cell is null; a text that is empty or has a control character is written
-// as ESC and its bytes in hexadecimal.
+// Values reach DuckDB through a file, because DuckDB's appender costs more per value than the whole type
+// conversion. The file has a line for each row and no quoting. An empty cell is null; a text that is empty or
+// has a control character is written as ESC and its bytes in hexadecimal.
 
 import { appendFileSync } from 'node:fs';
 import { quoteText } from '../../../platform/duckdb/session.ts';

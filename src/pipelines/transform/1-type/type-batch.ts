@@ -26,7 +26,10 @@ import { variantColumn } from './new-columns.ts';
 import { openRecordReader } from './read-records.ts';
 import { StagedValues } from './staged-values.ts';
 
-/** Responses that are typed together. `first` is the index of the first one among all responses of the merge. */
+/**
+ * Responses that are converted to typed rows together. `first` is the index of the batch's first response
+ * among all responses of the merge.
+ */
 export type Batch = { readonly first: number; readonly captures: readonly IndexedCapture[] };
 
 /**
@@ -47,18 +50,21 @@ export type BatchSummary = ReadingSummary & {
   readonly format: string;
 };
 
-/** A typed batch. Its files are named `<path>.<kind>`. */
+/** A batch that has been converted to typed files, which are named `<path>.<kind>`. */
 export type TypedBatch = { readonly path: string; readonly summary: BatchSummary };
 
 export type BatchTarget = {
-  /** The columns of undeclared fields, by field. */
+  /** Maps each undeclared field to its existing silver column. */
   readonly known: ReadonlyMap<string, string>;
   /** The table that the rows are meant for, if it exists. */
   readonly table: Pick<Table, 'metadata'> | null;
   readonly folder: string;
 };
 
-/** The typed columns in a new table's order: declared ones, new fields, variants. */
+/**
+ * Returns the columns in a new table's order: declared columns, columns for new fields, then text columns for
+ * mistyped values.
+ */
 export const typedColumns = ({ silver }: Pipeline, extras: ReadingSummary['extras']): ResultColumn[] => {
   const declared = Object.entries(silver.columns).map(([name, column]) => ({
     name,
@@ -134,8 +140,8 @@ const typedRows = (
 };
 
 /**
- * Types a batch once, from the bytes of its responses to a data file.
- * @throws ContractError if the contract says to stop
+ * Converts a batch of responses to a typed Parquet data file in one pass. @throws ContractError if the
+ * contract says to stop
  */
 export const typeBatch = async (
   deps: ReadDeps,

@@ -22,22 +22,22 @@ import {
 export type Typed = Tables<'captures' | 'typed' | 'faults'> & {
   readonly columns: readonly ResultColumn[];
   readonly batches: readonly TypedBatch[];
-  /** Fields that are gone, and fields that are new. */
+  /** Messages about declared fields that no record has, and about new fields. */
   readonly notices: readonly string[];
 };
 
 /**
- * Dependencies for typing records. If `assistance` and `run` are set, other workers may type some of the
- * batches.
+ * Dependencies for converting records to typed rows. If `assistance` and `run` are set, other workers may
+ * convert some of the batches.
  */
 export type TypingDeps = Omit<SharingDeps, 'assistance' | 'run'> & {
   readonly [Key in 'assistance' | 'run']?: SharingDeps[Key] | undefined;
 };
 
 /**
- * Step 1: types responses into Parquet files, a batch at a time, so that memory does not grow with them. Nothing outside
- * the session changes. `prefix` starts the names of its relations.
- * @throws ContractError if the contract says to stop
+ * Step 1: converts responses to typed Parquet files, a batch at a time, so that memory use stays bounded.
+ * Nothing outside the DuckDB session changes. `prefix` is prepended to the names of the relations that it
+ * creates. @throws ContractError if the contract says to stop
  */
 export const typeRecords = async (
   deps: TypingDeps,
@@ -91,8 +91,8 @@ export const typeRecords = async (
 };
 
 /**
- * Whether a batch's new column names agree with those already assigned. Batches typed in parallel may give
- * the same column to different new fields, and the later batch is then typed again.
+ * Whether a batch's new column names agree with those already assigned. Batches converted in parallel may
+ * give the same column to different new fields, and the later batch is then converted again.
  */
 const fitsNames = (
   pipeline: Pipeline,
@@ -108,8 +108,8 @@ const fitsNames = (
 const megabyte = 1024 * 1024;
 
 /**
- * Splits captures into batches that can be sorted in memory, where a short record takes more space than its
- * JSON. Batches are smaller if they are shared with assistants.
+ * Splits captured responses into batches small enough to sort in memory, allowing for short records taking
+ * more memory than their JSON. Batches are smaller if other workers share the work.
  */
 const batchesOf = (
   captures: readonly IndexedCapture[],
@@ -139,8 +139,8 @@ const batchesOf = (
 type Copies = [IndexedCapture, ...IndexedCapture[]];
 
 /**
- * Groups the captures that give the same typed records. A full list that is fetched every day mostly repeats itself, and
- * a rebuild types each distinct page once.
+ * Groups the captured responses that give the same typed records. A full list that is fetched every day
+ * mostly repeats itself, so a rebuild converts each distinct page only once.
  */
 const equalCaptures = ({ silver, source }: Pipeline, captures: readonly IndexedCapture[]): Copies[] => {
   const readsRange = Object.values(silver.columns).some(
@@ -228,7 +228,7 @@ const loadFaults = async (
   return faults;
 };
 
-/** @throws ContractError if a field is gone from a frozen contract */
+/** @throws ContractError if no record has a declared field and the contract's `columns` mode is `freeze` */
 const noticesOf = (
   pipeline: Pipeline,
   known: ReadonlyMap<string, string>,

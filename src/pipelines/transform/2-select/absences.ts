@@ -10,7 +10,7 @@ import { newestOf } from './order/rules.ts';
  */
 export type Absences = {
   readonly instants: readonly { readonly mark: string; readonly at: Date }[];
-  /** A relation of the keys that were present, each with the `_mark` of its instant. */
+  /** A relation of the keys that the source had at each instant. `_mark` identifies the instant. */
   readonly present: string;
 };
 
@@ -51,9 +51,10 @@ export const findAbsences = async (
 };
 
 /**
- * Stages the records that delete every row, such as a TRUNCATE in a source's log (`deletes.all`). Each key
- * seen before such a record is deleted at its instant, unless a newer row of that key was seen by then. Older
- * lines that arrived with or after it are dropped. Returns undefined if there are no such records.
+ * Collects the truncate records, which delete every row (`deletes.all`, such as a TRUNCATE in a source's
+ * log). Each key seen before a truncate is deleted at the truncate's fetch time, unless a newer row of that
+ * key was seen by then. Rows that are older than the truncate but arrived with or after it are dropped.
+ * Returns undefined if there are no truncate records.
  */
 export const stageEmptied = async (
   session: DuckSession,
@@ -79,7 +80,7 @@ export const stageEmptied = async (
   return { emptied, times };
 };
 
-/** The keys that are gone because their source was emptied. */
+/** Finds the keys that truncate records deleted. */
 export const findEmptied = async (
   session: DuckSession,
   pipeline: Pipeline,
@@ -89,7 +90,7 @@ export const findEmptied = async (
   const newest = newestOf(pipeline);
   const mark = 'epoch_ms(e._seen_at)::VARCHAR';
   const instants = await allRows(session.connection, `SELECT DISTINCT ${mark} AS mark FROM ${emptied} e`);
-  // The remaining lines of the same instant are newer than the truncation, so those rows exist again. Lines
+  // Rows that were fetched with the truncate record and not dropped are newer than it, so they survive. Rows
   // fetched earlier can be newer too.
   const isNewer = `l._seen_at < e._seen_at AND NOT EXISTS (
     SELECT 1 FROM ${emptied} o WHERE o._seen_at = e._seen_at AND (${list(newest, 'l')}) < (${list(newest, 'o')}))`;

@@ -4,8 +4,9 @@ import { count, dropLines, fill, list, quarantineLines, type Relation, type Tabl
 import { newestOf } from './order/rules.ts';
 
 /**
- * Keeps one line per key and instant, and per value of `newest` if that orders all versions. Returns the
- * number of duplicate or superseded lines, and the keys that had several lines at any instants.
+ * Keeps one incoming row per key and fetch time, and per `newest` value if `newest` orders versions across
+ * responses. Returns the number of duplicate or superseded rows, and the keys that had more than one row,
+ * whatever their fetch times.
  */
 export const removeDuplicates = async (
   session: DuckSession,
@@ -29,7 +30,7 @@ export const removeDuplicates = async (
       `(SELECT 1 FROM ${repeats} GROUP BY ${list(key)}, _seen_at HAVING count(*) > 1 LIMIT 1)`,
     )) > 0;
   if (!hasDuplicates) return { duplicates: 0, repeatedKeys };
-  // If two differing rows cannot be ordered, neither is taken, and silver keeps its row of that key.
+  // If two different rows of a key cannot be ordered, both are quarantined, and silver keeps its current row.
   const expected = `expected one row for each ${key.join(', ')} in a response, found conflicting rows`;
   await quarantineLines(session, tables, conflictsSql(repeats, key, newest), 'chave_repetida', expected);
   return {
@@ -43,8 +44,8 @@ export const removeDuplicates = async (
 };
 
 /**
- * Returns SQL for the `_line` of each line superseded by another with the same key and instant. The line with
- * the greatest `newest` wins.
+ * Returns SQL for the `_line` id of each row superseded by another with the same key and fetch time. The row
+ * with the greatest `newest` value wins.
  */
 const outrankedSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const order = [
@@ -57,8 +58,8 @@ const outrankedSql = (lines: string, key: readonly string[], newest: readonly st
 };
 
 /**
- * Returns SQL for the `_registro` of conflicting rows: those with the same key, instant and `newest` values,
- * but different contents.
+ * Returns SQL for the record ids (`_registro`) of conflicting rows: those with the same key, fetch time and
+ * `newest` values, but different contents.
  */
 export const conflictsSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const rank = [...new Set([...key, ...newest])];

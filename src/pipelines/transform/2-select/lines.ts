@@ -20,7 +20,7 @@ export type Lines = Typed &
     readonly emptied?: Relation<'emptied'>;
     /** The captures that have records. */
     readonly responses: readonly IndexedCapture[];
-    /** Records read. */
+    /** The number of records read. */
     readonly count: number;
   };
 
@@ -33,9 +33,9 @@ export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipe
 };
 
 /**
- * Types the sets' responses, and selects silver's rows from them (step 2). With `reshape`, the columns come from the
- * definition and the responses alone.
- * @throws ContractError
+ * Converts the capture sets' responses to typed records, and selects silver's rows from them (step 2). With
+ * `reshape`, the columns come only from the pipeline's definition and the responses, not from the existing
+ * table. @throws ContractError
  */
 export const readLines = async (
   deps: SilverDeps,
@@ -49,7 +49,8 @@ export const readLines = async (
   const typed = await typeRecords(deps, pipeline, captures, { known, table });
   requireIgnored(pipeline, typed);
   const { select, columns: given } = await selectRows(session, pipeline, typed);
-  // Columns that evolved earlier and are not in these responses: stored rows have values in them.
+  // Keep the columns that schema evolution added earlier, even if these responses lack them: stored rows have
+  // values in them.
   const taken = new Set([...given, ...trackColumns].map((column) => column.name));
   const absent = stored
     .filter((column) => !reshape && !taken.has(column.name))
@@ -66,7 +67,8 @@ export const readLines = async (
       ([field]) =>
         `field ${JSON.stringify(field)} is no longer declared; list it in silver.ignore to leave it out`,
     );
-  // The typed files are silver's rows only if no SQL changes them.
+  // The typed Parquet files can be reused as silver's data files only if no `silver.sql` transforms their
+  // rows.
   const found = {
     ...typed,
     notices: [...typed.notices, ...undeclared],

@@ -27,13 +27,13 @@ const acceptsTypedFiles = ({ metadata }: Table, key: readonly string[]): boolean
 };
 
 /**
- * Adds typed files to the table as data files. A file whose rows all became current is stored unchanged. A
- * file that keeps at least half of its rows is copied without the rest, so a quarantined row never reaches
- * the table's files. Files with fewer than `minRows` rows, or in another format, are left to the lake's
- * writer.
+ * Adds the typed Parquet files to the table as data files. A file whose rows all became current is stored
+ * unchanged. A file in which at least half did is copied without the other rows, so a quarantined row never
+ * reaches the table's files. Files with fewer than `minRows` rows, or in another format, are left for the
+ * normal data file writer.
  *
- * `losers` selects the `_line` of each line that does not become current as typed. The returned `isStored` is
- * a SQL condition that is true if a `_line` is in one of the returned files.
+ * `losers` selects the `_line` id of each row that does not enter the current table unchanged. The returned
+ * `isStored` is a SQL condition that is true if a `_line` is in one of the returned files.
  */
 export const adoptFiles = async (
   deps: ReadDeps,

@@ -15,7 +15,10 @@ import type { Merge, MergeCounts } from './merge.ts';
 import { mergeOnCluster } from './on-cluster.ts';
 import { mergeOnDuckDb } from './on-duckdb.ts';
 
-/** The sets to merge. With `rebuild` they are all of bronze, and with `reshape` they also decide the tables' columns. */
+/**
+ * The capture sets to merge. With `rebuild` they cover all of bronze, and with `reshape` they also decide the
+ * silver tables' columns.
+ */
 export type MergeScope = {
   readonly sets: readonly CaptureSet[];
   readonly rebuild: boolean;
@@ -25,7 +28,9 @@ export type MergeScope = {
 /** The result of a merge, with the captures, validation errors and columns that it read. */
 export type MergedSilver = Omit<Merge, 'counts'> &
   Pick<Lines, 'captures' | 'faults' | 'columns'> & {
-    /** `duplicates`: records that repeat another one of the same response, or that a newer one there replaces. */
+    /**
+     * `duplicates` counts the records that repeat, or are superseded by, another record of the same response.
+     */
     readonly counts: MergeCounts & {
       readonly records: number;
       readonly duplicates: number;
@@ -38,9 +43,9 @@ export type MergedSilver = Omit<Merge, 'counts'> &
   };
 
 /**
- * Step 3: computes the versions of all captures (`rebuild`), or of the new ones on top of silver. Call it after the
- * checks have dropped their lines.
- * @throws PipelineError @throws LateVersionError
+ * Step 3: computes the row versions from all captured responses (`rebuild`), or from the new responses on top
+ * of silver. Call it after the quality checks have quarantined their failing rows. @throws PipelineError
+ * @throws LateVersionError
  */
 export const mergeLines = async (
   deps: SilverDeps,
@@ -67,7 +72,8 @@ export const mergeLines = async (
 
   const input = { ...read, repeatedKeys, ordered, absences, rebuild, reshape };
   const table = lake.cluster && (await findTable(lake, silverTable(pipeline.name)));
-  // `valido_desde` is left out: it comes from this process's clock, in milliseconds.
+  // Athena keeps only milliseconds, but `valido_desde` needs no check for that: it comes from this process's
+  // clock, which has no finer precision.
   const stored = table
     ? currentSchema(table.metadata).fields.filter(({ name }) => name !== 'valido_desde')
     : [];
@@ -75,12 +81,14 @@ export const mergeLines = async (
     lake.cluster && alteredColumns(lake.cluster.name, [...input.columns, ...stored]).length > 0;
   await using held = new AsyncDisposableStack();
   const merge = held.use(
-    // A cluster removes rows with delete files, which the readers of some tables do not understand.
+    // Trino and Athena remove rows with delete files, so a copy-on-write table, whose readers do not support
+    // those, is merged in DuckDB.
     lake.cluster && !isAltered && !(table && isCopyOnWrite(table))
       ? await mergeOnCluster(deps, lake.cluster, pipeline, input)
       : await mergeOnDuckDb(deps, pipeline, input),
   );
-  // A successful response with half of the list would delete the other half.
+  // Reject a full list that has shrunk too much: a successful response with half of the rows would delete the
+  // other half from silver.
   if ('full' in windows && listed && !rebuild && !sets.every(({ progress }) => progress.partial))
     guardSnapshot({ before: await merge.rowsBefore(), after: listed.present }, windows.guard);
   const { added, restated, removed } = merge.counts;

@@ -7,7 +7,7 @@ import type { Relation } from '../workspace.ts';
 
 /** The input of a merge into silver. */
 export type MergeInput = Pick<Lines, 'lines' | 'dropped' | 'typed' | 'captures' | 'batches' | 'columns'> & {
-  /** The keys that had several lines. */
+  /** The keys that had more than one incoming row. */
   readonly repeatedKeys: Relation<'repeated_keys'>;
   /** `lines` with their rank among the versions of their key (see `orderLines`). */
   readonly ordered: Relation<'ordered'>;
@@ -21,16 +21,22 @@ export type MergeInput = Pick<Lines, 'lines' | 'dropped' | 'typed' | 'captures' 
 /** `added`: rows that are new or have a new version. */
 export type MergeCounts = { readonly added: number; readonly restated: number; readonly removed: number };
 
-/** Silver and its history as a merge would leave them, computed by DuckDB or by a cluster. Nothing is visible yet. */
+/**
+ * Silver and its history as a merge would leave them, computed by DuckDB, Trino or Athena. Nothing is
+ * committed yet.
+ */
 export type Merge = AsyncDisposable & {
   readonly counts: MergeCounts;
   /** The number of rows that silver had. */
   readonly rowsBefore: () => Promise<number>;
-  /** The versions that begin or end (see `versionsSql`), as a relation of the session. */
+  /** The row versions that this merge opens or closes (see `versionsSql`), as a DuckDB relation. */
   readonly versions: () => Promise<string>;
-  /** All rows that silver would have, as a relation of the session. */
+  /** All rows that silver would have after the merge, as a DuckDB relation. */
   readonly rows: () => Promise<string>;
-  /** The same rows on the cluster, if one computed them. */
+  /**
+   * All rows that silver would have, as a relation on Trino or Athena. Present only if that engine computed
+   * the merge.
+   */
   readonly remoteRows?: () => Promise<{ query: Query; relation: string }>;
   /** Writes the files, and returns the changes of the current table and of the history. */
   readonly write: (tables: SilverTables) => Promise<Change[]>;

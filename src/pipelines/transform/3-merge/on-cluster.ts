@@ -42,9 +42,9 @@ const markColumn: Columns[number] = { name: '_mark', type: 'string' };
 const namesOf = (columns: Columns): string[] => columns.map(({ name }) => name);
 
 /**
- * Merges on Trino or Athena. This process uploads the typed lines and reads no silver rows. The cluster
- * applies the merge to a twin (a scratch copy) of the table, and Lastro commits the files in which the twin
- * then differs.
+ * Merges on Trino or Athena. This process uploads the new rows and reads no silver rows. The cluster applies
+ * the merge to a scratch copy of the table (the twin), and Lastro commits the files in which that copy then
+ * differs.
  */
 export const mergeOnCluster = async (
   deps: ReadDeps & { readonly signal?: AbortSignal | undefined },
@@ -69,7 +69,8 @@ export const mergeOnCluster = async (
     ? {
         ...absences,
         present: await upload(absences.present, [...keyColumns, markColumn]),
-        // A rebuild has an instant for every list ever fetched: too many for Athena's statement size.
+        // Upload the lists' fetch times as a table: a rebuild has one for every full list ever fetched, too
+        // many to inline in an Athena statement.
         table: await upload(instantsSql(absences), [markColumn, { name: '_seen_at', type: 'timestamptz' }]),
       }
     : undefined;

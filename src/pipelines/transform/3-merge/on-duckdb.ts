@@ -20,7 +20,10 @@ import { adoptFiles } from './adopt-files.ts';
 import type { Merge, MergeInput } from './merge.ts';
 import { countConditions, currentSql, historySql, sameKey, versionsSql } from './versions-sql.ts';
 
-/** A typed file with fewer rows is written together with the small files that a merge rewrites. */
+/**
+ * A typed Parquet file with fewer rows than this is not added as it is. Its rows are combined with the small
+ * data files that the merge rewrites.
+ */
 const minAdoptedRows = 20_000;
 
 /**
@@ -118,15 +121,16 @@ export const mergeOnDuckDb = async (
 };
 
 /**
- * Returns a SQL condition for lines whose version depends on other lines, assuming that silver has none of
- * the keys. Every other line is its key's only version, so a first load need not sort its keys.
+ * Returns a SQL condition for the incoming rows whose version depends on other incoming rows, assuming that
+ * silver has none of the keys. Every other row is its key's only version, so a first load need not sort it.
  */
 const contestedSql = (key: readonly string[], { lines, repeatedKeys, absences }: MergeInput): string =>
   [
     '_deletes',
     '_copy',
     `EXISTS (SELECT 1 FROM ${repeatedKeys} k WHERE ${sameKey(key, 'k', lines)})`,
-    // A line is present in its own list, but may be absent from any other.
+    // A row's key may be missing from any full list other than the one that it came from, which would end its
+    // version.
     ...(absences?.instants ?? []).slice(0, 2).map(({ mark }) => `_set <> ${quoteText(mark)}`),
   ].join(' OR ');
 

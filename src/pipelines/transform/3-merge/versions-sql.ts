@@ -9,7 +9,7 @@ import { list } from '../workspace.ts';
  * follow the current version.
  */
 
-/** The keys that any of these relations has. */
+/** Returns SQL for the distinct keys that occur in any of these relations. */
 const keysIn = (key: readonly string[], relations: readonly (string | undefined)[]): string =>
   relations
     .flatMap((relation) => (relation ? [`SELECT DISTINCT ${list(key)} FROM ${relation} AS r`] : []))
@@ -18,7 +18,10 @@ const keysIn = (key: readonly string[], relations: readonly (string | undefined)
 export const sameKey = (key: readonly string[], one: string, other: string): string =>
   key.map((column) => `${one}.${quoteName(column)} = ${other}.${quoteName(column)}`).join(' AND ');
 
-/** A relation of the `_mark` and `_seen_at` of each instant. There must be at least one. */
+/**
+ * Returns a relation with the id (`_mark`) and time (`_seen_at`) of each instant at which missing keys count
+ * as deleted. `instants` must not be empty.
+ */
 export const instantsSql = ({ instants }: Absences): string => {
   const rows = instants.map(
     ({ mark, at }) =>
@@ -28,7 +31,7 @@ export const instantsSql = ({ instants }: Absences): string => {
 };
 
 export type VersionsInput = {
-  /** The columns to carry through, the key among them. */
+  /** The columns to copy to the result, including the key columns. */
   readonly columns: readonly string[];
   readonly key: readonly string[];
   /**
@@ -39,18 +42,18 @@ export type VersionsInput = {
   /** A relation of silver's current rows that covers at least the new rows' keys, or undefined. */
   readonly current: string | undefined;
   /**
-   * The instants at which missing keys count as deleted. `table` holds the rows of `instantsSql`; without it,
-   * they are inlined in the statement.
+   * The instants at which missing keys count as deleted. `table` names a table with the rows of
+   * `instantsSql`; if it is unset, those rows are inlined in the statement.
    */
   readonly absences: (Absences & { readonly table?: string }) | undefined;
-  /** Also carry `hash_linha`, `captura_id` and `posicao`. */
+  /** If true, the result also has `hash_linha`, `captura_id` and `posicao`. */
   readonly provenance: boolean;
 };
 
 /**
- * Returns SQL, valid in DuckDB, Trino and Athena, for the versions that begin or end. The result has the
- * given columns, `valido_desde`, `_stored` (already in silver), `valido_ate` (null if still current) and
- * `_removed` (ended because its key was deleted).
+ * Returns SQL, valid in DuckDB, Trino and Athena, for the row versions that a merge opens or closes. The
+ * result has the given columns, `valido_desde`, `_stored` (already in silver), `valido_ate` (null if still
+ * current) and `_removed` (closed because its key was deleted).
  */
 export const versionsSql = ({ columns, key, seen, current, absences, provenance }: VersionsInput): string => {
   const carried = provenance ? [...columns, 'hash_linha', 'captura_id', 'posicao'] : columns;
@@ -76,7 +79,7 @@ export const versionsSql = ({ columns, key, seen, current, absences, provenance 
     WHERE _mark <> '' AND (NOT _stored OR valido_ate IS NOT NULL)`;
 };
 
-/** The counts that a run reports, as SQL conditions on its versions. */
+/** For each count that a run reports, the SQL condition that selects the row versions to count. */
 export const countConditions = {
   added: 'NOT _stored',
   restated: 'valido_ate IS NOT NULL AND NOT _removed',

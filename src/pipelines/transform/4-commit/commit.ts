@@ -43,7 +43,8 @@ export type StagedMerge = {
 
 /**
  * Commits silver atomically: rows, history, quarantine, capture sets, windows with their watermark, the run's
- * record and gold's stale marks. `merge` is undefined if the responses contain nothing new.
+ * record and the flags that mark gold tables as stale. `merge` is undefined if the responses contain nothing
+ * new.
  */
 export const commitSilver = (
   deps: PipelineDeps,
@@ -81,7 +82,7 @@ const snapshotsOf = async (
   return snapshots;
 };
 
-/** Marks a set's window as done in the ledger, even if the run that captured it has died. */
+/** Marks a capture set's time window as done in the ledger, even if the run that captured it has died. */
 const closeWindow = async (
   tx: Tx,
   pipeline: string,
@@ -98,7 +99,8 @@ const closeWindow = async (
   if (state === 'done')
     await ledger.reopen(tx, { id, fence, to: 'planned', reason: `refetched by ${runId}` });
   if (state === 'hole') await ledger.refill(tx, { id, reason: runId });
-  // A deferred window is still running under this lease. It is handed to the run that merges it, so a rollback finds it.
+  // A window whose merge was deferred is still marked as running under this lease. Reassign it to the run
+  // that merges it, so that a rollback of that run finds it.
   if (state === 'running' && interval.runId !== runId) await ledger.takeOver(tx, { id, fence, runId });
   else if (state !== 'running') await ledger.start(tx, { id, fence, runId });
   await ledger.markDone(tx, {

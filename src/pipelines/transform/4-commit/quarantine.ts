@@ -19,8 +19,8 @@ import { count } from '../workspace.ts';
 export type WrittenQuarantine = {
   readonly add: readonly DataFile[];
   /**
-   * Ids of the entries that are now valid (found only by a rebuild, which sees every record), and of those
-   * that are invalid.
+   * `replayed`: ids of the quarantine entries whose records are now valid (found only by a rebuild, which
+   * sees every record). `faulty`: ids of the entries whose records are invalid.
    */
   readonly replayed: readonly string[];
   readonly faulty: readonly string[];
@@ -135,8 +135,8 @@ export const countQuarantine = (deps: PipelineDeps, pipeline: Pipeline): Promise
   });
 
 /**
- * Records which quarantined errors are fixed (each once) and which have recurred, in the transaction that commits the
- * rows.
+ * Records which quarantine entries are fixed, without duplicates, and unmarks those whose error has recurred.
+ * Runs in the transaction that commits the silver rows.
  */
 export const recordReplays = async (
   tx: Tx,

@@ -27,9 +27,9 @@ const field = z.strictObject({
 
 const check = z.strictObject({
   at: positions,
-  /** The types of record that are counted, including this one if it is listed. */
+  /** The record types to count. The record that states the count is included if its type is listed. */
   count: z.union([z.literal('all'), z.array(z.string())]).optional(),
-  /** The field that is added up. The total has its implied decimals. */
+  /** The field to add up. The stated total has as many implied decimals as that field. */
   sum: z.string().optional(),
   /** The type of record at which counting starts again. Default: the start of the file. */
   since: z.string().optional(),
@@ -45,7 +45,7 @@ const recordType = z.strictObject({
    * row above it.
    */
   role: z.enum(['header', 'row', 'continuation', 'trailer', 'skip']).default('row'),
-  /** A file may lack this header, continuation or trailer of a group. Its fields are null then. */
+  /** If true, a file may omit this header, continuation or trailer record. Its fields are then null. */
   optional: z.boolean().optional(),
   fields: z.record(z.string(), field).default({}),
   checks: z.array(check).default([]),

@@ -26,8 +26,8 @@ const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined 
   if (/^0+$/.test(text)) return null;
   if (text.length !== date.length || !/^\d+$/.test(text)) return undefined;
   const part = (letter: string): string => text.slice(date.indexOf(letter), date.lastIndexOf(letter) + 1);
-  // Writing the month by name makes the order unambiguous, and lets the column's rule expand a two-digit
-  // year.
+  // Writing the month by name makes the order of day and month unambiguous, and lets the column's date parser
+  // expand a two-digit year.
   const month = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')[Number(part('M')) - 1];
   return month && `${part('d')} ${month} ${part('y')}`;
 };

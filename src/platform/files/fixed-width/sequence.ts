@@ -11,7 +11,10 @@ export type Line = {
 };
 export type Fail = (line: number | undefined, problem: string) => never;
 
-/** The continuations that each type of row needs: those listed between it and the next type of row. */
+/**
+ * Maps each row record type to the continuation records that must follow it: those that the layout lists
+ * before the next row type.
+ */
 const continuationsOf = ({ records }: FixedLayout): Map<string, string[]> => {
   const byRow = new Map<string, string[]>();
   let names: string[] = [];

@@ -20,7 +20,8 @@ const hasFixedWidths = (text: string, separator: string): boolean => {
   const usual = mode(lines.map(({ length }) => length));
   const isMost = (test: (line: string) => boolean): boolean =>
     lines.filter(test).length >= 0.8 * lines.length;
-  // A barcode or an invoice key has up to 48 digits.
+  // Require over 60 characters, so that a list of barcodes or invoice keys (up to 48 digits) is not taken for
+  // fixed-width records.
   const areRecords = separator === '' && usual > 60;
   return (
     lines.length > 1 && isMost((line) => (areRecords && line.length === usual) || /\S {2,}\S/.test(line))

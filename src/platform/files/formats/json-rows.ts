@@ -29,7 +29,7 @@ const isTooDeep = (text: string): boolean => {
 const membersOf = (text: string): [string, Cell][] => {
   if (!text.startsWith('{')) throw new Error('expected an object');
   if (isTooDeep(text)) throw new Error(`nested deeper than ${tableLimits.depth} levels`);
-  // The parser would treat this member as the object's prototype and drop it.
+  // The JSON parser would treat a `__proto__` member as the object's prototype and drop it.
   if (/"__proto__"\s*:/.test(text)) throw new Error('a member is named __proto__');
   return Object.entries(parseExact(text) as object).map(([key, value]) => [key, toCell(key, value)]);
 };

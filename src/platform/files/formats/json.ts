@@ -79,7 +79,10 @@ async function* textsOf(
   yield [decoder.end(), true];
 }
 
-/** Finds the path of the document's first array of objects that is not a known column. */
+/**
+ * Finds the path of the document's first array of objects, skipping arrays under a key that is already a
+ * column of the table.
+ */
 const findRecords = async (
   source: Source,
   { encoding, knownHeader }: RecordOptions,
@@ -122,7 +125,8 @@ const openDocument = (
     for await (const [text, isLast] of textsOf(source, decoder)) {
       scan(isLast && path === undefined ? `${text}]` : text, isLast);
       count += rows.length;
-      // An empty array has no keys, but is an ordinary file on a day without records.
+      // An empty array is normal on a day without records, but has no keys to name the columns, so use the
+      // table's known columns.
       if (isLast && path !== undefined && count === 0) header.push(...(knownHeader?.columns ?? []));
       yield rows.splice(0);
     }

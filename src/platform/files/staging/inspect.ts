@@ -13,14 +13,17 @@ export type Inspected = {
   readonly assumptions: Assumptions;
   /** The titles of the file's header, even if the caller gave other names. */
   readonly titles?: readonly string[];
-  /** The rows in these columns, if the fast path could stage them in the same pass. */
+  /**
+   * The file's rows, already written to a staging file with `columns`, if the fast CSV path could do so while
+   * inspecting them.
+   */
   readonly staged?: StagedRows;
 };
 
 export type InspectOptions = TypedOptions & {
   /** CSV files of at least this size take the fast path. `Infinity`: always convert row by row. */
   readonly bulkBytes?: number;
-  /** Lets the fast path stage the rows while it inspects them. */
+  /** If set, the fast CSV path writes the rows to a staging file while it inspects them. */
   readonly stage?: StageOptions;
   /** Called with the number of rows that have been read. It starts again if the file is read a second time. */
   readonly onRows?: (rows: number) => void;
@@ -28,7 +31,10 @@ export type InspectOptions = TypedOptions & {
 
 const defaultBulkBytes = 4 * 1024 * 1024;
 
-/** Opens an input's rows, and reports each batch to `onRows`. It has `scan` only on the fast path. @throws FileError */
+/**
+ * Opens an input file as a table, and reports progress to `onRows` after each batch. The table has `scan`
+ * only if the fast CSV path applies. @throws FileError
+ */
 export const openInput = async (input: DataFile, options: InspectOptions): Promise<Table> => {
   const { size = 0 } = (await stat(input.path).catch(() => undefined)) ?? {};
   const table = await openTable(input, { repeatMerged: 'labels', ...options });

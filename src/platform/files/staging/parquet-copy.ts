@@ -21,7 +21,7 @@ const inputsOf = async (scratch: Scratch, written: string): Promise<DataFile[]> 
   const paths = found ? [pattern] : (await Array.fromAsync(glob(pattern))).sort();
   const inputs: DataFile[] = [];
   for (const path of paths) {
-    // A pipe can be read only once.
+    // Copy a pipe to a temporary file, because a pipe can be read only once.
     const file =
       found && !found.isFile()
         ? await spool(scratch, path, chunksOf({ name: path, path }))
@@ -32,7 +32,10 @@ const inputsOf = async (scratch: Scratch, written: string): Promise<DataFile[]> 
   return inputs;
 };
 
-/** Where a file's copy goes. It keeps the name, which is the table's in a query, and any `column=value` folders. */
+/**
+ * Returns the path for a file's copy. It keeps the file name, which a query uses as the table name, and any
+ * `column=value` folders.
+ */
 const copyPath = async (
   { folder }: Scratch,
   index: number,
@@ -58,7 +61,7 @@ const allCopies = ({ folder }: Scratch, paths: readonly string[]): string =>
     ? (paths[0] ?? '')
     : join(folder, 'copies', '**', `*${/\.\w+$/.exec(paths[0] ?? '')?.[0]}`);
 
-/** DuckDB's names for columns without one. */
+/** Gives untitled columns the names that DuckDB would give them, such as `column0`. */
 const queryNames = (titles: readonly string[]): string[] =>
   titles.map((title, at) =>
     title === `column_${at + 1}`
@@ -70,7 +73,10 @@ type Named = { readonly name: string; readonly type: ColumnType; readonly empty?
 
 const nameOf = ({ alias, title }: Column): string => alias ?? title;
 
-/** Names in different files match whatever their case and accents; those of one file stay distinct. */
+/**
+ * Returns the keys by which columns are matched across files, ignoring case and accents. Columns of the same
+ * file always get distinct keys.
+ */
 const keysOf = (columns: readonly Column[]): string[] => {
   const keys = columns.map((column) => titleKey(nameOf(column)));
   return columns.map((column, at) =>
@@ -93,9 +99,9 @@ const unionOf = (files: readonly Inspected[]): Map<string, Named> => {
 };
 
 /**
- * Copies the CSV or XLSX files that a pattern matches to Parquet, all with the same columns, and returns the path or
- * pattern of the copies. What was assumed goes to `scratch.notice`.
- * @throws FileError for the first row that cannot be read
+ * Copies the CSV or XLSX files that a pattern matches to Parquet, all with the same columns, and returns the
+ * path or pattern of the copies. Assumptions made in reading them are reported to `scratch.notice`. @throws
+ * FileError for the first row that cannot be read
  */
 export const stageAsParquet = async (
   { connection }: DuckSession,

@@ -1,8 +1,11 @@
-// The usual spellings of each column type, as a regular expression and as the SQL that converts them without further
-// checks. Each is a subset of what the column's rule accepts; plain-lines.test.ts compares the two.
-// `plainForms` makes the same choice in SQL, for text that is already in DuckDB. These patterns instead run on whole
-// lines before DuckDB reads them, so they must also check ranges. rule.test.ts runs both on one table of cases.
-// The alternatives of a pattern must not overlap, or a line that is not plain would take exponential time to reject.
+// The usual ("plain") formats of each column type, as a regular expression and as the SQL that converts them
+// without further checks. Each accepts a subset of what the column's full parser accepts; plain-lines.test.ts
+// compares the two.
+// `plainForms` recognises such formats in SQL, for text that is already in DuckDB. The patterns here instead
+// run on whole lines before DuckDB reads them, so they must also check value ranges. rule.test.ts runs both
+// on one table of cases.
+// The alternatives of a pattern must not overlap, or a line that does not match would take exponential time
+// to reject.
 
 import { plainOffset } from '../../columns/read-date.ts';
 import { decimalDigits, isTemporal } from '../../columns/rule.ts';
@@ -38,7 +41,7 @@ const numberPattern = ({ decimal }: Column, { whole, scale, minScale }: Digits):
   return `(?:-(?=[1-9]|0${mark}0*[1-9]))?(?:${wholes.join('|')})${fraction}`;
 };
 
-/** Days that exist in every year, with their months. */
+/** Pairs of a day pattern and the months that have those days in every year, which excludes 29 February. */
 const daysOfMonths = [
   [String.raw`(?:0[1-9]|1\d|2[0-8])`, '(?:0[1-9]|1[0-2])'],
   ['(?:29|30)', '(?:0[13-9]|1[0-2])'],
@@ -50,7 +53,8 @@ const minute = String.raw`(?:[01]\d|2[0-3]):[0-5]\d`;
 const datePattern = ({ type, dateOrder, timeZone }: Column): string => {
   const days = (write: (day: string, month: string) => string): string =>
     `(?:${daysOfMonths.map(([day, month]) => write(day, month)).join('|')})`;
-  // Until the column has a time zone, a time without an offset must take the slow path, which detects it.
+  // Until the column has a time zone, a time without an offset must take the slow path, which notices that a
+  // zone is needed.
   const needsOffset = type === 'timestamptz' && timeZone === undefined;
   const optional = needsOffset ? '' : '?';
   const zone = type === 'timestamptz' ? plainOffset + optional : '';
@@ -66,8 +70,8 @@ const trueWords = ['true', 'TRUE', 'True', 'VERDADEIRO'];
 const falseWords = ['false', 'FALSE', 'False', 'FALSO'];
 
 /**
- * Returns the pattern for the plain values of a non-text column, with numbers limited to `digits`, or
- * undefined if no value can be plain.
+ * Returns the pattern for the values of a non-text column that the fast path accepts, with numbers limited to
+ * `digits`, or undefined if it accepts none.
  */
 export const plainValue = (column: Column, digits: Digits): string | undefined => {
   if (column.type === 'boolean') return `(?:${[...trueWords, ...falseWords].join('|')})`;
@@ -81,12 +85,18 @@ export const plainValue = (column: Column, digits: Digits): string | undefined =
 export const plainMissing = ({ type, missing }: Column): string | undefined =>
   type === 'string' || /\s/.test(missing ?? '') ? undefined : missing;
 
-/** How DuckDB reads a staged column that holds both copied plain cells and converted values. */
+/**
+ * How DuckDB reads a column of the staging file, which holds both cells copied verbatim and values already
+ * converted in JavaScript.
+ */
 export type StagedColumn = {
   /** The column's type in the `read_csv` call. */
   readonly type: string;
   readonly value: (cell: string) => string;
-  /** Writes the canonical text of a value so that it cannot be mistaken for another plain cell. */
+  /**
+   * Rewrites a converted value in the notation of the cells copied verbatim (such as a decimal comma), so
+   * that DuckDB does not misread it.
+   */
   readonly write?: (canonical: string) => string;
 };
 
@@ -127,7 +137,9 @@ export const canonicalColumn = (column: Column): StagedColumn => {
     : { type: sqlType(column.type), value: (cell) => cell };
 };
 
-/** A column whose plain cells need no conversion is parsed by the CSV reader itself, which is faster. */
+/**
+ * If the verbatim cells need no conversion, DuckDB's CSV reader parses the column itself, which is faster.
+ */
 export const stagedColumn = (column: Column, hasDecimalCommas = false): StagedColumn => {
   const missing = plainMissing(column);
   const converted = conversion(column);

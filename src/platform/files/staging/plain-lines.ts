@@ -8,7 +8,10 @@ import type { Table } from '../tables/table.ts';
 import { totalLineStart } from '../tables/totals.ts';
 import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
 
-/** A column and the digit limits of its plain cells. `digits` can only narrow what its type allows. */
+/**
+ * A column and the digit limits of the cells that the fast path accepts. `digits` can only narrow what the
+ * column's type allows.
+ */
 export type PlainColumn = { readonly column: Column; readonly digits?: Digits };
 
 /** The column limit of the fast path. The pattern of a wider table takes too long to compile. */
@@ -68,7 +71,7 @@ export const plainLine = ({ header, layout, scan }: Table, columns: readonly Pla
   const title = literal(layout?.titles[0] ?? '').replaceAll('"', '""');
   const notData = [
     ...(layout ? [totalLineStart(layout, separator)] : []),
-    // An empty row or a footer has nothing beyond its first cell.
+    // Exclude empty rows and footers, which have nothing beyond their first cell.
     String.raw`(?:"[^"\r\n]*(?:""[^"\r\n]*)*"|[^${separator}\r\n]*)[${separator}"]*[\r\n]`,
     ...(layout?.headerLine === null ? [] : [`"?${title}"?${separator}`]),
   ];

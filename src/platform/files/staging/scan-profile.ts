@@ -1,8 +1,8 @@
 // Infers the columns of a large CSV file without splitting every line. A plain line, whose cells look like
-// those already seen, cannot change a type, only the share of values that fit it. So all non-plain records
-// are profiled, plus a sample of the plain lines that keeps that share meaningful. If the share could decide
-// a type, the caller profiles all rows. Rows are staged in the same pass, as long as the columns inferred
-// from the first batches stay valid.
+// those already seen, cannot change a column's type, only the fraction of values that fit that type. So all
+// other records are profiled, plus enough plain lines to keep that fraction meaningful. If the fraction could
+// decide a type, the caller profiles all rows. Rows are written to the staging file in the same pass, as long
+// as the columns inferred from the first batches stay valid.
 
 import { isTemporal } from '../../columns/rule.ts';
 import { FileError } from '../file-error.ts';
@@ -19,7 +19,10 @@ import { isSameReading, openStage, type Stage, type StagedRows, type StageOption
 const firstBatches = 4;
 /** One in this many plain lines is profiled, throughout the file. */
 const sampleEvery = 500;
-/** Valid values to sample for each invalid one: twice as many as a column needs to keep its type. */
+/**
+ * The number of valid values to sample for each invalid value: twice the ratio that a column needs to keep
+ * its type.
+ */
 const fitsPerMisfit = 40;
 
 const plainColumn = (column: Column, { digits, document }: Profile): PlainColumn => {
@@ -52,7 +55,10 @@ const shortfall = (profile: Profile): number => {
 const kindOf = ({ type }: Column): string =>
   type === 'string' || type === 'boolean' ? type : isTemporal(type) ? 'date' : 'number';
 
-/** Whether the lines that were skipped while a column was read as `assumed` could have led to another result. */
+/**
+ * Whether a column's final type or format could be wrong, because lines went unprofiled while the column was
+ * taken to be `assumed`.
+ */
 const isInDoubt = (assumed: Column, final: Column, profile: Profile): boolean => {
   if (assumed.empty) return false;
   if (final.type === 'string')
@@ -109,7 +115,10 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
   };
 };
 
-/** The columns that all rows of the table give, or undefined if every row must be profiled to know. @throws FileError */
+/**
+ * Infers the table's columns from a sample of its rows. Returns undefined if the result could differ from
+ * that of profiling every row. @throws FileError
+ */
 export const scanProfile = async (
   name: string,
   table: Table,
@@ -131,7 +140,8 @@ export const scanProfile = async (
     if (staging && !(columns && isSameReading(staging.columns, columns))) staging = undefined;
     await staging?.stage.write(first?.flat() ?? batch);
     first = undefined;
-    // The stage recognises only the null markers that were known when it was opened.
+    // The staging file's writer recognises only the null markers (such as `NULL`) that were known when it was
+    // opened.
     const known = staging?.columns;
     if (known) columns = columns?.map((column, at) => ({ ...column, missing: known[at]?.missing }));
     pattern = columns && profiler.assume(columns);

@@ -9,7 +9,10 @@ import { rowReader } from '../tables/typed-table.ts';
 import { canonicalColumn, readsDecimalCommas, type StagedColumn, stagedColumn } from './plain-cells.ts';
 
 export type StagedRows = {
-  /** SQL relation with the columns `c0`, `c1`…, and with `line` if it was asked for. Rows are in the file's order. */
+  /**
+   * SQL relation with the columns `c0`, `c1`…, and with `line` if line numbers were requested. Rows are in
+   * the file's order.
+   */
   readonly relation: string;
   /** SQL relation of the rows that do not fit, with `line`, `reason`, `message` and `cells` (a JSON array). */
   readonly rejects: string | undefined;
@@ -24,7 +27,7 @@ export type StageOptions = {
   readonly onReject?: (line: number, problem: RowProblem) => void;
 };
 
-/** Disposing of a stage that was not finished removes its files. */
+/** A writer of staging files for DuckDB. Disposing of it before `finish` removes its files. */
 export type Stage = AsyncDisposable & {
   readonly write: (batch: readonly (Row | PlainLines)[]) => Promise<void>;
   readonly finish: () => StagedRows;
@@ -102,7 +105,10 @@ const numbered = ({ line, count, text }: PlainLines, separator: string): string 
   return result;
 };
 
-/** Stages a table's rows for DuckDB, in these columns. Plain lines are copied as they are; other rows are converted. */
+/**
+ * Opens a writer that puts a table's rows in a staging file for DuckDB, with these columns. Lines accepted by
+ * the fast path are copied as they are; other rows are converted.
+ */
 export const openStage = async (
   table: Table,
   columns: readonly Column[],

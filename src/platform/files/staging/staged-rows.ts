@@ -10,11 +10,14 @@ export type StageRowsOptions = InspectOptions & {
   readonly stage: StageOptions;
   /** Fail at the first row that does not fit. */
   readonly strict?: boolean;
-  /** What `inspect` found with the same `stage`. If it staged the rows in these columns, the file is not read again. */
+  /**
+   * The result of calling `inspect` with the same `stage` options. If that call already wrote a staging file
+   * with these columns, the input is not read again.
+   */
   readonly inspected?: Inspected;
 };
 
-/** Stages an input for DuckDB, in these columns. @throws FileError */
+/** Writes an input file's rows to a staging file for DuckDB, with these columns. @throws FileError */
 export const stageRows = async (
   input: DataFile,
   columns: readonly Column[],

@@ -21,7 +21,10 @@ export type KnownColumn = Conventions & {
    * rejected.
    */
   readonly widens?: boolean;
-  /** Whether earlier files wrote the values with a percent sign. Undefined if none showed it. */
+  /**
+   * Whether earlier files wrote the values with a percent sign. Undefined if no earlier file gave evidence
+   * either way.
+   */
   readonly percent?: boolean;
   readonly timeZone?: string;
 };
@@ -29,7 +32,7 @@ export type KnownColumn = Conventions & {
 export type KnownColumns = {
   /** Looks up a known column by its alias. */
   readonly column: (name: string) => KnownColumn;
-  /** Separator of the earlier files in which the conventions were found. */
+  /** The CSV separator of the earlier files from which the decimal marks and date orders were inferred. */
   readonly separator?: string;
   /** If true, types are never widened. The wider type is only reported in `needs`. */
   readonly keepsTypes?: boolean;
@@ -65,20 +68,23 @@ export type Column = {
   /** The decimal mark, set only if the values depend on one. */
   readonly decimal?: DecimalMark;
   readonly dateOrder?: DateOrder;
-  /** The column's own values allow no other decimal mark or date order. */
+  /** True if the column's own values rule out any other decimal mark or date order. */
   readonly proved?: true;
-  /** Whether the values are written with a percent sign. Undefined if they are all zeros or typed cells. */
+  /**
+   * Whether the values are written with a percent sign. Undefined if they are all zeros, or are stored as
+   * numbers rather than text.
+   */
   readonly percent?: boolean;
   /** Time zone for `timestamptz` values that have no offset, if there are any. */
   readonly timeZone?: string;
-  /** The wider type that some values need, if the column had to keep its own. */
+  /** The wider type that some values need, if the column was not allowed to change its type. */
   readonly needs?: ColumnType;
   readonly errorsAsNull?: true;
   readonly centuryStart?: number;
   /** Set for a CPF or CNPJ column whose lost leading zeros are restored. */
   readonly document?: DocumentKind;
   readonly scientific?: boolean;
-  /** The first word for "no value" in a column of numbers or dates, such as `NULL`. */
+  /** The first null marker, such as `NULL`, that was found in a column of numbers or dates. */
   readonly missing?: string;
   /** True if the caller declared the column as text, regardless of its values. */
   readonly declared?: true;
@@ -140,12 +146,13 @@ const mainKind = ({ counts }: Profile): { kind: ValueKind; share: number } => {
   return { kind, share: counts[kind] / (total || 1) };
 };
 
-/** The kind that a column is read as, if its type is not given. */
+/** Infers whether a column without a given type holds numbers, dates, booleans or text. */
 const inferKind = (title: string, profile: Profile, purpose: string): ValueKind => {
   const { kind, share } = mainKind(profile);
   const { digits, flags } = profile;
   const isCode = flags.code || (hasWord(title, codeWords) && !hasWord(title, /^(qtde?|total|tem|possui)$/));
-  // In a chart of accounts, 1.1 and 1.10 are two accounts. A stored column may get its 1.10 from a later file.
+  // Account codes are text: in a chart of accounts, 1.1 and 1.10 are different accounts. When loading into a
+  // table, one decimal digit is enough to suspect this, since 1.10 may come in a later file.
   const isOutline =
     hasWord(title, accountWords) &&
     !hasWord(title, moneyWords) &&
@@ -223,7 +230,10 @@ const keptOrWidenedType = (
   return wider !== given && known?.keepsTypes ? { type: given, needs: wider } : { type: wider };
 };
 
-/** The zone of the values without an offset. Only a query or a stated type may assume UTC. @throws FileError */
+/**
+ * Returns the time zone of the values without an offset. UTC is assumed only for an ad hoc query, or if the
+ * column's type was declared. @throws FileError
+ */
 const zoneOf = (
   subject: Subject,
   stated: string | undefined,
@@ -292,7 +302,8 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
   if (given && keptOrWidenedType(subject, given, options).type === 'string')
     return textColumn(title, profile, false);
   const stated = optionFor(options.decimal, title, alias);
-  // The decimal comma of a table's CSV files says little about the strings in a JSON file.
+  // That earlier CSV files of the table used a decimal comma says little about numbers written as strings in
+  // a JSON file.
   const isResaved =
     contexts.decimal.isResaved ||
     (flags.quoted === true && known.decimal === ',' && options.known?.separator !== undefined);

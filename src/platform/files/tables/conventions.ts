@@ -6,7 +6,10 @@ import type { DecimalMark } from '../../../shared/written/number.ts';
 import { FileError, quoted } from '../file-error.ts';
 import type { Evidence, Profile, ValueKind } from './profile.ts';
 
-/** The share of values that must fit for the rest to be treated as errors. */
+/**
+ * The minimum fraction of a column's values that must fit a type or format for the rest to be treated as
+ * errors.
+ */
 export const minFit = 0.95;
 
 export type Conventions = {
@@ -31,7 +34,10 @@ const provedChoices = <Choice extends string>(
 /** Evidence from a file's other columns and separator for choosing a decimal mark or a date order. */
 export type Context<Choice extends string> = {
   readonly choices: readonly Choice[];
-  /** The choices that the evidence supports. They are used only if there is exactly one. */
+  /**
+   * The decimal marks or date orders that the evidence supports. The suggestion is used only if there is
+   * exactly one.
+   */
   readonly suggested: readonly Choice[];
   /** True if some column's values show a different convention than that column had in earlier files. */
   readonly hasSwitched: boolean;

@@ -2,9 +2,15 @@ import { readNumber } from '../../../shared/written/number.ts';
 import { type CsvDialect, openCsvSplitter } from './csv-records.ts';
 import { cellText, isEmpty, mode, type Row } from './rows.ts';
 
-/** In order of preference: a comma is the likeliest to be part of a value. */
+/**
+ * The usual separators, in order of preference. The comma is last, because it is the likeliest to be part of
+ * a value.
+ */
 const separators = ['\t', ';', '|', ','];
-/** Used by some data providers. They are more often part of a value, so they need three columns and the most rows. */
+/**
+ * Rare separators that some data providers use. They are more often part of a value, so one is chosen only if
+ * it gives at least three columns and splits more rows consistently than any usual separator.
+ */
 const rareSeparators = ['@', '^', '~', '#', '¦', '§', '\x01'];
 
 /** Matches Excel's `sep=;` first line, which names the separator. */
@@ -14,7 +20,7 @@ type Candidate = {
   readonly separator: string;
   readonly rows: readonly Row[];
   readonly width: number;
-  /** Rows that have `width` cells. */
+  /** The number of rows that have `width` cells. */
   readonly count: number;
 };
 
@@ -45,7 +51,10 @@ const isSpaceSeparated = ({ rows, width, count }: Candidate): boolean => {
   return width >= 4 && count >= 5 && count === rows.length && withDigits > 0.7 * cells.length;
 };
 
-/** The line from which ten rows have the same width, with nothing but single cells above; Infinity if there is none. */
+/**
+ * Returns the line number of the first row with several cells, if the ten rows starting there all have the
+ * usual width; otherwise Infinity.
+ */
 const regularFrom = ({ rows, width }: Candidate): number => {
   const first = rows.findIndex(({ cells }) => cells.length > 1);
   const isRegular = rows.slice(first, first + 10).every(({ cells }) => cells.length === width);
@@ -85,7 +94,8 @@ export const detectDialect = (start: string, given: Partial<CsvDialect>): CsvDia
   );
   if (rare) return { separator: rare.separator, quote, width: rare.width };
   const common = candidates.filter(({ count }) => count >= maxCount / 2);
-  // Beside another separator, commas that stand only between digits are decimal marks, however regular they are.
+  // If another separator also fits, commas that stand only between digits are decimal marks, even if every
+  // row has the same number of them.
   const hasDecimalCommas = common.length > 1 && hasOnlyDecimalCommas(sample);
   const frequent = common.filter(({ separator }) => separator !== ',' || !hasDecimalCommas);
   const chosen =

@@ -6,11 +6,17 @@ import { FileError } from '../file-error.ts';
 import { type Cell, type PlainLines, type Row, type RowProblem, tableLimits } from './rows.ts';
 
 export type CsvDialect = {
-  /** One character. A space stands for any run of spaces; empty means one column. */
+  /**
+   * The character between cells. A space stands for any sequence of spaces; an empty string means that the
+   * file has one column.
+   */
   readonly separator: string;
   /** `none`: quotes are ordinary characters. Default: `"`, with stray quotes tolerated. */
   readonly quote?: '"' | "'" | 'none';
-  /** The usual number of cells in a row. It decides between two readings of a stray quote. */
+  /**
+   * The usual number of cells in a row. It decides whether a stray quote starts a quoted field or is ordinary
+   * text.
+   */
   readonly width?: number;
 };
 
@@ -128,7 +134,10 @@ const quotedRecord = (
   }
 };
 
-/** Chooses between the readings of a record with stray quotes: the one that gives rows of the usual width. */
+/**
+ * Decides whether a record's stray quotes delimit fields or are ordinary text, by which choice gives rows
+ * with the usual number of cells.
+ */
 const openQuoteJudge = (dialect: CsvDialect) => {
   const { separator, width } = dialect;
   let hasStrayQuotes = false;
@@ -234,7 +243,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   };
 };
 
-/** The first lines of a run, split into cells. */
+/** Splits the first `wanted` lines of a block of unsplit CSV lines into cells. */
 export const firstRows = ({ line, count, text }: PlainLines, wanted: number, dialect: CsvDialect): Row[] => {
   let end = 0;
   for (let at = 0; at < Math.min(count, wanted); at++) end = text.indexOf('\n', end) + 1;

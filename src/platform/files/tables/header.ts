@@ -62,7 +62,7 @@ const countTitles = (rows: readonly Row[]): number => {
     const [filled, next] = [filledCount(row), rows[at + 1]];
     if (next === undefined) return false;
     if (usual > 1 && filled <= 2 && cellText(row.cells[0]).endsWith(':')) return true;
-    // Group names above the column names have gaps or repeat themselves.
+    // A row of column group names, above the header, has empty or repeated cells.
     const distinct = new Set(row.cells.map(cellText).filter(Boolean)).size;
     const isAboveHeader = looksLikeHeader(rows, at + 1) && rows[at + 2]?.cells.some(isValue) === true;
     if (isAboveHeader && distinct < filledCount(next)) return true;
@@ -72,7 +72,10 @@ const countTitles = (rows: readonly Row[]): number => {
   return Math.max(0, count);
 };
 
-/** The position of the row that has most of the known titles, or -1 if none has half of them. */
+/**
+ * The index of the row with the most column titles known from earlier files, or -1 if no row consists mostly
+ * of those titles.
+ */
 const findKnown = (rows: readonly Row[], titles: readonly string[]): number => {
   const keys = new Set(titles.map(titleKey));
   const scores = rows.slice(0, maxTitles).map((row) => {
@@ -87,7 +90,10 @@ const findKnown = (rows: readonly Row[], titles: readonly string[]): number => {
 
 const isPeriodNumber = (text: string): boolean => /^(199\d|20\d\d)(0[1-9]|1[0-2])?$/.test(text);
 
-/** Whether a row of names and whole numbers, such as `Produto;30;60;90`, is a header. @throws FileError if it may be */
+/**
+ * Whether a row of names and whole numbers, such as `Produto;30;60;90`, is a header. @throws FileError if it
+ * could be either a header or data
+ */
 const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boolean => {
   const body = below.slice(0, 100);
   const columns = row?.cells.flatMap((cell, at) => (isValue(cell) ? [at] : [])) ?? [];
@@ -99,7 +105,8 @@ const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boole
     numbers.length > 1 && numbers.every((text, at) => at === 0 || Number(text) > Number(numbers[at - 1]));
   const isAbovePeriods = body.filter((one) => textsOf(one).every(isPeriodNumber)).length > 0.8 * body.length;
   const isPeriods = texts.every(isPeriodNumber) && !isAbovePeriods;
-  // A system that writes 100,00 in every other row would not write 30 in the first.
+  // If all later rows write amounts with cents (100,00), a whole number (30) in the first row is probably a
+  // column name.
   const isAboveAmounts =
     body.every((one) => textsOf(one).every((text) => /^$|[.,]\d\d$/.test(text))) &&
     body.some((one) => textsOf(one).some((text) => /[.,]00$/.test(text)));
@@ -118,9 +125,11 @@ const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boole
 };
 
 /**
- * Finds the header: the row with the known titles, or else the first row below any titles, if it holds no values. `names` are column names that the caller
- * supplies; with them, a first row of text is data unless it repeats them or stands above numbers or dates.
- * @throws FileError if a row with numbers may be the header
+ * Finds the header: the row with the column names of earlier files, or else the first row below the table's
+ * captions, if that row holds no data values.
+ * `given` are column names from the caller. With them, a first row of text is data, unless it repeats those
+ * names or stands above numbers or dates.
+ * @throws FileError if a row with numbers could be either the header or data
  */
 export const findStart = (
   name: string,
@@ -140,7 +149,8 @@ export const findStart = (
     return names.some((one, column) => titleKey(one) === titleKey(cellText(rows[at]?.cells[column])));
   };
   if (isHeader(titles)) return { titles, hasHeader: true };
-  // What seemed a title may be a header with unnamed columns, as above an index column.
+  // The last row taken for a caption may be a header in which some columns, such as an index column, have no
+  // name.
   const usualExtent = mode(rows.map(extentOf));
   const above = rows[titles - 1];
   if (above && isHeader(titles - 1) && (extentOf(above) >= usualExtent || filledCount(above) > 1))

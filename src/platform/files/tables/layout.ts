@@ -38,7 +38,7 @@ export type Layout = {
   readonly titles: readonly string[];
   /** The titles, or the names that the caller gave. */
   readonly header: readonly string[];
-  /** The first column is usually filled, so a row without it stands out. */
+  /** True if the first column is usually filled, so that an empty first cell suggests a total row. */
   readonly hasKeys: boolean;
   readonly headerLine: number | null;
   /** The first line that can be data. */
@@ -62,7 +62,10 @@ const givenStart = (name: string, rows: readonly Row[], headerLine: number | fal
   return { titles, hasHeader: true };
 };
 
-/** Whether at most a third of the rows, or one of two, lack their first cell. */
+/**
+ * Whether the first column is usually filled: it is empty in at most one row, or in at most a third of the
+ * rows.
+ */
 export const hasKeysIn = (rows: readonly Row[], offset: number): boolean =>
   3 * rows.filter(({ cells }) => isEmpty(cells[offset])).length <= Math.max(3, rows.length);
 
@@ -82,7 +85,8 @@ export const findLayout = (
   const body = rows.slice(titles + (head ? 1 : 0));
   const usualLength = mode(body.map(({ cells }) => cells.length));
   const headLength = head?.cells.length ?? usualLength;
-  // A sheet's cells cannot shift, so values beside the named columns are columns too, unless they stand alone.
+  // In a sheet, unlike CSV, cells cannot shift sideways, so values to the right of the header are extra
+  // columns. Rows with no value under the header do not count.
   const inTable = body.filter(({ cells }) =>
     isSheet ? !cells.slice(0, headLength).every(isEmpty) : cells.length === headLength,
   );

@@ -9,8 +9,8 @@ import type { Cell, TypedCell } from './rows.ts';
 export type Example = { readonly line: number; readonly text: string };
 
 /**
- * Evidence for two competing conventions: the count and first example of values that fit only one, and the
- * first value that fits both.
+ * Evidence for choosing between two notations, such as decimal point and decimal comma: for each, the count
+ * and first example of the values that fit only that notation. Also the first value that fits both.
  */
 export type Evidence<Choice extends string> = {
   readonly counts: Record<Choice, number>;
@@ -39,7 +39,7 @@ export type Profile = {
   readonly first: Partial<
     Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare' | 'percentage', Example>
   >;
-  /** Spelling of each decimal number in the first lines, keyed by its value. */
+  /** How each decimal number in the file's first lines was written (`1.1` or `1.10`), keyed by its value. */
   readonly spellings: Map<number, string>;
   readonly marks: Evidence<DecimalMark>;
   readonly orders: Evidence<DateOrder>;
@@ -64,7 +64,10 @@ type Flag =
   | 'shortYear'
   | 'nanoseconds';
 
-/** The document that a title names, if it names exactly one and not just a part of it. */
+/**
+ * The document type (CPF or CNPJ) that a column title names. Undefined if it names both, or only something
+ * related, such as the CNPJ's root or check digits.
+ */
 export const documentOfTitle = (title: string): DocumentKind | undefined => {
   const words = snakeCase(title).split('_');
   const named = (['cpf', 'cnpj'] as const).filter((kind) => words.includes(kind));
@@ -103,7 +106,10 @@ const addDigits = (digits: Digits, value: string | undefined): void => {
     digits.usedScale = Math.max(digits.usedScale ?? 0, value.slice(point + 1).replace(/0+$/, '').length);
 };
 
-/** Number of leading lines whose spellings are compared. The fast path also profiles all of these lines. */
+/**
+ * Number of lines, from the top of the file, that are checked for one number written in two ways (`1.1`,
+ * `1.10`). The fast CSV path profiles all of these lines too.
+ */
 const comparedLines = 200;
 
 const addSpelling = ({ spellings, first }: Profile, text: string, line: number): void => {
@@ -177,7 +183,8 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
     count(profile, 'number', text, line);
   } else if (kind === 'boolean') count(profile, 'boolean', text, line);
   else if (!addDate(profile, text, line)) {
-    // A string never makes a column numeric, but in a numeric column it is read like a CSV cell.
+    // A cell that the file types as a string never makes its column numeric. If other cells do, the string is
+    // parsed like a CSV cell.
     if (addNotation(profile, text, line)) profile.flags.quoted = true;
     count(profile, 'text', text, line);
   }

@@ -9,9 +9,12 @@ export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
   readonly encoding?: string;
   /** A name, or a position from 1. Default: the sheet that was open when the workbook was saved. */
   readonly sheet?: string;
-  /** A lower limit for the uncompressed size of a workbook, for uploads. */
+  /** Max uncompressed bytes of a workbook. Uploads set it to be stricter than the general limits. */
   readonly maxWorkbookBytes?: number;
-  /** Give a merged cell's value to each of its rows; with `labels`, unless it is an amount. Default: only the first has it. */
+  /**
+   * Copies a merged cell's value to every row that it spans; `labels` does so except for amounts. Default:
+   * only the first row gets the value.
+   */
   readonly repeatMerged?: boolean | 'labels';
   /** In a JSON document: the path to the array of records, such as `data.items`; `.` for the document itself. */
   readonly records?: string;
@@ -21,7 +24,10 @@ export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
   readonly knownHeader?: KnownHeader;
 };
 
-/** How a file was read. A format states the facts that apply to it. The encoding is final only after the last row. */
+/**
+ * How a file was read. Each file format sets only the fields that apply to it. The encoding is final only
+ * after the last row.
+ */
 export type FileFacts = {
   readonly format: string;
   readonly encoding?: string;

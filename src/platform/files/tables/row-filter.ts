@@ -9,7 +9,7 @@ const footerLabel =
 const unitLabel = /^([([].{1,20}[)\]]|-+|R\$( mil)?|BRL|USD|EUR|%( a\.[amd]\.)?|un|k?[gm]|dias|meses|anos)$/i;
 const maxFooterRows = 50;
 
-/** Whether a row is a note, provided that no data follows it. */
+/** Whether a row looks like a footnote. It is treated as one only if no data row follows it. */
 const isFooter = (row: Row, previousLine: number, followsTotal: boolean): boolean => {
   const [label] = row.cells;
   if (typeof label !== 'string' || extentOf(row) > 1) return false;
@@ -74,7 +74,10 @@ const addSkipped = (skipped: Skipped[], reason: SkipReason, { line }: Row): void
   else if (++entry.count <= 10) entry.lines.push(line);
 };
 
-/** The columns whose sums the filter needs to judge these records of a CSV file, in ascending order. */
+/**
+ * The columns whose sums are needed to check the possible total rows among these CSV records, in ascending
+ * order.
+ */
 export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[]): number[] => {
   const candidates = items.flatMap((item) => {
     if (isPlainLines(item) || item.line < layout.firstLine) return [];
@@ -86,7 +89,10 @@ export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[
 
 type Held = { readonly row: Row; readonly reason: SkipReason; readonly checks: readonly TotalCheck[] };
 
-/** Picks the data rows out of a file's records. Plain lines count towards totals only in the columns of `lineSums`. */
+/**
+ * Picks the data rows out of a file's records. Of CSV lines left unsplit, only the columns in `lineSums` are
+ * added up for checking totals.
+ */
 export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?: LineSums) => {
   const width = layout.header.length;
   const totals = options.keepTotals || width < 2 ? undefined : openTotals(layout, options.skipTotals);

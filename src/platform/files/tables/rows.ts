@@ -10,7 +10,9 @@ export type TypedCell = {
   readonly places?: number;
 };
 
-/** Text as written, a typed value, or null if empty. An empty string was written as `""`. */
+/**
+ * Text as written, a typed value, or null for an empty cell. An empty string means that the file had `""`.
+ */
 export type Cell = string | TypedCell | null;
 
 export type RowProblem = { readonly code: FileErrorCode; readonly message: string };
@@ -44,7 +46,7 @@ export const tableLimits = {
   sharedStringBytes: 256 * 1024 ** 2,
 } as const;
 
-/** A cell as text; empty if the cell is. */
+/** A cell's text, or an empty string for an empty cell. */
 export const cellText = (cell: Cell | undefined): string =>
   typeof cell === 'string' ? cell : (cell?.text ?? '');
 

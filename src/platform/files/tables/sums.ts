@@ -4,14 +4,20 @@
 import { readNumber } from '../../../shared/written/number.ts';
 import type { Cell, PlainLines } from './rows.ts';
 
-/** The sums at one point of a file: for each column with a decimal point, then with a decimal comma. */
+/**
+ * The running sums at one point of a file. Each column has two: with its cells parsed with a decimal point,
+ * then with a decimal comma.
+ */
 export type SumsAt = { readonly rows: number; readonly values: Float64Array };
 
 const [zero, point, comma, minus, quote, lineFeed, carriageReturn] = [48, 46, 44, 45, 34, 10, 13];
 const powers = Array.from({ length: 64 }, (_, exponent) => 10 ** exponent);
 const mayBeNumber = /^[-+−(R]|\d[\s%)CD-]*$/;
 
-/** A cell's value with a decimal point and with a decimal comma, or undefined if it is not a number. */
+/**
+ * A cell's number parsed both ways, with a decimal point and with a decimal comma, or undefined if it is not
+ * a number.
+ */
 export const readingsOf = (cell: Cell | undefined): [string | undefined, string | undefined] | undefined => {
   if (!cell) return undefined;
   if (typeof cell !== 'string') return cell.kind === 'number' ? [cell.text, cell.text] : undefined;
@@ -19,10 +25,10 @@ export const readingsOf = (cell: Cell | undefined): [string | undefined, string 
   return number && [number['.'], number[',']];
 };
 
-/** The columns of a CSV file's plain lines that are added up, in ascending order. */
+/** The columns to add up in CSV lines that were left unsplit, in ascending order. */
 export type LineSums = { readonly separator: string; readonly columns: readonly number[] };
 
-/** Matches `count` cells of a plain line, with their separators. */
+/** Matches `count` cells of an unsplit CSV line, with their separators. */
 const cellsPattern = (separator: string, count: number): RegExp =>
   new RegExp(`(?:(?:(?:"[^"]*")+|[^"${separator}]*)[${separator}]){${count}}`, 'y');
 
@@ -84,7 +90,10 @@ export const openSums = (width: number) => {
       rows++;
       for (let column = 0; column < width; column++) addCell(column, cells[column]);
     },
-    /** Adds only the `columns` of the lines. Plain lines have their numbers as digits and marks, and no line break inside quotes. */
+    /**
+     * Adds the given `columns` of unsplit CSV lines to the sums. In such lines, numbers have only digits and
+     * punctuation, and no quoted field has a line break.
+     */
     addLines: ({ count, text }: PlainLines, { separator, columns }: LineSums): void => {
       rows += count;
       if (columns.length === 0) return;

@@ -16,7 +16,10 @@ export type TableOptions = RecordOptions & LayoutOptions;
 export type Assumptions = FileFacts & {
   readonly headerLine: number | null;
   readonly skipped: readonly Skipped[];
-  /** If the file has totals: the last that agrees with its rows, and the first few that do not. */
+  /**
+   * If the file has total rows: the checks of the last total that matches the sum of the data rows, and of
+   * the first few that do not.
+   */
   readonly totals?: readonly TotalCheck[];
 };
 
@@ -82,7 +85,10 @@ async function* linesBefore(
   }
 }
 
-/** A merged label is a key in all of its rows. */
+/**
+ * Recomputes `hasKeys` (whether the first column is usually filled), counting a merged label as present in
+ * every row that it spans.
+ */
 const withMergedKeys = (
   layout: Layout,
   sample: readonly Row[],
@@ -126,18 +132,19 @@ const findTable = async (name: string, records: Records, options: TableOptions):
     scan: Scan,
     pattern: () => string | undefined,
   ): AsyncGenerator<(Row | PlainLines)[]> {
-    // The first row below the header may name units.
+    // The first row below the header may hold units of measure, so it is always split into cells.
     const first = sample.find(({ line }) => line >= layout.firstLine)?.line ?? Infinity;
     const read = () => scan.batches(pattern, first + 1);
     const { separator } = scan.dialect;
     const needed = (items: readonly (Row | PlainLines)[]): number[] =>
       options.keepTotals ? [] : columnsToSum(layout, items);
-    // Adding up plain lines is slow, so only the columns of a total at the file's end are summed from the start.
+    // Summing unsplit lines is slow, so at first only the columns needed to check a total row at the end of
+    // the file are summed.
     let columns = needed(await scan.lastRecords());
     filter = openRowFilter(layout, options, { separator, columns });
     for await (const items of read()) {
       if (needed(items).some((column) => !columns.includes(column))) {
-        // All columns, so that the earlier lines are read again at most once.
+        // Sum every column from now on, so that the earlier lines are read again at most once.
         columns = [...layout.header.keys()];
         filter = openRowFilter(layout, options, { separator, columns });
         for await (const earlier of linesBefore(items[0]?.line ?? 0, read())) filter.write(earlier);

@@ -1,5 +1,6 @@
 // Distinguishes total and subtotal rows from data by three kinds of evidence: a formula that adds the cells
-// above, a label, and arithmetic. Without a formula or label, a row is dropped only if it has no key.
+// above, a label, and arithmetic. Without a formula or label, a row is dropped only if its first cell, which
+// normally identifies the row, is empty.
 
 import { readDate } from '../../../shared/written/date.ts';
 import { isMissing } from '../../columns/read.ts';
@@ -19,11 +20,14 @@ export type TotalCheck = {
   readonly agrees: boolean;
   /** True if the row was read as data, because the evidence for a total is too weak. */
   readonly isData?: true;
-  /** Rows may be missing or counted twice, so a load stops. */
+  /**
+   * True if nothing explains the result of this check. Rows may be missing or counted twice, so loading the
+   * file stops.
+   */
   readonly isUnexplained?: true;
   /** The line of a row that was read as data, although this total seems to end the table. */
   readonly rowBelow?: number;
-  /** `sum` is the mean of the rows. */
+  /** True if `sum` holds the mean of the rows instead of their sum. */
   readonly isMean?: true;
 };
 
@@ -39,8 +43,8 @@ const meanLabel = /^(m[eé]dia|average|avg|mean|(ticket|valor|prazo) m[eé]dio)(
 const countOfRows = /^\d+ \p{L}+$/u;
 
 /**
- * Returns a regular expression for the start of any CSV line that may be a total. Such lines bypass the fast
- * path.
+ * Returns a regular expression for the start of any CSV line that may be a total row. Such lines are always
+ * split into cells.
  */
 export const totalLineStart = ({ hasKeys }: Layout, separator: string): string =>
   String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})|[${separator}"]*(?i:${summaryWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
@@ -68,7 +72,7 @@ export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): 
   }
   const next = cells[at + 1];
   if (typeof next === 'string' && totalLabel.test(next)) {
-    // In a sheet, a group's merged label may stand before the word.
+    // In a sheet, a group's merged label may be in the cell before the word `Total`.
     if (rawWidth === undefined) return 'possible';
     if (at === 0 && /^[\d/.-]{8,10}$/.test(cellText(label)) && readDate(cellText(label))) return 'mixed';
   }
@@ -100,20 +104,25 @@ const placesOf = (number: string): number =>
 const isClose = (stated: string, sum: number): boolean =>
   Math.abs(Number(stated) - sum) <= 0.5 * 10 ** -placesOf(stated) + 1e-15 * Math.abs(sum);
 
-/** Whether a total may be the sum of the unrounded amounts. Rounding errors grow with the square root of the rows. */
+/**
+ * Whether rounding of the rows' amounts explains the difference between a total and their sum. The tolerance
+ * grows with the square root of the row count.
+ */
 const isRounded = ({ stated, sum }: TotalCheck, rows: number): boolean =>
   Math.abs(Number(stated) - Number(sum)) <= Math.sqrt(rows) * 10 ** -placesOf(stated);
 
-/** A count of lines may include the header and the total itself. */
+/**
+ * Whether a number in a total row is a line count that includes the header, and perhaps the total row itself.
+ */
 const isLineCount = ({ stated }: TotalCheck, rows: number): boolean =>
   rows > 0 && [rows + 1, rows + 2].map(String).includes(stated);
 
 const isProof = ({ agrees, stated }: TotalCheck): boolean => agrees && Number(stated) !== 0;
 
 /**
- * Marks a total's mismatches as unexplained, unless there is evidence that no row is missing: the total is a
- * formula over the sheet itself, another column adds up (as beside an average), or rounding explains the
- * difference.
+ * Marks the numbers of a total row that differ from their column's sum as unexplained, unless there is
+ * evidence that no row is missing: the total is a formula over the cells above, another column matches its
+ * sum (the differing number may be an average), or rounding explains the difference.
  */
 const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
   row.sumsAbove ||
@@ -124,15 +133,18 @@ const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number):
       );
 
 /**
- * Whether a value is at least half the sum of the rows above, which is rare for a data row that merely lacks
- * its key.
+ * Whether a number is at least half the sum of the rows above. That is rare in a data row whose first cell
+ * merely happens to be empty.
  */
 const isLarge = ({ stated, sum }: TotalCheck): boolean =>
   Number(sum) !== 0 && 2 * Math.abs(Number(stated)) >= Math.abs(Number(sum));
 
 const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
 
-/** Compares each number of a row with the closest of the column's sums from one of `starts` to `now`. */
+/**
+ * Compares each number of a row with its column's sum. Each of `starts` gives a candidate sum, from that
+ * point up to `now`, and the closest is used.
+ */
 const compare = (
   { header }: Layout,
   markOf: (column: number) => number | undefined,
@@ -140,7 +152,7 @@ const compare = (
   starts: readonly SumsAt[],
   now: SumsAt,
 ): TotalCheck[] => {
-  // A number before the label is a key, not a sum.
+  // A number in the first column, just before a label such as `Total`, is an identifier and not a sum.
   const labelAt = cells.findIndex((cell) => typeof cell === 'string' && possibleLabel.test(cell));
   return header.flatMap((title, column) => {
     const readings = readingsOf(cells[column]);
@@ -205,15 +217,18 @@ const openingChecks = (
 };
 
 /**
- * Returns the verdict for a row with inconclusive evidence. If `isLikely` is set and the row is the last, the
- * load stops for the user to decide.
+ * Classifies a row that may or may not be a total as doubtful. If `isLikely` is set and the row is the last,
+ * loading stops for the user to decide.
  */
 const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict => ({
   kind: 'doubtful',
   checks: isLikely ? checks.map(asQuestion) : checks,
 });
 
-/** The verdict on a row such as `Média` in a table without a total. Even with the right mean, it may be a category. */
+/**
+ * Classifies a row with a label such as `Média` (mean) in a table without a total. Even if its number equals
+ * the column's mean, the label may be a data category.
+ */
 const meanVerdict = (layout: Layout, sums: Sums, row: Row, skipTotals: boolean): Verdict | undefined => {
   const { rows, values } = sums.now();
   if (rows < 2) return undefined;
@@ -255,7 +270,7 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
     const checks = isComparable ? compare(layout, sums.markOf, row, starts, now) : [];
     const addsUp = checks.some(isProof);
     const allAddUp = addsUp && checks.every(({ agrees }) => agrees);
-    // One row above proves little: two rows may well have the same amount.
+    // With only one data row above, matching its sum proves little: two rows may well have the same amount.
     const isProved = now.rows > 1 && (label === 'possible' ? addsUp : allAddUp);
     const isTotal =
       label === 'subtotal' ||
@@ -299,8 +314,8 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
         }),
       ),
     /**
-     * Returns the checks of the last matching total and of the first few doubtful ones. `lastLine` is the
-     * line of the last data row.
+     * Returns the comparisons with the column sums, for the last total that matched and for the first few
+     * doubtful totals. `lastLine` is the line of the last data row.
      */
     checks: (lastLine: number): TotalCheck[] => {
       const rowsBelow = sums.now().rows - (provedRows ?? -Infinity);

@@ -20,7 +20,8 @@ const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: Decimal
   if (flags.code) return 'string';
   if (usedScale > maxScale || flags.tiny || (flags.exponent && whole > 18)) return 'double';
   if (usedScale > 0) return `decimal(38,${Math.max(2, usedScale)})`;
-  // A 64-bit integer holds some numbers of 19 digits, and those that it does not are quarantined.
+  // Only some 19-digit numbers fit a 64-bit integer. The column still becomes `long`, and values that do not
+  // fit are quarantined.
   return whole > 19 ? 'string' : whole > 9 ? 'long' : type;
 };
 

@@ -37,8 +37,8 @@ const csvField = (text: string, separator: string): string => {
 
 /**
  * Returns the SQL for a CSV field. Text that a spreadsheet would treat as a formula gets a leading apostrophe
- * (OWASP, CSV injection). Numbers, dates and JSON cannot start a formula, and a flattened value that is a
- * plain negative number is left alone.
+ * (OWASP, CSV injection). Numbers, dates and JSON cannot start a formula, and a negative number in a column
+ * flattened from JSON is left alone.
  */
 const csvValue = ({ name, type }: OutputColumn, options: TextOptions): string => {
   const value = quoteName(name);

@@ -29,7 +29,10 @@ export type Style = {
 
 export type Cell = Style & { text: string; width: number; header?: boolean };
 
-/** Control characters, joiners and direction marks are shown, so that no name can pass for another. */
+/**
+ * Replaces control characters, joiners and direction marks with their code points, so that two different
+ * names cannot look the same.
+ */
 const visible = (text: string): string =>
   text.replace(
     /[\p{Cc}\p{Default_Ignorable_Code_Point}\p{Zl}\p{Zp}]/gu,

@@ -4,7 +4,7 @@ export type OutputColumn = {
   readonly name: string;
   readonly title: string;
   readonly type: 'text' | 'integer' | 'timestamp' | 'json' | 'list' | 'flat';
-  /** In a workbook, the text is prose that wraps within its cell. */
+  /** True for a column of prose, which wraps within its cell in an XLSX file. */
   readonly wraps?: boolean;
 };
 

@@ -57,7 +57,8 @@ export const numberCell = (stored: string, format: CellFormat | undefined, from1
   if (format?.kind === 'time' && value >= 0) return duration(value);
   const date = format?.kind === 'date' ? dateOfSerial(from1904 ? value + 1462 : value) : undefined;
   if (date !== undefined) return { kind: 'date', text: date };
-  // A spreadsheet replaces every digit after the 15th by zero, so a longer code is already lost.
+  // A spreadsheet replaces every digit after the 15th by zero, so a longer identifier stored as a number has
+  // already lost digits.
   if (Math.abs(value) >= 1e15) return Number(value.toPrecision(15)).toExponential().toUpperCase();
   const text = readNumber(String(Number(value.toPrecision(15))))?.['.'] ?? stored;
   if (format?.kind === 'code' && /^\d+$/.test(text)) return { kind: 'text', text: masked(text, format.mask) };

@@ -18,8 +18,8 @@ export type MergedRange = {
 const maxRanges = 500_000;
 
 /**
- * Searches a sheet's raw bytes for merged ranges, which is much cheaper than parsing. UTF-16 parts,
- * recognised by NUL bytes, always return true.
+ * Whether a sheet may have merged ranges. It searches the raw bytes, which is much cheaper than parsing.
+ * Always true for UTF-16 XML, recognised by its NUL bytes.
  */
 const mayHaveRanges = async ({ part }: Sheet): Promise<boolean> => {
   let tail: Buffer = Buffer.alloc(0);

@@ -79,7 +79,7 @@ export async function* sheetRecords(name: string, workbook: Workbook, sheet: She
         cell.column = -1;
       } else if (tag === 'f') cell.formula = '';
       else if (tag === 'rPh') inPhonetic = true;
-      // Some writers store an inline string as a value too.
+      // Some programs write a cell's text both as an inline string and in `<v>`. Keep only the inline string.
       else if (tag === 'is') cell.value = '';
       isInline = tag === 'is' || (isInline && tag !== 'c');
       inFormula = tag === 'f';

@@ -22,7 +22,10 @@ export type Workbook = {
   readonly from1904: boolean;
 };
 
-/** The main part of an archive that is an XLSX workbook. The package's relationships name it. @throws FileError */
+/**
+ * Finds the main XML file (`workbook.xml`) in an XLSX archive, by its usual path or through `_rels/.rels`.
+ * @throws FileError
+ */
 export const workbookPartOf = async (name: string, { entries }: Zip): Promise<ZipEntry | undefined> => {
   const usual = entries.find((entry) => /^xl\/workbook\d*\.xml$/i.test(entry.name));
   if (usual) return usual;
@@ -97,7 +100,7 @@ export const readWorkbook = async (name: string, zip: Zip): Promise<Workbook> =>
 /** An XML boolean. */
 export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
 
-/** A cell's text, cleaned as that of a CSV file is. */
+/** A workbook cell's text, unescaped, then cleaned and trimmed like a CSV cell. */
 export const storedText = (text: string): string => cleanText(unescapeText(text)).trim();
 
 const readStrings = async (name: string, part: ZipEntry | undefined): Promise<string[]> => {

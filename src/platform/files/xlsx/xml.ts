@@ -17,7 +17,7 @@ export type XmlListener = {
 
 const local = (tag: string): string => tag.slice(tag.indexOf(':') + 1);
 
-/** Streams one part of a workbook to a listener, pausing after each chunk. @throws FileError */
+/** Streams one XML file of a workbook's archive to a listener, pausing after each chunk. @throws FileError */
 export async function* streamXml(name: string, part: ZipEntry, listener: XmlListener): AsyncGenerator<void> {
   const damaged = (reason: string): FileError =>
     new FileError('damaged', { name }, `the workbook is damaged (${part.name}: ${reason}); save it again`);
@@ -54,7 +54,7 @@ export async function* streamXml(name: string, part: ZipEntry, listener: XmlList
   yield;
 }
 
-/** Reads a whole part, if the workbook has it. */
+/** Reads one XML file of a workbook's archive to its end, if the file exists. */
 export const readXml = async (
   name: string,
   part: ZipEntry | undefined,

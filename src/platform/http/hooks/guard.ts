@@ -17,14 +17,20 @@ export type GuardDeps = {
   /** Authorizes requests that carry a session cookie instead of a token. Default: no sessions. */
   sessions?: SessionAuthorization | undefined;
   limits: RateLimits;
-  /** Whether an IP address is currently blocked. Tokens that were valid before are still checked. */
+  /**
+   * Whether an IP address is currently blocked. A token that was verified earlier is still authenticated from
+   * a blocked address.
+   */
   isBlocked?: (address: string) => boolean;
   /** Addresses and networks whose `X-Forwarded-For` is trusted. Default: none. */
   trustedProxies?: readonly string[] | undefined;
   redisUrl?: string | undefined;
 };
 
-/** Forwarded requests do not count: a local proxy relays remote clients. */
+/**
+ * Whether a request comes from this machine. Forwarded requests do not count, since a local proxy relays
+ * remote clients.
+ */
 const isFromThisMachine = ({ socket, headers }: FastifyRequest): boolean =>
   ['127.0.0.1', '::1', '::ffff:127.0.0.1'].includes(socket.remoteAddress ?? '') &&
   headers['x-forwarded-for'] === undefined &&

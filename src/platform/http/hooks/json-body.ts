@@ -8,7 +8,10 @@ export const maxBodyDepth = 64;
 /** Up to this size, parsing and validating a body takes about 10 ms. */
 export const threadBodyBytes = 65_536;
 
-/** What a route keeps of a body that it has parsed in a thread. The value itself stays there. */
+/**
+ * A request body that was parsed in a worker thread: its JSON text and the thread's result. The parsed value
+ * is not copied to the main thread.
+ */
 export class BodyFromThread<Result> {
   /** The body as `JSON.stringify` writes it. */
   readonly json: string;

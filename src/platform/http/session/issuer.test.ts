@@ -27,7 +27,10 @@ it('fails refreshes fast for a short time after the issuer did not respond', asy
 const secret = 'k3_Zr-9.w';
 const held = { access: 'a', id: 'i', refresh: 'r', expiresAt: 0 };
 
-/** An issuer that does not decode Basic credentials, and the portal's client for it. */
+/**
+ * Starts a fake issuer that does not URL-decode Basic credentials, and returns the portal's OAuth client for
+ * it.
+ */
 const startVendor = async ({
   preset = 'generic',
   methods = ['client_secret_basic', 'client_secret_post'],

@@ -72,7 +72,10 @@ const unavailable = (cause: unknown): Problem =>
     { cause },
   );
 
-/** Basic is the default (OpenID Connect Discovery, section 3), unless the issuer offers only the form. */
+/**
+ * Chooses how to send the client secret: HTTP Basic by default (OpenID Connect Discovery, section 3), or in
+ * the request body if the issuer offers only `client_secret_post`.
+ */
 const clientAuthAt = (server: oauth.AuthorizationServer, secret: string | undefined): oauth.ClientAuth => {
   if (secret === undefined) return oauth.None();
   const methods = server.token_endpoint_auth_methods_supported ?? [];
@@ -212,7 +215,8 @@ export const openIssuerClient = ({
           client,
           clientAuthAt(server, clientSecret),
           tokens.refresh ?? '',
-          // Entra ID needs the scope again (AADSTS90009). Other issuers refuse a scope that they granted only in part.
+          // Entra ID needs the `scope` parameter on a refresh too (AADSTS90009). Other issuers reject it if
+          // they granted only some of the requested scopes.
           { ...options(), additionalParameters: preset === 'entra' ? { scope } : {} },
         );
         return tokensOf(await oauth.processRefreshTokenResponse(server, client, response), tokens);

@@ -158,7 +158,7 @@ describe('expiring tokens', () => {
     const clara = await signIn('clara.supervisora');
     const realNow = Date.now;
     const { rows: before } = await desk.db.query('SELECT sessao_id, tokens_cifrados FROM sessoes_portal');
-    // The issuer's tokens last eight hours; the session longer.
+    // Move the clock to just before the issuer's eight-hour tokens expire. The session lasts longer.
     Date.now = () => realNow() + 8 * 3_600_000 - 20_000;
     try {
       const answers = await Promise.all(Array.from({ length: 5 }, () => ask(clara, '/v1/areas')));

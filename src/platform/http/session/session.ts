@@ -111,7 +111,10 @@ export const safeReturn = (wanted: string | undefined): string => {
   return origin === here && pathname.startsWith(home) ? pathname + search + hash : home;
 };
 
-/** How a sign-in failed, as the portal reads it from the address: declined, worth a retry, or misconfigured. */
+/**
+ * Why a sign-in failed, passed to the portal in the URL: it was declined, it is worth a retry, or the
+ * configuration is wrong.
+ */
 type Outcome = 'recusada' | 'falhou' | 'configuracao';
 
 const withOutcome = (page: string, outcome: Outcome): string => {
@@ -133,7 +136,10 @@ const outcomeOf = (error: unknown): Outcome => {
   throw error;
 };
 
-/** Logs why a sign-in failed. The person only learns the kind of failure: anyone can put text into a callback's address. */
+/**
+ * Logs why a sign-in failed. The user is shown only the kind of failure, since anyone can put text into a
+ * callback URL.
+ */
 const reportFailure = (request: FastifyRequest, error: unknown): Outcome => {
   const outcome = outcomeOf(error);
   const cause = error instanceof Error && error.cause !== undefined ? messageOf(error.cause) : undefined;

@@ -136,7 +136,10 @@ export const endSessions = (
     });
   });
 
-/** Ends the sessions that a restore brought back, since their users may have ended them after the restored time. */
+/**
+ * Ends the sessions that a database restore brought back, since their users may have signed out after the
+ * restore point.
+ */
 export const endRestoredSessions = async (db: Pool): Promise<void> => {
   await db.query('DELETE FROM sessoes_portal USING recovery_state WHERE criada_em < behind_since');
 };

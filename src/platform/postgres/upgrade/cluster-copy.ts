@@ -11,7 +11,10 @@ const skipped = /^(server\.log|data\/postmaster\.(pid|opts)|data\/(pg_wal|pg_rep
 
 const isRoot = process.getuid?.() === 0;
 
-/** PostgreSQL insists on the owner and mode of its files. Under root it runs as another user. */
+/**
+ * Copies a file's mode and owner, which PostgreSQL checks. If Lastro runs as root, PostgreSQL runs as another
+ * user.
+ */
 const copyAccess = async (from: string, to: string): Promise<void> => {
   const { mode, uid, gid } = await stat(from);
   await chmod(to, mode);
@@ -31,7 +34,7 @@ const copyTree = async (from: string, to: string, path = ''): Promise<void> => {
   for (const entry of await readdir(join(from, path), { withFileTypes: true })) {
     const child = join(path, entry.name);
     if (skipped.test(child)) continue;
-    // A folder may be a link to another disk.
+    // Use `stat`, which follows symbolic links, since a folder may be a link to another disk.
     const copy = async (): Promise<void> =>
       (await stat(join(from, child))).isDirectory()
         ? copyTree(from, to, child)
@@ -68,14 +71,15 @@ const baseBackup = async (client: pg.PoolClient, from: string, to: string): Prom
 };
 
 /**
- * Copies the running embedded PostgreSQL of a home to `target`, a folder that can later replace `<home>/postgres`.
- * `target` appears only when it is complete and on disk, and replaces an earlier copy.
+ * Copies the running embedded PostgreSQL in `home` (LASTRO_HOME) to `target`, a folder that can later replace
+ * `<home>/postgres`. `target` appears only when it is complete and on disk, and replaces an earlier copy.
  * @throws ExpectedError if the copy fails, for example on a full disk
  */
 export const copyCluster = async (client: pg.PoolClient, home: string, target: string): Promise<void> => {
   const partial = `${target}.partial`;
   const remove = (folder: string) => rm(folder, { recursive: true, force: true });
-  // The slot keeps the WAL from being recycled before it is copied, and ends with the session.
+  // The replication slot keeps the WAL from being recycled before it is copied, and is dropped when the
+  // session ends.
   const slot = 'lastro_upgrade_copy';
   await client.query('SELECT pg_create_physical_replication_slot($1, true, true)', [slot]);
   try {

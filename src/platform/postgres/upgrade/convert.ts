@@ -21,8 +21,8 @@ export const lastOfSecondRelease = 21;
 export type ConversionSettings = Pick<Config, 'LASTRO_ORDERS_TABLE' | 'REPORT_CURRENT_ORDERS'>;
 
 /**
- * Fails if an API or a worker is connected. No newer version can start on a database of 0.1.0, so it is an old one,
- * and it would write rows in the old format.
+ * Fails if a Lastro API or worker process is connected. No newer release can start on a 0.1.0 database, so
+ * such a process runs 0.1.0 and would write rows in the old format.
  * @throws ExpectedError
  */
 export const requireStopped = async (client: pg.PoolClient): Promise<void> => {

@@ -21,8 +21,9 @@ export const isFirstRelease = (applied: readonly { checksum: string }[]): boolea
   applied.map(({ checksum }) => checksum).join() === checksums.join();
 
 /**
- * The row of `lastro_migrations` that marks a converted database. Releases 0.1.0 and 0.2.0 do not know it and refuse
- * to start: 0.2.0 would delete whole orders and apply withdrawals for reports to every route.
+ * The row of `lastro_migrations` that marks a database converted from 0.1.0. Releases 0.1.0 and 0.2.0 do not
+ * recognise it and refuse to start. That is intended: 0.2.0 would delete whole orders, and would apply access
+ * revocations meant only for reports to every API route.
  */
 export const conversionMarker = { number: 0, name: 'upgrade from 0.1.0' } as const;
 

@@ -19,7 +19,7 @@ import { addressOf, openPool } from '../pool.ts';
 import { isFirstRelease } from './first-release.ts';
 import { type UpgradeOptions, upgradeDatabase } from './upgrade.ts';
 
-// `npm run test:upgrade` runs the same checks on homes that the real releases created.
+// `npm run test:upgrade` runs the same checks on LASTRO_HOME folders that the real releases created.
 
 const fixtures = join(import.meta.dirname, '../../../../test/fixtures/migrations-0.1.0');
 const config = parseConfig({ DATABASE_URL: 'postgres://elsewhere/lastro', LASTRO_ORDERS_TABLE: 'pedidos' });
@@ -59,7 +59,7 @@ const rowsOf = async (pool: pg.Pool, sql: string) => (await pool.query({ text: s
 
 /**
  * Describes everything in the schema that later migrations and queries can depend on, except column order and
- * the epoch.
+ * the transaction-id epoch number in column defaults.
  */
 const schemaOf = async (pool: pg.Pool): Promise<string[]> =>
   (

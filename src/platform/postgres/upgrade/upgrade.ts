@@ -14,7 +14,10 @@ import { conversionMarker, isFirstRelease, wasConverted } from './first-release.
 export type UpgradeOptions = {
   readonly config: ConversionSettings & Pick<Config, 'LASTRO_HOME' | 'DATABASE_URL'>;
   readonly progress: (line: string) => void;
-  /** true for `lastro schema upgrade`. A process that is starting converts only the embedded database from 0.1.0. */
+  /**
+   * True for `lastro schema upgrade`. Otherwise, as at process start-up, a 0.1.0 database is converted only
+   * if it is the embedded one.
+   */
   readonly requested?: boolean;
   /** Whether the embedded database is copied first. Default: true. */
   readonly copy?: boolean;
@@ -42,7 +45,7 @@ const copyName = async (
     return undefined;
   if (last === lastOfThirdRelease) return '0.3.0';
   if (last > lastOfSecondRelease) return `schema-${last}`;
-  // An interrupted upgrade from 0.1.0 has its copy already.
+  // An interrupted upgrade from 0.1.0 has already made its pre-upgrade copy.
   return (await wasConverted(client)) ? undefined : '0.2.0';
 };
 

@@ -27,7 +27,7 @@ const imageOf = (data: Buffer, entries = '', space = '/DeviceGray'): string =>
   );
 const wholePage = '595 0 0 842 0 0 cm /X Do';
 
-/** A page with a text footer. Object 6 is its XObject. */
+/** Builds a PDF whose page has a text footer and the given content. PDF object 6 is the page's XObject. */
 const pageWith = (content: string, objects: Record<number, string> = {}): Buffer =>
   contractPdf([], {
     3: '<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R /Resources << /Font << /F1 5 0 R /Bare 7 0 R >> /XObject << /X 6 0 R >> /Pattern << /P 6 0 R >> >> >>',

@@ -31,7 +31,10 @@ const boxOf = ({ list }: Revision, owner: PdfObject | undefined, key: string): B
 export const isVisible = (revision: Revision, widget: PdfDict): boolean =>
   widget.has('Rect') && areaOf(boxOf(revision, widget, 'Rect')) > 0;
 
-/** The page, or its nearest ancestor, that has an inheritable entry. */
+/**
+ * Finds the page tree node that defines an inheritable entry: the page itself, or its nearest ancestor with
+ * that entry.
+ */
 const ownerOf = ({ get }: Revision, page: PdfDict, key: string): PdfObject | undefined => {
   let node: PdfObject | undefined = page;
   for (let depth = 0; node && depth < pdfLimits.nesting; depth++, node = get(node, 'Parent'))
@@ -59,9 +62,9 @@ const printedOf = (characters: readonly Character[]): Character[] => {
 const sizeOf = ({ left, bottom, right, top }: Box): number => Math.max(right - left, top - bottom);
 
 /**
- * Describes the content in an area of a page other than the located characters, or returns undefined if the
- * area is blank. The library omits text whose font, encoding or widths it lacks, so a text run with too few
- * located characters counts as unreadable text.
+ * Describes what is drawn in an area of a page, apart from the characters whose positions are known
+ * (`located`), or returns undefined if the area is blank. The PDF library omits text whose font, encoding or
+ * widths it lacks, so a text run with too few located characters counts as unreadable text.
  */
 const contentAt = (
   revision: Revision,
@@ -110,8 +113,8 @@ const covered = (what: string, page: PDFPage): Refusal =>
   new Refusal('covered', `The appearance of a later signature ${what} page ${page.index + 1}.`);
 
 /**
- * Checks that a new signature appearance hides nothing on the earlier page. PDF readers clip an appearance to
- * its widget's rectangle, so the check uses that rectangle.
+ * Checks that a new signature's visible stamp hides nothing that the page showed in the earlier revision. PDF
+ * readers clip a stamp to its widget's rectangle, so the check uses that rectangle.
  * @param widgets the widgets that one update shows on this page
  * @param isPrepared whether the widgets already existed as an empty field
  * @throws Refusal

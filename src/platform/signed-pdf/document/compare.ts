@@ -76,8 +76,8 @@ const resolved = (walk: Walk, revision: Revision, value: Value): Value => {
 };
 
 /**
- * Compares the form's default resources. New ones are allowed unless existing text refers to their name,
- * since they would restyle that text.
+ * Compares the form's default resources (`DR`). A new resource is allowed unless existing text refers to its
+ * name, since it would then restyle that text.
  */
 const compareResources = (walk: Walk, oldForm: Value, newForm: Value): void => {
   const { earlier, later } = walk;

@@ -2,8 +2,9 @@ import { PdfRef, PdfStream } from '@libpdf/core';
 import { Refusal } from '../refusal.ts';
 import { nameOf, numberOf, type Revision } from './revision.ts';
 
-// The comparison of revisions sees what the library resolves. Other readers check object numbers, or ignore the table
-// and scan the file. An update is accepted only if all these ways lead to the same objects.
+// Revisions are compared as the PDF library resolves their objects. Other PDF readers check object numbers,
+// or ignore the cross-reference table and scan the file. An incremental update is accepted only if all three
+// methods find the same objects.
 
 /**
  * A cross-reference entry, typed as in a cross-reference stream: 0 is free, 1 has an offset and a generation,
@@ -116,8 +117,9 @@ export const checkCrossReferences = (
 };
 
 /**
- * A copy of the file in which the updates after `base` do not repeat its `XRefStm`. Signing tools copy that entry from
- * the trailer of a hybrid file, and the library would let the old stream override the update's table.
+ * Returns a copy of the file in which the updates after `base` do not repeat its `XRefStm` entry. Signing
+ * tools copy that entry from the trailer of a hybrid-reference PDF, and the PDF library would let the old
+ * cross-reference stream override the update's cross-reference table.
  */
 export const withoutRepeatedHybrid = (file: Buffer, base: Revision): Buffer => {
   const offset = numberOf(base.get(base.trailer, 'XRefStm'));

@@ -9,7 +9,7 @@ import { nameOf, numberOf, type Revision } from './revision.ts';
 export type Mark = { readonly box: Box } & (
   | { readonly kind: 'text'; readonly characters: number; readonly hasFont: boolean }
   | { readonly kind: 'image'; readonly image: PdfStream; readonly matrix: Matrix }
-  /** A rule is a straight line or a rectangle, and an outline any other path. */
+  /** `rule`: a straight line or a rectangle. `outline`: any other path. */
   | { readonly kind: 'rule' | 'outline' }
   /** An inline image, a tiling pattern, or an object that is not defined. */
   | { readonly kind: 'unknown' }
@@ -115,7 +115,8 @@ const followPath = (pen: Pen, { operator, numbers }: Operation): void => {
     for (let at = 0; at < numbers.length; at += 2)
       last.points.push(matrix.transformPoint(numbers[at] ?? 0, numbers[at + 1] ?? 0));
   }
-  // A path that only clips counts too, since what is painted through it takes its shape.
+  // A clipping path is recorded too, even if it is not painted, since whatever is painted through it takes
+  // its shape.
   if (!/^([fBb]\*?|[FSsn])$/.test(operator)) return;
   for (const { points, isCurved } of pen.subpaths.splice(0)) {
     const shape = isCurved || points.length > 5 ? 'outline' : 'rule';

@@ -8,7 +8,10 @@ import { type SignatureField, signatureOf } from './fields.ts';
 import { loadRevision, type Revision } from './revision.ts';
 import { resetDecodingBudget } from './stream-decoding.ts';
 
-/** One incremental update. It comes after every signature whose signed bytes end before `end`. */
+/**
+ * One incremental update of a PDF. A signature precedes this update if its signed bytes end before the offset
+ * `end`.
+ */
 export type Update = {
   /** The offset after its `%%EOF`. */
   readonly end: number;

@@ -8,7 +8,7 @@ export type Revision = {
   readonly end: number;
   readonly trailer: PdfDict;
   readonly catalog: PdfDict;
-  /** Follows a reference. A missing object and `null` are both undefined. */
+  /** Resolves an indirect reference. Returns undefined for a missing object and for the PDF `null`. */
   readonly resolve: (value: PdfObject | undefined) => PdfObject | undefined;
   readonly get: (dictionary: PdfObject | undefined, key: string) => PdfObject | undefined;
   /** The resolved members of an array; none if it is absent. */

@@ -5,7 +5,10 @@ import { Refusal } from '../refusal.ts';
 
 // Importing this module adjusts how the PDF library decodes streams.
 
-/** How much each filter can expand its input at most. Image filters are never needed. */
+/**
+ * The maximum factor by which each stream filter can expand its input. Image filters are omitted, since their
+ * output is never needed.
+ */
 const expansions: Readonly<Record<string, number>> = {
   ASCIIHexDecode: 1,
   ASCII85Decode: 4,
@@ -31,7 +34,10 @@ export const resetDecodingBudget = (): void => {
   decodedBytes = 0;
 };
 
-/** The library refuses wider fields in a cross-reference stream, but pyHanko writes offsets of eight bytes. */
+/**
+ * The widest field, in bytes, that the PDF library accepts in a cross-reference stream. pyHanko writes
+ * offsets of eight bytes, which exceed it.
+ */
 const maxWidth = 6;
 
 const wideFields = (stream: PdfStream): number[] | undefined => {

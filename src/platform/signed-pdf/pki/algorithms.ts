@@ -16,7 +16,10 @@ const digests: Readonly<Record<string, string>> = {
   '2.16.840.1.101.3.4.2.18': 'shake256',
 };
 
-/** The key type and digest of each signature algorithm. Without a digest, CMS names it separately. */
+/**
+ * The key type and digest of each signature algorithm. If no digest is listed, the CMS structure names it in
+ * a separate field.
+ */
 const schemes: Readonly<Record<string, readonly [key: string, digest?: string]>> = {
   '1.2.840.113549.1.1.1': ['rsa'],
   '1.2.840.113549.1.1.4': ['rsa', 'md5'],

@@ -71,7 +71,7 @@ export const commonName = (name: pkijs.RelativeDistinguishedNames): string | nul
     .at(-1)
     ?.replaceAll(/[\p{Cc}\p{Cf}\p{Cs}]/gu, ' ') ?? null;
 
-/** A certificate without the extension may be used for anything (RFC 5280, 4.2.1.3). */
+/** A certificate without the key usage extension may be used for anything (RFC 5280, 4.2.1.3). */
 export const allowsUsage = (certificate: Certificate, bits: number): boolean => {
   const usage = extensionOf(certificate, extensionIds.keyUsage);
   return !usage || ((contentsOf(usage)[1] ?? 0) & bits) !== 0;

@@ -16,10 +16,10 @@ import { type Crl, revocationOf } from './crl.ts';
 export type Validation = {
   /** The SHA-256 of each trust anchor. */
   readonly anchors: ReadonlySet<string>;
-  /** The trust store's certificates first, then the file's. */
+  /** The trust store's certificates, followed by those embedded in the PDF. */
   readonly certificates: readonly Certificate[];
   readonly crls: readonly Crl[];
-  /** Those of `crls` that came with the file. */
+  /** The subset of `crls` that is embedded in the PDF. */
   readonly embeddedCrls: ReadonlySet<Crl>;
   readonly now: Date;
   readonly requireRevocation: boolean;
@@ -27,7 +27,7 @@ export type Validation = {
   readonly wantedCrls: Set<string>;
 };
 
-/** The refusal of a certificate that its issuer, or an issuer further up, revoked. */
+/** Thrown if a certificate, or a CA certificate in its chain, was revoked. */
 export class Revoked extends Refusal {
   readonly at: Date;
 
@@ -122,7 +122,8 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
     if (!(at >= certificate.notBefore))
       throw new Refusal('not_yet_valid', `${which} is not valid before ${day(certificate.notBefore)}.`);
     if (!issuer) continue;
-    // The signer chooses the file's CRLs, and may have kept one from before the revocation.
+    // The signer chooses which CRLs to embed in the PDF, and may have kept a CRL from before a revocation, so
+    // ask for a newer CRL.
     if (!evidence || (validation.embeddedCrls.has(evidence) && evidence.thisUpdate < at))
       for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
     if (evidence) continue;
@@ -157,7 +158,8 @@ export const validateCertificate = (
     .filter((result): result is string[] => Array.isArray(result))
     .sort((one, other) => one.length - other.length);
   const revoked = results.find((result) => result instanceof Revoked);
-  // A second chain without revocation data must not hide what the first one shows.
+  // If one certificate chain shows a revocation, another chain that lacks revocation data must not override
+  // it.
   if (best && !(revoked && best.length > 0)) return best;
   throw (
     revoked ??

@@ -83,7 +83,7 @@ const revokedAt = ({ entries }: Crl, { fields }: Certificate): Date | undefined 
 
 /** Whether the list would name this certificate if it were revoked, for whatever reason. */
 const isComplete = ({ extensions, thisUpdate }: Crl, certificate: Certificate): boolean => {
-  // An authority may drop expired certificates from its lists.
+  // A CA may drop expired certificates from its CRLs.
   if (thisUpdate > certificate.notAfter) return false;
   if (
     extensions.some(
@@ -92,8 +92,9 @@ const isComplete = ({ extensions, thisUpdate }: Crl, certificate: Certificate): 
   )
     return false;
   const scope = extensionIn(extensions, ids.scope);
-  // Scope tags that make a list incomplete for this certificate: only CAs or only end entities, only some
-  // reasons, indirect, and only attribute certificates.
+  // Tags of the issuing distribution point extension that make a CRL incomplete for this certificate: it
+  // covers only CAs or only end entities, covers only some revocation reasons, is indirect, or covers only
+  // attribute certificates.
   const excluding = [pathLengthOf(certificate) === undefined ? 2 : 1, 3, 4, 5];
   if (excluding.some((tag) => taggedChild(scope, tag))) return false;
   const own = crlAddressesOf(certificate);
@@ -102,7 +103,10 @@ const isComplete = ({ extensions, thisUpdate }: Crl, certificate: Certificate): 
 
 export type Revocation = {
   readonly revokedAt: Date | undefined;
-  /** The newest complete list that was current at the time in question, or was issued since. */
+  /**
+   * The newest complete CRL that was current at the time for which the certificate is checked, or was issued
+   * since.
+   */
   readonly evidence: Crl | undefined;
 };
 

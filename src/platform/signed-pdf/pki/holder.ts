@@ -4,14 +4,15 @@ import type { Holder } from '../contract.ts';
 import { childrenOf, contentsOf, taggedChild } from './asn1.ts';
 import { type Certificate, commonName, extensionIds, extensionOf, subjectAttribute } from './certificate.ts';
 
-// ICP-Brasil's certificate profiles: DOC-ICP-04, and Resolution 211/2024 for the subject's serial number and seals.
+// ICP-Brasil's certificate profiles are defined in DOC-ICP-04. Resolution 211/2024 covers the subject's
+// serial number and electronic seal certificates.
 const personData = '2.16.76.1.3.1';
 const companyNumber = '2.16.76.1.3.3';
 /** The object identifiers of the company's name and of the person responsible for its certificate. */
 const otherCompanyData = ['2.16.76.1.3.2', '2.16.76.1.3.4', '2.16.76.1.3.8'];
 const sealPolicy = /^2\.16\.76\.1\.2\.20[12](\.|$)/;
 
-/** The entries of a list that start with an object identifier. */
+/** Returns those entries of a certificate extension's list that start with an object identifier. */
 const entriesOf = (certificate: Certificate, extension: string) =>
   childrenOf(extensionOf(certificate, extension)).flatMap((entry) => {
     const [id] = childrenOf(entry);
@@ -22,8 +23,8 @@ const only = (values: readonly string[]): string | null =>
   new Set(values).size === 1 ? (values[0] ?? null) : null;
 
 /**
- * Identifies a certificate's holder. Any company attribute rules out a person, and a CPF is never taken from
- * the name.
+ * Identifies a certificate's holder. A certificate with any company attribute is never treated as a person's,
+ * and a CPF is never taken from the common name.
  */
 export const holderOf = (certificate: Certificate): Holder => {
   const { subject } = certificate.fields;

@@ -39,7 +39,7 @@ export const derValuesOf = (file: Uint8Array): Buffer[] => {
 };
 
 const addValue = (found: Found, name: string, der: Buffer): void => {
-  // Copied, so that a thread is sent the value and not the whole buffer that it is a view of.
+  // The DER bytes are copied, so that a worker thread receives only them and not the whole underlying buffer.
   const [certificate] = readable([der], readCertificate);
   if (certificate) found.certificates.set(certificate.sha256, new Uint8Array(der));
   else if (readable([der], readCrl).length > 0) found.crls.push(new Uint8Array(der));
@@ -58,8 +58,8 @@ const collect = async (found: Found, chunks: AsyncIterable<Buffer>): Promise<Buf
 };
 
 /**
- * Runs a step for one entry, and records a failure as skipped. Only an exceeded limit stops the remaining
- * entries from being read.
+ * Runs `step` to read one trust store entry. If it fails, the entry is recorded as skipped. Only exceeding
+ * the file count or size limit stops the remaining entries from being read.
  */
 const orSkip = (found: Found, name: string, step: () => Promise<void>): Promise<void> =>
   step().catch((error: unknown) => {

@@ -4,7 +4,7 @@ import { type Certificate, isSelfSigned, pathLengthOf, readCertificate, signedBy
 import { chainsOf } from './chain.ts';
 import { readCrl } from './crl.ts';
 
-/** Counts of the certificates that have not expired. */
+/** A summary of the trust store. Expired certificates are not counted. */
 export type TrustSummary = {
   readonly roots: number;
   /** CAs other than roots. */

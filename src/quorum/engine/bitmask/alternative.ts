@@ -9,7 +9,7 @@ export type MaskAlternative = {
   readonly span: number;
   readonly slots: readonly Slot[];
   readonly distinct: boolean;
-  /** Whether the slots have no person in common, so that counting each separately is exact. */
+  /** Whether the requirements (slots) have no person in common, so that counting each separately is exact. */
   readonly disjoint: boolean;
   readonly mandatory: number;
   readonly pairs: readonly number[];
@@ -19,10 +19,10 @@ export type MaskAlternative = {
 /** A requirement for `need` people out of `mask`. An excluded requester is already removed from the mask. */
 export type Slot = { readonly mask: number; readonly need: number };
 
-/** Returns the bit of the person with this rank, in a mask of `people` bits. */
+/** Returns the bit of the person with this rank (position in id order), in a mask of `people` bits. */
 const bitOf = (people: number, rank: number): number => 1 << (people - 1 - rank);
 
-/** Converts a list of ranks to a bitmask. */
+/** Converts a list of people, given by rank (position in id order), to a bitmask. */
 export const maskOf = (people: number, ranks: readonly number[]): number => {
   let mask = 0;
   for (const rank of ranks) mask |= 1 << (people - 1 - rank);
@@ -51,7 +51,8 @@ export const toMasks = (people: number, alternative: Alternative): MaskAlternati
     }
   }
   const required = maskOf(people, mandatory);
-  // The excluded requester can be no part of a coalition, so a mandatory one makes the alternative impossible.
+  // An excluded requester cannot be in a coalition, so the alternative is impossible if that requester is
+  // also mandatory.
   const possible = alternative.possible && (required & without) === required;
   const pairs: number[] = [];
   for (let i = 0; i < notTogether.length; i += 2) {
@@ -76,8 +77,8 @@ export const isPairFree = (alternative: MaskAlternative, mask: number): boolean 
 };
 
 /**
- * Whether every seat of every slot can be assigned a different person, by bipartite matching with augmenting
- * paths.
+ * Whether every signature that the requirements (slots) need can be assigned to a different person, by
+ * bipartite matching with augmenting paths.
  */
 const matches = (slots: readonly Slot[], mask: number): boolean => {
   const held = new Int32Array(slots.length);
@@ -139,14 +140,15 @@ export const minimalSets = (
 };
 
 /**
- * Enumerates the minimal sets of a distinct alternative. They all have the same size: each is the mandatory
- * people plus a basis of the transversal matroid contracted by them. So the smallest unions are exactly the
- * minimal ones.
+ * Enumerates the minimal signer sets of an alternative with distinct counting (each person fills one
+ * requirement). They all have the same size: each is the mandatory people plus a basis of the transversal
+ * matroid contracted by those people. So, of the unions of an assignment with the mandatory people, exactly
+ * the smallest are minimal.
  */
 const distinctSets = (alternative: MaskAlternative, pool: number): number[] => {
   const { span, slots, mandatory, disjoint } = alternative;
-  // The size is computed before pairs filter the sets, because a larger set that survives the filter would
-  // still not be minimal.
+  // The minimal size is computed before sets with a `notTogether` pair are dropped, because a larger set that
+  // remains would still not be minimal.
   const size = mandatory === 0 || disjoint ? sizeByCounts(alternative) : smallestUnion(alternative, pool);
   const keys: number[] = [];
   fillDistinct(slots, pool, (used) => {
@@ -159,7 +161,9 @@ const distinctSets = (alternative: MaskAlternative, pool: number): number[] => {
 
 const MASK_BITS = 32;
 
-/** Returns the size of a minimal set, assuming that no mandatory person is in two slots. */
+/**
+ * Returns the size of a minimal signer set, assuming that no mandatory person is in two requirements (slots).
+ */
 const sizeByCounts = ({ slots, mandatory }: MaskAlternative): number => {
   let size = countBits(mandatory);
   for (const { mask, need } of slots) size += Math.max(0, need - countBits(mask & mandatory));
@@ -180,9 +184,12 @@ const smallestUnion = ({ slots, mandatory }: MaskAlternative, pool: number): num
  */
 const highestBit = (mask: number): number => 1 << (31 - Math.clz32(mask));
 
-/** Calls `then` with each set of people that fills all slots, once per assignment. */
+/** Calls `then` with each set of people that fills all requirements (slots), once per assignment. */
 const fillDistinct = (slots: readonly Slot[], pool: number, then: (used: number) => void): void => {
-  /** Chooses `open` more people from `rest` for a slot, then continues with the next slot. */
+  /**
+   * Chooses `open` more people from `rest` for one requirement (slot), then continues with the next
+   * requirement.
+   */
   const fill = (index: number, open: number, rest: number, used: number): void => {
     if (open === 0) {
       const next = slots[index + 1];
@@ -201,8 +208,9 @@ const fillDistinct = (slots: readonly Slot[], pool: number, then: (used: number)
 };
 
 /**
- * Enumerates the minimal sets of a cumulative alternative. Each slot adds only the people that it still lacks
- * after earlier slots, and non-minimal results are dropped.
+ * Enumerates the minimal signer sets of an alternative with cumulative counting (a person may fill several
+ * requirements). Each requirement adds only the people that it still lacks after the earlier ones, and
+ * non-minimal results are dropped.
  */
 const cumulativeSets = (alternative: MaskAlternative, pool: number): number[] => {
   const { span, slots, mandatory } = alternative;
@@ -229,7 +237,10 @@ const cumulativeSets = (alternative: MaskAlternative, pool: number): number[] =>
   return keys;
 };
 
-/** Whether a set is minimal: each person is either mandatory or in a slot that has exactly its minimum. */
+/**
+ * Whether a signer set is minimal: each person is either mandatory or counts towards a requirement that is
+ * met with nobody to spare.
+ */
 export const hasNoSpare = ({ slots, mandatory }: MaskAlternative, mask: number): boolean => {
   let needed = mandatory;
   for (const slot of slots) if (countBits(slot.mask & mask) === slot.need) needed |= slot.mask;

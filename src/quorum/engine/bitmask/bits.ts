@@ -6,9 +6,9 @@ export const countBits = (mask: number): number => {
 };
 
 /**
- * Returns a key that sorts sets by weight, then by ids. In a mask the smaller id has the higher bit, so the
- * set that comes first lexicographically is the larger number. `span` is 2 to the power of the number of
- * people, which keeps keys small integers for few people.
+ * Returns an integer sort key that orders sets of people by `weight`, then by ids. In a mask the smaller id
+ * has the higher bit, so the set that comes first lexicographically has the larger mask. `span` is 2 to the
+ * power of the number of people, so keys are small integers if there are few people.
  */
 export const orderKey = (span: number, weight: number, mask: number): number =>
   weight * span + (span - 1 - mask);
@@ -33,8 +33,8 @@ export const sortUnique = (keys: number[]): void => {
 };
 
 /**
- * Returns at most `limit` inclusion-minimal masks from sorted keys, in which a subset always precedes its
- * supersets.
+ * Given sort keys in ascending order, so that a subset always precedes its supersets, returns at most `limit`
+ * inclusion-minimal masks.
  */
 export const minimalMasks = (span: number, keys: readonly number[], limit: number): number[] => {
   const minimal: number[] = [];

@@ -97,14 +97,14 @@ const showCoalitions = (
 const TABLE_PEOPLE = 12;
 
 /**
- * Maximum assignments to enumerate for one alternative, and maximum sets in total without a subset table.
- * Larger cases use the table or the bounded search.
+ * Maximum number of assignments of people to enumerate for one alternative, and of signer sets over all
+ * alternatives. Larger cases use a table of all subsets, or the bounded search.
  */
 const MAX_ASSIGNMENTS = 4000;
 
 /**
- * Above `TABLE_PEOPLE`, a subset table is still used within these limits: subsets over all alternatives, and
- * resulting sets.
+ * With more than `TABLE_PEOPLE` people, a table of all subsets is still used within two limits: on the
+ * subsets examined over all alternatives, and on the signer sets found.
  */
 const MAX_SUBSETS = 2 ** 20;
 const MAX_SETS_BY_TABLE = 16_000;
@@ -164,7 +164,7 @@ const examine = (alternative: MaskAlternative, eligible: number, satisfied: bool
 
 const ranksOf = (mask: number, people: number): number[] => {
   const ranks: number[] = [];
-  // The highest bit is the smallest rank.
+  // The highest bit stands for the first person in id order (the smallest rank).
   for (let rest = mask; rest !== 0; ) {
     const bit = 31 - Math.clz32(rest);
     ranks.push(people - 1 - bit);
@@ -197,8 +197,8 @@ const complete = (
 };
 
 /**
- * Finds the cheapest repairs if eligible people form no coalition: lists the coalitions of all people, then
- * removes the eligible ones from each.
+ * Finds the fewest fixes (repairs) that would create a coalition if the eligible people form none: lists the
+ * coalitions as if everyone were eligible, then removes the already eligible people from each.
  */
 const repair = (
   problem: Problem,
@@ -221,7 +221,8 @@ const repair = (
     byUncertain: within.coalitions.some((coalition) => (coalition & ~usable) === 0),
     nearest: minimalMasks(span, keys, MAX_OPTIONS).map((open) => ({
       people: ranksOf(open, people),
-      // Coalitions are sorted by size and ids, so the first one that needs no other repair is shown.
+      // Shows the first coalition, in order of size and ids, that exists once only these people are made
+      // eligible.
       coalition: ranksOf(within.coalitions.find((set) => (set & ~(eligible | open)) === 0) ?? 0, people),
     })),
   };

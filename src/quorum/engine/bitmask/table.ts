@@ -12,7 +12,7 @@ export const minimalSetsByTable = (alternative: MaskAlternative, pool: number, p
   return distinct ? distinctSets(alternative, pool, people) : cumulativeSets(alternative, pool, people);
 };
 
-/** Fills one seat at a time, keeping each reachable set only once. */
+/** Adds one required signer at a time, keeping each reachable set only once. */
 const distinctSets = (alternative: MaskAlternative, pool: number, people: number): number[] => {
   const seen = new Uint8Array(2 ** people);
   let reached = [0];
@@ -24,7 +24,8 @@ const distinctSets = (alternative: MaskAlternative, pool: number, people: number
         while (rest !== 0) {
           const bit = rest & -rest;
           rest &= ~bit;
-          // All sets of one round have the same size, so flags from earlier rounds never collide with them.
+          // Each iteration builds sets one person larger than the last, so flags from earlier iterations
+          // never collide with these.
           if (seen[set | bit] === 1) continue;
           seen[set | bit] = 1;
           next.push(set | bit);
@@ -60,8 +61,8 @@ export const smallestHittingSetByTable = (sets: readonly number[], people: numbe
   for (let i = 0; i < sets.length; i++) holds[sets[i] ?? 0] = 1;
   let maxPresent = 0;
   for (let present = 0; present < all; present++) {
-    // A subset contains one of the sets if it does so with one person removed. Smaller masks are already
-    // computed.
+    // `present` contains one of `sets` if it still does with some person removed. Those smaller masks are
+    // already computed.
     for (let rest = present; rest !== 0 && holds[present] === 0; rest &= rest - 1) {
       holds[present] = holds[present & ~(rest & -rest)] ?? 0;
     }

@@ -10,7 +10,7 @@ import { newClasses, noCounts } from './people.ts';
 import type { Found } from './search.ts';
 import { findAddition, findInAlternative, findSatisfying } from './search.ts';
 
-/** Step budget of each part of a decision. A step is one visit to an edge of a flow network. */
+/** Step budget of each search within a decision. A step is one visit to an edge of a flow network. */
 export type StepLimits = Readonly<
   Record<'verdict' | 'coalitions' | 'ways' | 'indispensable' | 'absences', number>
 >;
@@ -160,8 +160,8 @@ const explore = (context: Context, coalition: Counts): Explored => {
 };
 
 /**
- * Finds the people who are in every coalition. They must be in the given one, so each of its classes is
- * tested with one person removed.
+ * Finds the people who are in every coalition. They must be in `coalition`, so each class of interchangeable
+ * people in it is tested with one person removed.
  */
 const findIndispensable = ({ problem, classes, limits, inexact }: Context, coalition: Counts): number[] => {
   const counts = classes.count(problem.eligible);
@@ -201,8 +201,8 @@ const complete = (context: Context, signed: readonly number[]): Findings['signed
 };
 
 /**
- * Finds the nearest repairs if eligible people form no coalition. If that is not proven, returns none and
- * marks the fields as inexact.
+ * Finds the smallest sets of fixes (repairs) that would create a coalition if the eligible people form none.
+ * If the lack of a coalition is not proven, returns no fixes and marks the decision's fields as inexact.
  */
 const repair = (context: Context, isProven: boolean): Explored => {
   const { problem, classes, limits, inexact } = context;
@@ -239,8 +239,8 @@ const repair = (context: Context, isProven: boolean): Explored => {
 };
 
 /**
- * Returns the first coalition that exists once these people are repaired. Every such coalition includes all
- * of them.
+ * Returns the first coalition that exists once these people are made eligible. Every such coalition includes
+ * all of them.
  */
 const firstWith = (context: Context, people: readonly number[]): number[] => {
   const { problem, classes, ones, limits, inexact } = context;

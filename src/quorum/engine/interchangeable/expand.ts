@@ -14,8 +14,9 @@ export const compareSets = (a: RankSet, b: RankSet): number => {
 };
 
 /**
- * Expands class vectors into the first `limit` sets of people, ordered by weight and then lexicographically.
- * `members` holds the people of each class, and `weights` the weight of one person of each class.
+ * Expands vectors of counts per class of interchangeable people into the first `limit` sets of people,
+ * ordered by weight and then lexicographically. `members` holds the people of each class, and `weights` the
+ * weight of one person of each class.
  */
 export const firstSets = (
   vectors: readonly Vector[],
@@ -26,8 +27,8 @@ export const firstSets = (
   const starts = vectors
     .map((vector) => ({ vector, weight: weigh(vector, weights), first: firstSet(vector, members) }))
     .sort((a, b) => a.weight - b.weight || compareSets(a.first, b.first))
-    // Each vector contributes at least its first set, so vectors beyond `limit` cannot contribute to the
-    // first `limit` sets.
+    // The vectors are sorted by their first set, and each yields at least that set, so the first `limit` sets
+    // all come from the first `limit` vectors.
     .slice(0, limit);
   const sets: number[][] = [];
   for (let at = 0; at < starts.length && sets.length < limit; ) {

@@ -17,7 +17,7 @@ export type ListRequest = {
   readonly weights: ArrayLike<number>;
   readonly limit: number;
   readonly steps: number;
-  /** An already known addition, used if the search finds none. */
+  /** People already known to complete `base` to a coalition, used if the search finds none. */
   readonly known?: Counts;
 };
 
@@ -30,13 +30,13 @@ export type Listed = {
   readonly orderExact: boolean;
 };
 
-/** Maximum number of vectors per alternative, to bound memory. */
+/** Maximum number of count vectors (people per class) to find for one alternative, to bound memory. */
 const MAX_VECTORS = 3000;
 
 /**
- * Lists the first minimal additions to `base`, by weight and then by ids. Searches over classes first. If
- * that gives too many vectors, searches person by person, which finds the first sets in order without
- * enumerating the rest.
+ * Lists the first minimal sets of people that complete `base` to a coalition, ordered by weight and then by
+ * ids. Searches over classes of interchangeable people first. If that gives too many results, searches person
+ * by person, which finds the first sets in order without enumerating the rest.
  */
 export const listFirst = (request: ListRequest): Listed => {
   const { classes, base, candidates, limit } = request;
@@ -75,7 +75,10 @@ export const listFirst = (request: ListRequest): Listed => {
 /** One alternative may use 1/SHARES of the step budget. */
 const SHARES = 8;
 
-/** Adds one addition per alternative, so that a truncated list does not cover only a single alternative. */
+/**
+ * For each alternative, adds one set of people that completes `base`, so that a truncated list does not cover
+ * only a single alternative.
+ */
 const withOthers = (
   vectors: readonly Vector[],
   { classes, base, candidates, steps }: ListRequest,
@@ -88,7 +91,7 @@ const withOthers = (
     const share = { left: Math.ceil(steps / SHARES) };
     left -= share.left;
     const found = findAddition(classes, there, open, share, [alternative]);
-    // If the step budget ran out, the addition may not be minimal.
+    // If the step budget ran out, the set that was found may not be minimal, so it is skipped.
     if (!found || share.left <= 0) continue;
     left += share.left;
     const vector = toVector(found);
@@ -97,7 +100,10 @@ const withOthers = (
   return [...byKey.values()];
 };
 
-/** Returns one set if neither search produced any, so that an existing coalition is always shown. */
+/**
+ * Returns one set if the searches by class and by person both produced none, so that an existing coalition is
+ * always shown.
+ */
 const anySet = (
   { classes, base, candidates, steps, known }: ListRequest,
   members: readonly (readonly number[])[],

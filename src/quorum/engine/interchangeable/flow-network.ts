@@ -27,11 +27,14 @@ export type Network = {
   /** Edges of node `n` are `nodeEdges` from `nodeStart[n]` to `nodeStart[n + 1]`. */
   readonly nodeStart: Int32Array;
   readonly nodeEdges: Int32Array;
-  /** Whether every class has its own node, so that the counts are the capacities. */
+  /**
+   * Whether every class has its own node, so that a node's capacity is simply the number of people in its
+   * class.
+   */
   readonly isExact: boolean;
-  /** The classes that have an edge. */
+  /** The classes of people that can fill at least one requirement, and so have an edge. */
   readonly classes: readonly number[];
-  /** Whether no class is in two slots, so that counting suffices and no flow is needed. */
+  /** Whether no class is in two requirements (slots), so that counting suffices and no flow is needed. */
   readonly disjoint: boolean;
   readonly scratch: Scratch;
 };
@@ -90,7 +93,8 @@ export const newNetwork = (
   const edgeSlot = new Int32Array(edges);
   let edge = 0;
   slots.forEach((slot, index) => {
-    // People with few conflicts first: the first flow found then often has no pair in it.
+    // Orders people with few conflicts first, so that the first flow found often has no two people who may
+    // not sign together.
     const degree = (own: number): number => conflicts?.[own]?.length ?? 0;
     const ordered = [...slot.classes].sort((a, b) => degree(a) - degree(b) || a - b);
     for (const own of ordered) {
@@ -178,7 +182,10 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   return nodeOf;
 };
 
-/** Whether `counts` can fill every slot, treating a node's classes as one. Exact if there are no pairs. */
+/**
+ * Whether the people in `counts` can fill every requirement (slot), treating classes that share a node as one
+ * class. Exact if there are no `notTogether` pairs.
+ */
 export const canFill = (network: Network, counts: Counts, steps: Steps): boolean => {
   const { need, distinct, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -196,7 +203,10 @@ export const canFill = (network: Network, counts: Counts, steps: Steps): boolean
   return true;
 };
 
-/** Returns how many of a distinct alternative's required signers `counts` can supply at once. */
+/**
+ * Returns how many of an alternative's required signatures the people in `counts` can supply, if each person
+ * counts only once.
+ */
 export const countFilled = (network: Network, counts: Counts, steps: Steps): number => {
   const { need, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -228,7 +238,10 @@ export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts
   return max;
 };
 
-/** Returns the people per class used by the last successful `canFill` of a distinct alternative. */
+/**
+ * Returns how many people of each class the last successful `canFill` assigned, for an alternative with
+ * distinct counting.
+ */
 export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Counts => {
   const taken: Counts = new Array(classes).fill(0);
   for (let edge = 0; edge < edgeClass.length; edge++) {
@@ -239,9 +252,10 @@ export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Coun
 };
 
 /**
- * Returns the minimum number of absences that leave a slot unfilled, given that `counts` fills all slots. It
- * measures how many extra seats each slot could fill; by Hall's condition, the tightest set of slots shows up
- * in one of them. Returns undefined if the step budget and the overdraft are exhausted.
+ * Returns the minimum number of absences that leave a requirement (slot) unfilled, given that `counts` fills
+ * them all. It measures how many extra people could be assigned to each slot; by Hall's condition, the
+ * smallest such surplus is that of the tightest set of slots. Returns undefined if the step budget and the
+ * `overdraft` extra steps are used up.
  */
 export const fewestToBreak = (
   network: Network,
@@ -342,7 +356,10 @@ const takeSpare = (
 /** Fixed step cost of one augmenting-path search. */
 const AUGMENT = 20;
 
-/** Fills one more seat of a slot along a shortest augmenting path. Returns false if there is none. */
+/**
+ * Assigns one more person to a requirement (slot) along a shortest augmenting path. Returns false if there is
+ * no such path.
+ */
 const augment = (network: Network, counts: Counts, capacity: Counts, slot: number, steps: Steps): boolean => {
   const { start, edgeClass, edgeSlot, nodeOf, nodeStart, nodeEdges, need, scratch } = network;
   const { used, flow, queue, cameBy, tookFrom, seenNode } = scratch;
@@ -381,7 +398,10 @@ const augment = (network: Network, counts: Counts, capacity: Counts, slot: numbe
   return false;
 };
 
-/** Applies an augmenting path: the last slot takes the free person, and each slot passes one back. */
+/**
+ * Applies an augmenting path: its last slot takes the unassigned person, and each slot hands one person to
+ * the slot before it.
+ */
 const passOn = ({ edgeSlot, scratch }: Network, first: number, last: number, edge: number): void => {
   const { flow, cameBy, tookFrom } = scratch;
   flow[edge] = (flow[edge] ?? 0) + 1;

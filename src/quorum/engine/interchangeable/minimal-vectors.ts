@@ -30,9 +30,9 @@ export type VectorsFound = {
 };
 
 /**
- * Finds the inclusion-minimal additions to `base`, from `candidates`, that satisfy some alternative. Each is
- * a class vector that represents all sets with those counts per class. With an empty base, they are the
- * minimal coalitions.
+ * Finds the inclusion-minimal sets of `candidates` that, added to `base`, satisfy some alternative. Each
+ * result is a vector of counts per class of interchangeable people, and represents all sets with those
+ * counts. With an empty `base`, the results are the minimal coalitions.
  *
  * Alternatives that need fewer people are searched first, each with a share of the step budget. The sets of a
  * larger alternative mostly contain those of a smaller one, so searching them for new minimal sets could use
@@ -83,24 +83,30 @@ type State = {
   readonly search: VectorSearch;
   readonly alternative: ClassAlternative;
   /**
-   * Whether every chosen person must fill a new seat for the choice to be minimal. False if there are both
-   * pairs and a base, because a choice may then exclude people of the base.
+   * Whether a minimal set needs every chosen person to supply one more required signature. False if there are
+   * `notTogether` pairs and `base` is not empty, because a chosen person may then exclude people of `base`.
    */
   readonly isPlain: boolean;
   /** Classes to choose from, in order. */
   readonly order: readonly number[];
   readonly chosen: Counts;
-  /** The base plus the choice, minus the people of the base that the choice excludes. */
+  /**
+   * The people of `base` plus those chosen so far, minus the people of `base` who may not sign with a chosen
+   * person.
+   */
   readonly present: Counts;
   /** `present` plus everyone who can still be chosen. */
   readonly reachable: Counts;
-  /** Number of seats filled by the base and the mandatory people, for a plain distinct alternative. */
+  /**
+   * Number of required signatures that `base` and the mandatory people supply. Used only with `isPlain` and
+   * distinct counting.
+   */
   readonly filledAtStart: number;
-  /** Lower bound on the size of an addition for this alternative. */
+  /** Lower bound on the number of people that must be added to `base` to satisfy this alternative. */
   readonly least: number;
   /**
-   * Whether all additions have size `least` and are generated in id order. This holds for plain distinct
-   * alternatives, whose additions are the bases of a matroid.
+   * Whether all sets added to `base` have size `least` and are generated in id order. This holds with
+   * `isPlain` and distinct counting, where those sets are the bases of a matroid.
    */
   readonly hasOneSize: boolean;
   readonly steps: Steps;
@@ -110,7 +116,10 @@ type State = {
   cut: 'steps' | 'most' | undefined;
 };
 
-/** Creates the initial search state of one alternative. Returns undefined if no addition can satisfy it. */
+/**
+ * Creates the initial search state of one alternative. Returns undefined if no choice of candidates can
+ * satisfy it.
+ */
 const openState = (
   search: VectorSearch,
   alternative: ClassAlternative,
@@ -198,7 +207,8 @@ const choose = (state: State, index: number, added: number): void => {
       ((take === most && excluded.length === 0) || canFill(alternative.network, reachable, steps));
     if (isReachable) choose(state, index + 1, added + take);
     restore(state, excluded);
-    // Taking fewer from this class cannot help, unless that restores people whom it excludes.
+    // Taking fewer people from this class cannot help, unless it brings back people who may not sign with the
+    // class.
     if (isUseful && !isReachable && excluded.length === 0) break;
   }
   chosen[own] = 0;
@@ -241,7 +251,7 @@ const isComplete = (state: State, added: number): boolean => {
   return typeof found !== 'string';
 };
 
-/** Whether every chosen person still fills a seat that would otherwise be empty. */
+/** Whether every chosen person still supplies a required signature that would otherwise be missing. */
 const isNeeded = (state: State, own: number, added: number): boolean => {
   const { alternative, isPlain, filledAtStart, present, steps } = state;
   const { network, distinct } = alternative;
@@ -252,8 +262,8 @@ const isNeeded = (state: State, own: number, added: number): boolean => {
 };
 
 /**
- * For a cumulative alternative, whether every chosen class is in a slot that has no more people than its
- * minimum.
+ * With cumulative counting, whether every chosen class counts towards a requirement that has no more people
+ * than its minimum.
  */
 const isNeededByCounts = (state: State, added: number): boolean => {
   const { alternative, chosen, present } = state;
@@ -274,8 +284,8 @@ const isNeededByCounts = (state: State, added: number): boolean => {
 };
 
 /**
- * Whether the base plus the choice already satisfies another alternative but not this one, so that no
- * extension can be minimal. A choice that satisfies both is checked when it is emitted.
+ * Whether `base` plus the chosen people already satisfy another alternative but not this one, so that no
+ * larger set can be minimal. A set that satisfies both alternatives is checked later, in `emit`.
  */
 const satisfiesOther = (state: State): boolean => {
   const { steps } = state;
@@ -289,7 +299,10 @@ const satisfiesOther = (state: State): boolean => {
   return holds && findInAlternative(classes, state.alternative, counts, steps) === 'none';
 };
 
-/** Returns the choice plus the whole base, including people whom only this alternative's pairs exclude. */
+/**
+ * Returns the chosen people plus all of `base`, including people who are excluded only by this alternative's
+ * `notTogether` pairs.
+ */
 const withBase = ({ search, chosen, steps }: State): Counts => {
   const counts = search.base.slice();
   for (let own = 0; own < counts.length; own++) counts[own] = (counts[own] ?? 0) + (chosen[own] ?? 0);
@@ -308,16 +321,18 @@ const emit = (state: State): void => {
   state.count += 1;
 };
 
-/** Whether the choice is minimal: removing any chosen person leaves every alternative unsatisfied. */
+/** Whether the chosen set is minimal: removing any chosen person leaves every alternative unsatisfied. */
 const isMinimal = (state: State): boolean => {
   const { steps } = state;
   const { classes } = state.search;
   const counts = withBase(state);
   for (const alternative of classes.alternatives) {
     const isOwn = alternative === state.alternative;
-    // A plain distinct choice is minimal for its own alternative by construction.
+    // With `isPlain` and distinct counting, the chosen set is minimal for its own alternative by
+    // construction.
     if (isOwn && state.isPlain && alternative.distinct) continue;
-    // So few people rarely satisfy another alternative, so one check up front saves one per person.
+    // A set this small rarely satisfies another alternative, so one check of the whole set usually saves a
+    // check per person.
     if (!isOwn && findInAlternative(classes, alternative, counts, steps) === 'none') continue;
     for (let own = 0; own < counts.length; own++) {
       if (state.chosen[own] === 0) continue;

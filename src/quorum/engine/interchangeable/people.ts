@@ -5,12 +5,15 @@ import type { Conflicts, Counts, Network, Scratch } from './flow-network.ts';
 import { newNetwork, newScratch } from './flow-network.ts';
 
 /**
- * People grouped into equivalence classes. People with the same groups, pairs, lists and status are
- * interchangeable, so a set of people can be represented by its count per class. There are far fewer such
- * vectors than sets.
+ * People grouped into equivalence classes. People with the same groups, `notTogether` partners, roles
+ * (mandatory, excluded, already signed) and status are interchangeable, so a set of people can be represented
+ * by its count per class. There are far fewer such count vectors than sets.
  */
 export type Classes = {
-  /** Ranks by class, sorted; classes are in the order of their first rank. */
+  /**
+   * The people of each class, as sorted ranks (positions in id order). Classes are ordered by their first
+   * person.
+   */
   readonly members: readonly (readonly number[])[];
   readonly alternatives: readonly ClassAlternative[];
   /** Number of people in each class. */
@@ -36,8 +39,8 @@ export type ClassAlternative = {
 };
 
 /**
- * Groups people into classes. With `apart`, each person is a separate class, which gives more vectors but
- * orders them like the sets.
+ * Groups interchangeable people into classes. With `apart`, each person is a separate class: there are then
+ * more count vectors, but they sort in the same order as the sets of people.
  */
 export const newClasses = (problem: Problem, apart = false): Classes => {
   const live: Live[] = [];
@@ -77,8 +80,8 @@ const isPossible = ({ possible, mandatory, excluded, notTogether }: Alternative)
 };
 
 /**
- * Returns, by rank, whether any alternative uses the person, and the traits that distinguish them from
- * others, apart from pairs.
+ * Returns, for each person by rank, whether any alternative uses the person, and the traits that determine
+ * the person's class, apart from `notTogether` pairs.
  */
 const traitsOf = (problem: Problem, live: readonly Live[]): { asked: boolean[]; traits: string[][] } => {
   const signed = new Set(problem.signed ?? []);

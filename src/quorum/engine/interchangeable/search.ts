@@ -10,8 +10,9 @@ import { noCounts } from './people.ts';
 export type Found = Counts | 'none' | 'unknown';
 
 /**
- * Searches `counts` for a set that satisfies any alternative. Only alternatives with pairs can give
- * 'unknown'. Each gets a share of the step budget, so that a hard one cannot starve an easy one.
+ * Searches `counts` for a set that satisfies any alternative. Only alternatives with `notTogether` pairs can
+ * give 'unknown'. Each alternative gets a share of the step budget, so that a hard one cannot starve an easy
+ * one.
  */
 export const findSatisfying = (classes: Classes, counts: Counts, steps: Steps): Found => {
   let isOpen = false;
@@ -106,8 +107,8 @@ const worstClash = (
 };
 
 /**
- * Picks people from `counts`, which must fill every slot: those of the last flow, or the first people of each
- * slot.
+ * Picks enough people from `counts` to fill every requirement, which must be possible: those assigned by the
+ * last computed flow, or else the first people of each requirement.
  */
 const takenFrom = (classes: Classes, alternative: ClassAlternative, counts: Counts): Counts => {
   const { network, mandatory } = alternative;
@@ -145,8 +146,8 @@ const takenBySlot = ({ network, conflicts }: ClassAlternative, counts: Counts): 
 };
 
 /**
- * Finds an addition to `base`, from `candidates`, that satisfies one of the alternatives, or returns
- * undefined. It is minimal over all alternatives unless the step budget ran out.
+ * Finds people from `candidates` who, added to `base`, satisfy one of the alternatives, or returns undefined.
+ * The set is minimal over all alternatives unless the step budget ran out.
  */
 export const findAddition = (
   classes: Classes,

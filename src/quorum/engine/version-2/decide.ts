@@ -28,8 +28,8 @@ const ENGINE_VERSION = '2';
 const STRICT: Reading = { people: false, facts: false, repaired: NOTHING_REPAIRED };
 
 /**
- * Decides a version 2 case, as specified in `docs/reference/quorum-contract.md`. Its constructs are reduced to slots
- * filled by natural persons, which the version 1 search then solves.
+ * Decides a version 2 case, as specified in `docs/reference/quorum-contract.md`. Weights and representing
+ * companies are reduced to plain requirements on natural persons, which the version 1 search then solves.
  */
 export const decideVersion2 = (input: QuorumInput): Omit<QuorumOutput, 'inputHash'> => {
   const standing = assess(input);
@@ -130,8 +130,8 @@ const openReasons = (
   const candidates = candidatesOf(standing, party);
   const isWith = (people: boolean, facts: boolean): SearchResult =>
     firstCoalition(standing, ranks, candidates, { people, facts, repaired: NOTHING_REPAIRED }).answer;
-  // The optimistic search is skipped if no person is uncertain and no fact is missing, since it would give
-  // the same result.
+  // The optimistic search, which assumes that uncertain people are eligible and missing facts hold, is
+  // skipped if there are none of either, since it would give the same result.
   const [hasDoubts, hasOpenFacts] = [isUncertain(standing), isAnyFactOpen(standing)];
   const optimistic = hasDoubts || hasOpenFacts ? isWith(hasDoubts, hasOpenFacts) : 'no';
   const isMixed = hasDoubts && hasOpenFacts && optimistic !== 'no';
@@ -205,7 +205,10 @@ const describeMemberships = (standing: Standing): MembershipResult[] =>
 
 type Examined = { readonly satisfied: boolean; readonly satisfiedButForPairs: boolean };
 
-/** Combines the findings of all expansions of one alternative. */
+/**
+ * Combines the search results of the variants into which one alternative was expanded for its weights and
+ * companies.
+ */
 const examined = ({ alternatives }: Findings, { origin }: Arranged, index: number): Examined => {
   const own = alternatives.filter((_, at) => origin[at] === index);
   return {

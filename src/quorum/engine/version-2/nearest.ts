@@ -7,14 +7,14 @@ import type { Impediment, MembershipStanding, Standing } from './standing.ts';
 import { findMembership, NO_REPAIR } from './standing.ts';
 
 /**
- * Maximum number of people, memberships and facts for which all repair sets are tried. Above it, only one set
- * is searched for.
+ * Maximum number of fixable people, memberships and facts for which every combination of fixes (repairs) is
+ * tried. With more, the search looks for only one combination.
  */
 const MAX_UNITS = 10;
 
 /**
- * Work budget of all attempts together, in people × alternatives, so that only small cases try thousands of
- * repair sets.
+ * Work budget shared by all attempts, in people × alternatives, so that only small cases try thousands of
+ * combinations of fixes.
  */
 const MAX_WORK = 500_000;
 
@@ -22,9 +22,9 @@ const MAX_WORK = 500_000;
 type Repairs = readonly number[];
 
 /**
- * Finds the smallest sets of repairs that lead to a coalition. A person or membership helps only if all of
- * its impediments are repaired, so its repairs form one unit. Unions of units are tried, fewest repairs
- * first.
+ * Finds the smallest sets of fixes (repairs) that lead to a coalition. A person or membership helps only if
+ * all of its impediments are fixed, so its fixes are applied together, as one unit. Unions of units are
+ * tried, fewest fixes first.
  */
 export const findNearest = (
   standing: Standing,
@@ -81,7 +81,10 @@ const minimiseRepairs = (
 
 const union = (units: readonly Repairs[]): Repairs => [...new Set(units.flat())].sort((a, b) => a - b);
 
-/** Returns every distinct union of units, sorted by number of repairs and then by their indexes. */
+/**
+ * Returns every distinct union of the given sets of repairs, sorted by number of repairs and then by repair
+ * index.
+ */
 const unionsOf = (units: readonly Repairs[]): Repairs[] => {
   const unions = new Map<string, Repairs>();
   const add = (from: number, repairs: Repairs): void => {
@@ -97,7 +100,10 @@ const compare = (a: Repairs, b: Repairs): number => {
   return (a[at] ?? 0) - (b[at] ?? 0);
 };
 
-/** Returns the repair units that could affect the alternatives, including those of representing companies. */
+/**
+ * Returns one set of repairs for each person, membership and fact that could affect the party's alternatives
+ * or those of its representing companies.
+ */
 const unitsOf = (standing: Standing, candidates: readonly Candidate[]): Repairs[] => {
   const groups = new Set<string>();
   const people = new Set<string>();

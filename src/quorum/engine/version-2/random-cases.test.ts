@@ -53,7 +53,8 @@ describe('version 2', () => {
       if (!input.facts?.some(({ to }) => to)) continue;
       const output = decide(input);
       const lasting = decide({ ...input, facts: input.facts?.map(({ to: _, ...fact }) => fact) });
-      // Brute force is slow, so it gets only one in 25 of the cases whose reasons do not depend on the expiry.
+      // Brute force is slow, so it checks only one in 25 of the cases in which a fact's expiry does not
+      // change the verdict's reasons.
       if (isDeepStrictEqual(output.reasons, lasting.reasons) && seed % 25 > 0) continue;
       expect(disagreementsOf(seed, input, output, decideByBruteForce2(input))).toEqual([]);
       changes.add(`${lasting.verdict} → ${output.verdict}`);

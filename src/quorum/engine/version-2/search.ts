@@ -18,13 +18,13 @@ export const rankPeople = ({ people }: QuorumInput): Ranks => {
   return { ids, rankOf: new Map(ids.map((id, rank) => [id, rank])) };
 };
 
-/** Returns the ranks of the natural persons who may sign under the assumptions of a reading. */
+/** Returns the ranks of the natural persons who may sign under the assumptions in `reading`. */
 const signersIn = ({ people }: Standing, { ids }: Ranks, reading: Reading): number[] =>
   ids.flatMap((id, rank) =>
     isUsable(statusOf(people.get(id)?.hindrances ?? [], reading.repaired), reading) ? [rank] : [],
   );
 
-/** Builds the problem of a reading for the search shared with version 1. */
+/** Builds the input of the search that is shared with version 1, under the assumptions in `reading`. */
 export const toProblem = (
   standing: Standing,
   ranks: Ranks,
@@ -41,8 +41,8 @@ export const toProblem = (
 });
 
 /**
- * Returns the first coalition under a reading. If there is none, `answer` is 'no' when that is proven and
- * 'unknown' otherwise.
+ * Returns the first coalition under the assumptions in `reading`. If none is found, `answer` is 'no' when it
+ * is proven that none exists, and 'unknown' otherwise.
  */
 export const firstCoalition = (
   standing: Standing,

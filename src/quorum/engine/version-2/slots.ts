@@ -7,15 +7,15 @@ import type { Budget, Slot } from './weights.ts';
 import { weightCombinations } from './weights.ts';
 
 /**
- * The assumptions of a search: whether uncertain people and missing facts are treated optimistically (see the
- * contract, "Who satisfies it"), and which repairs count as done.
+ * The assumptions of a search: whether uncertain people count as eligible, whether missing facts hold (see
+ * "5. Satisfying an alternative" in `docs/reference/quorum-contract.md`), and which repairs count as done.
  */
 export type Reading = { readonly people: boolean; readonly facts: boolean; readonly repaired: Repaired };
 
 /**
- * A party's alternatives reduced to slots for natural persons, the form that the search accepts. An
- * alternative with weights or companies expands into several, any of which suffices; `origin` maps each back
- * to its original.
+ * A party's alternatives reduced to plain requirements (slots) on natural persons, as the search needs them.
+ * An alternative with weights or companies expands into several variants, any of which suffices; `origin`
+ * maps each variant to its alternative.
  */
 export type Arranged = {
   readonly places: readonly Places[];
@@ -24,10 +24,13 @@ export type Arranged = {
   readonly isWhole: boolean;
 };
 
-/** Maximum number of expansions, over companies and weights combined, for one reading. */
+/**
+ * Maximum number of variants, over companies and weights combined, into which alternatives are expanded for
+ * one search.
+ */
 const MAX_EXPANSIONS = 5_000;
 
-/** A complete, permitting rule's alternative. */
+/** An alternative of a fully interpreted permitting rule, with that rule. */
 export type Candidate = { readonly rule: Rule; readonly alternative: Alternative };
 
 export const candidatesOf = ({ rules }: Standing, party: string | undefined): Candidate[] =>
@@ -38,8 +41,8 @@ export const candidatesOf = ({ rules }: Standing, party: string | undefined): Ca
   );
 
 /**
- * Returns the state of a forbidding rule: lifted by facts, in force, unread, or open until a fact is on
- * record.
+ * Returns the state of a forbidding rule: `lifted` by its `unless` facts, in force (`applies`), not
+ * interpreted (`unread`), or `open` until a missing fact is on record.
  */
 export const prohibitionOf = (
   standing: Standing,
@@ -58,7 +61,10 @@ const factHolds = ({ facts }: Standing, id: string, reading: Reading): boolean |
   return known.fact.holds ?? (reading.facts || reading.repaired.has(known.repair) ? true : null);
 };
 
-/** Whether a person or membership with this status can fill a slot under a reading. */
+/**
+ * Whether a person or membership with this status counts towards a requirement, under the assumptions in
+ * `reading`.
+ */
 export const isUsable = (status: 'eligible' | 'uncertain' | 'blocked', reading: Reading): boolean =>
   status === 'eligible' || (status === 'uncertain' && reading.people);
 
@@ -185,8 +191,8 @@ const begin = (context: Context, alternative: Alternative): Draft[] => {
 };
 
 /**
- * Resolves the companies in a draft. Each one either fills its seat, adding the slots of its own
- * representatives, or is left out.
+ * Replaces the companies in a partly expanded alternative (draft). Each company either signs, which adds the
+ * requirements of its own representatives, or is left out.
  */
 const resolveCompanies = (context: Context, first: Draft): Draft[] => {
   const resolved: Draft[] = [];
@@ -227,8 +233,8 @@ const join = (draft: Draft, way: Draft, company: string): Draft => {
 };
 
 /**
- * Returns the ways in which a company can sign. In an optimistic reading, an unread rule lets it sign without
- * any representative.
+ * Returns the ways in which a company can sign. If the search is optimistic about people, an uninterpreted
+ * permitting rule lets the company sign without any representative.
  */
 const waysOf = (context: Context, company: string): readonly Draft[] => {
   const known = context.waysOf.get(company);

@@ -23,12 +23,12 @@ import { amountOf, isAbout, isForAct } from '../rule-scope.ts';
  */
 export type Standing = {
   readonly input: QuorumInput;
-  /** Infinity for an open amount, null for an act without value. */
+  /** The act's amount in cents: infinity if it is not yet known, null if the act has no amount. */
   readonly amount: number | null;
   readonly people: ReadonlyMap<string, PersonStanding>;
   readonly groups: ReadonlyMap<string, readonly MembershipStanding[]>;
   readonly facts: ReadonlyMap<string, { readonly fact: Fact; readonly repair: number }>;
-  /** Rules that apply to the act, prohibitions that are lifted included. */
+  /** The rules that apply to the act, including prohibitions that facts have lifted. */
   readonly rules: readonly Rule[];
   /** All possible repairs, in the contract's order. */
   readonly repairs: readonly (Repair | RecordFact)[];
@@ -66,7 +66,10 @@ export const NO_REPAIR = -1;
 /** The set of repairs that count as done, by index. */
 export type Repaired = { readonly has: (repair: number) => boolean };
 
-/** Computes the standing of a case. @throws TypeError for an input that did not pass `parseInput`. */
+/**
+ * Computes the status of every person, membership, fact and rule of a case. @throws TypeError for an input
+ * that did not pass `parseInput`.
+ */
 export const assess = (input: QuorumInput): Standing => {
   const at = instantOf(input.at);
   const dates = newDates(at);
@@ -260,8 +263,8 @@ export const findMembership = (
 ): MembershipStanding | undefined => groups.get(group)?.find((one) => one.person === person);
 
 /**
- * Returns the status of a membership, including those that it depends on, or undefined if it does not count
- * as registered.
+ * Returns the worst status of a membership and of the memberships that it depends on, or undefined if one of
+ * them is not in force.
  */
 export const instrumentStatus = (
   standing: Pick<Standing, 'groups'>,

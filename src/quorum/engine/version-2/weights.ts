@@ -1,7 +1,7 @@
 /** A requirement for `need` people out of `members`. */
 export type Slot = { readonly members: readonly string[]; readonly need: number };
 
-/** The remaining number of expansions that a decision may examine. */
+/** How many more variants of alternatives, expanded for weights and companies, a decision may examine. */
 export type Budget = { left: number };
 
 /**

@@ -39,8 +39,8 @@ export const openPages = (columns: readonly OutputColumn[], head: PdfHead) => {
     info: { Title: head.title, Producer: 'Lastro', Creator: 'Lastro', CreationDate: head.asOf },
   });
   document.registerFont('DejaVu', fileURLToPath(import.meta.resolve('dejavu-fonts-ttf/ttf/DejaVuSans.ttf')));
-  // pdfkit emits thousands of small chunks without backpressure, so if piped to a file they would pile up in
-  // memory.
+  // Collect the output here: pdfkit emits thousands of small chunks without backpressure, which would pile up
+  // in memory if piped to a file.
   const pieces: Uint8Array[] = [];
   document.on('data', (piece: Uint8Array) => pieces.push(piece));
   const root = document.struct('Document');
@@ -117,7 +117,7 @@ const pageTotal = (document: PDFKit.PDFDocument) => {
     Resources: { Font: { F: font.ref() } },
   });
   return {
-    /** Draws the total on the current page. */
+    /** Draws the total page count on the current page. */
     draw: ({ x, y }: { x: number; y: number }): void => {
       inside.page.xobjects['Pages'] = form;
       const baseline = y + (font.ascender / 1_000) * footSize;

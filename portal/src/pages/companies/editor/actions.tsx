@@ -38,7 +38,10 @@ const nameOf = ({ view: { record }, target: { list, index } }: Props): string =>
   return `${name} (${role})`;
 };
 
-/** The dialogs show the target and what is added after the stored entries, without numbers. */
+/**
+ * Returns labels for the entry being revoked or replaced, the successor and the new instrument, because these
+ * dialogs do not number entries as the editor does.
+ */
 const labelsOf = ({ view, target }: Props): Record<string, string> => ({
   [`${target.list}/${target.index}`]: nameOf({ view, target }),
   [`people/${view.record.people?.length ?? 0}`]: 'Quem assume',

@@ -87,7 +87,7 @@ export const recordOf = (tables: Tables, form: Row): MandateCompany =>
 
 /**
  * Returns a random unused instrument id. A sequential number could reuse the id of a removed instrument, and
- * views of past days would then use the new instrument's dates.
+ * the mandate as of a past date would then use the new instrument's dates.
  */
 export const freeInstrumentId = (taken: readonly string[]): string => {
   const id = `instrumento-${100_000 + Math.floor(Math.random() * 900_000)}`;
@@ -112,7 +112,8 @@ const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values
   const [delegator, another] = delegatedFrom ? within(delegatedFrom) : [];
   const isGrant = kind === 'procuracao' || kind === 'substabelecimento';
   const previous = within(id ?? '').at(-1);
-  // A stored person's term is not copied: somebody who joins later has a term of their own.
+  // Do not copy the term of office from a representative who is already stored: someone who joins later has a
+  // different term.
   const typed = previous && !previous.stored ? previous.values : {};
   const term = ['from', 'until', 'afterTerm', 'afterTermUntil'].map((name) => [name, textIn(typed, name)]);
   return {
@@ -149,8 +150,9 @@ export const withRow = (form: Row, list: string, id: number, row?: Row): Row =>
   mapRows(form, list, (other) => (other.id === id ? (row ?? []) : other));
 
 /**
- * Replaces an instrument, or removes it with its entries if `after` is omitted. If its id changes, references
- * are updated. An empty or duplicate id is ignored, because it would move entries to another instrument.
+ * Replaces a legal instrument in the form, or removes it with the entries that cite it if `after` is omitted.
+ * If its id changes, references are updated. A change to an empty or duplicate id is ignored, because it
+ * would move entries to another instrument.
  */
 export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
   const [old, id] = [textIn(before.values, 'id'), after && textIn(after.values, 'id')];
@@ -243,8 +245,8 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
 };
 
 /**
- * Returns the record with only one rule, to preview that rule alone. Rules on how its corporate
- * representatives sign are kept too.
+ * Returns the company record with only the rule at `index`, to preview that rule alone. Also keeps the rules
+ * on who signs for a representative that is itself a company.
  */
 export const withOnlyRule = ({ rules = [], ...record }: MandateCompany, index: number): MandateCompany => ({
   ...record,

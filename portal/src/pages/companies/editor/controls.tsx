@@ -45,7 +45,10 @@ const typeAnother = ' other';
 
 const focusInput = (box: HTMLDivElement | null): void => box?.querySelector('input')?.focus();
 
-/** A select that always lists its own value and, with `other`, lets the user type a new one. */
+/**
+ * A select whose options always include its current value. If `other` is set, the user can also type a new
+ * value.
+ */
 const Pick = ({ options, empty, other, ...field }: Picked) => {
   const [isTyping, setTyping] = useState(false);
   const { value, onChange, required } = field;

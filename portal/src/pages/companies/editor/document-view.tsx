@@ -5,8 +5,8 @@ import { Waiting } from '../../../parts/waiting.tsx';
 import { documentAddress } from '../links.tsx';
 
 /**
- * Shows an uploaded file. The API sends files only as downloads, and the portal's policy allows no frames,
- * workers or WebAssembly, so pages are drawn on a canvas. Nothing in the file runs.
+ * Shows an uploaded file. The API sends files only as downloads, and the portal's Content Security Policy
+ * allows no frames, workers or WebAssembly, so pages are drawn on a canvas. No script in the file runs.
  */
 
 /** Width of a drawn page in pixels: sharp at the panel's width on a dense screen. */

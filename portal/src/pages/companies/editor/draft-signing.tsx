@@ -7,7 +7,7 @@ import { violationWords } from '../../../words/violations.ts';
 import { Impact } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
 
-/** Returns a record once the user has stopped typing. */
+/** Returns the record debounced, so that it changes only after the user stops typing. */
 const useSettled = (record: MandateCompany): MandateCompany =>
   JSON.parse(useDebouncedValue(JSON.stringify(record), 500)[0]);
 
@@ -59,7 +59,9 @@ export const DraftImpact = ({
   children,
 }: {
   record: MandateCompany;
-  /** Names for the entries that the form does not number, by a path such as `people/4`. */
+  /**
+   * Labels for entries that have no number on screen, keyed by their path in the record, such as `people/4`.
+   */
   labels?: Labels;
   children?: ReactNode;
 }) => {

@@ -15,8 +15,8 @@ export const useOffered = (
   templates: readonly MandateTemplate[] = [],
 ): Offered & Pick<Editing, 'upload'> => {
   const { call, may } = useDesk();
-  // Prefer `/v1/domains`, whose keys orders use and which may come from a partner. Users who cannot read
-  // orders get the catalog instead.
+  // Prefer `/v1/domains`: it lists the keys that orders use, which may come from a partner system. Users who
+  // cannot read orders get `/v1/mandates/catalog` instead.
   const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') }).data;
   const catalog = useApiQuery('GET /v1/mandates/catalog', { when: !may('orders:read') }).data;
   const [uploaded, setUploaded] = useState<readonly MandateDocument[]>([]);

@@ -62,8 +62,9 @@ export const successorOf = ({ record, states }: View, index: number, today: stri
 };
 
 /**
- * Returns the defaults for the instrument that appoints a successor: another grant of the same kind and origin
- * for an attorney, and minutes for anyone else.
+ * Returns the defaults for the instrument that appoints a successor. If the predecessor held a power of
+ * attorney or a sub-delegation, it is of the same kind and is delegated from the same instrument. Otherwise
+ * it is meeting minutes (`ata`).
  */
 export const appointmentOf = (
   { people, instruments }: MandateCompany,
@@ -75,8 +76,8 @@ export const appointmentOf = (
 };
 
 /**
- * Adds a successor and revokes the predecessor's grant when the new term begins, or now if it begins today.
- * An earlier revocation time is kept.
+ * Adds a successor and revokes the predecessor's powers when the new term begins, or now if it begins today.
+ * If the predecessor already has an earlier revocation time, that time is kept.
  */
 export const replaced = (
   record: MandateCompany,

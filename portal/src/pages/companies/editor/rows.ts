@@ -2,8 +2,9 @@ import { amount, centsOf } from '../../../format.ts';
 import type { Option } from '../../../parts/field.tsx';
 
 /**
- * A record while it is edited. A table of fields says how each member is shown and written back. An edited row
- * is rebuilt from the fields on screen alone, so it cannot keep a value that the form does not show.
+ * Represents a record as form rows while it is edited. Field definitions say how each property is shown and
+ * written back. An edited row is rebuilt only from the fields on screen, so it cannot keep a value that the
+ * form does not show.
  */
 
 export type Item = Readonly<Record<string, unknown>>;
@@ -43,7 +44,7 @@ export type Choices = Readonly<
 >;
 
 export type Field = {
-  /** The member's path in the record, such as `delegatedBy/cpf`. */
+  /** The path of the field's property in the record, such as `delegatedBy/cpf`. */
   readonly name: string;
   readonly label: string;
   readonly control:
@@ -77,7 +78,7 @@ export type Field = {
   readonly empty?: string;
   /** Label of the option that lets the user type a value that is not listed. */
   readonly other?: string;
-  /** The value that a flag field writes to the record when it is on. */
+  /** The value that a flag field writes to the record when the flag is on. */
   readonly sets?: unknown;
   /**
    * For a list field: the label of one row, the label of the add button if it differs, and the fields of each
@@ -119,7 +120,8 @@ const shownValue = ({ control, sets, rows }: Field, given: unknown): Value => {
   if (given === undefined) return '';
   if (control === 'flag') return given === sets ? 'on' : '';
   if (control !== 'money') return String(given);
-  // A template's amount is stored as it was written, possibly in Brazilian notation (`1.000,00`).
+  // An amount in a clause template's parameters is stored as it was written, possibly in Brazilian notation
+  // (`1.000,00`).
   return /^\d+(\.\d{1,2})?$/.test(String(given)) ? amount(Math.round(Number(given) * 100)) : String(given);
 };
 

@@ -79,8 +79,8 @@ const wantedBy = ({ count = '', quotas }: Item): unknown => {
 };
 
 /**
- * Converts the required signers to a map from role to count. Numeric counts of a repeated role are summed;
- * any other repetition becomes 0, which the API rejects.
+ * Converts the required signers to a map from role to count. If a role is repeated, its counts are summed. If
+ * either count is not a number, such as `all`, the result is 0, which the API rejects.
  */
 const rolesOf = (seats: readonly Item[]): Item => {
   const roles = new Map<string, unknown>();
@@ -146,7 +146,8 @@ const alternativeFields: readonly Field[] = [
 ];
 
 /**
- * Returns an alternative in its short form, `{ diretor: 2 }`, if it contains only a head count for each role.
+ * Returns a signer combination in its short form, `{ diretor: 2 }`, if it contains only a head count for each
+ * role.
  */
 const shortened = (alternative: Item): unknown =>
   Object.keys(alternative).join() === 'roles' &&
@@ -211,7 +212,7 @@ const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]
 
 /**
  * Suggests one of the company's roles for a new signer row. Prefers a role that the rule does not use yet,
- * then one that the alternative does not use.
+ * and otherwise a role that the row's signer combination does not use.
  */
 const suggestedSeats = ({ values }: Row, { heldRoles }: Choices): Values => {
   const rolesIn = (alternative: Row): string[] =>

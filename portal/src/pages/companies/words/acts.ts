@@ -10,7 +10,10 @@ type Act = Pick<SigningRow, 'power' | 'channel' | 'product' | 'amount'>;
 export const allButWords = (powers: readonly string[], names: Names): string =>
   `Todos os atos${powers.length > 0 ? `, exceto ${named(powers, names)}` : ''}`;
 
-/** Describes an act. `rest` is the label for the powers that have no row of their own. */
+/**
+ * Describes an act to be signed: its power, channel and product. `rest` is the label of the signing table's
+ * row for all powers that are not listed separately.
+ */
 export const actWords = (act: Act, rest: string, names: Names): string =>
   given([
     act.power === null ? rest : (names[act.power] ?? act.power),
@@ -30,7 +33,10 @@ export const amountWords = ({ amount }: Pick<Act, 'amount'>): string => {
 export const combinationWords = (people: readonly string[]): string =>
   people.length === 1 ? `${people[0]}, isoladamente` : and.format(people);
 
-/** Leaves out a row for acts without an amount if it only repeats the row of the highest amounts. */
+/**
+ * Removes the signing table's row for an act without an amount if it is otherwise identical to the row for
+ * that act's highest amounts.
+ */
 export const withoutRepeats = <Row extends Act>(rows: readonly Row[]): Row[] =>
   rows.filter((row, index) => {
     const before = rows[index - 1];

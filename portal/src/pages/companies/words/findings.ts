@@ -1,4 +1,4 @@
-// Describes what needs attention in a mandate: lapses, and the findings of its check.
+// Describes what needs attention in a mandate: expiring terms, rules and approvals, and lint findings.
 
 import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
 import { upperFirst } from '../../../words/words.ts';

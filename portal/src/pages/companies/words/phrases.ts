@@ -27,7 +27,10 @@ export const instrumentKinds: Readonly<Record<MandateInstrument['kind'], string>
 export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrument>): string =>
   title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${date(issued)}` : ''}`;
 
-/** An instrument's id could equal the key of a power or a fact, so its name has a key of its own. */
+/**
+ * Prefixes an instrument's id for use as a key in `Names`, where the plain id could collide with the key of a
+ * power or a fact.
+ */
 const instrumentKey = (id: string): string => `instrument ${id}`;
 export const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? id;
 

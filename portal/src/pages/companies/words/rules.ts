@@ -39,7 +39,10 @@ const longMembers = [
   'needs',
 ];
 
-/** An alternative in its long form. The short one, `{ diretor: 2 }`, is told apart as the API does. */
+/**
+ * Returns a signer combination in its long form, `{ roles: { diretor: 2 } }`. The short form, `{ diretor: 2
+ * }`, is detected by the same test as in the API.
+ */
 export const longForm = (alternative: object): Alternative =>
   Object.entries(alternative).some(([member, value]) => longMembers.includes(member) && !isCount(value))
     ? alternative
@@ -79,10 +82,16 @@ const alternativeWords = (alternative: object, names: Names): string => {
   ]).join(', ');
 };
 
-/** A parameter's label without the syntax that the command line needs. */
+/**
+ * Returns a template parameter's label without the suffix about command-line syntax: `Sócios e quotas
+ * (nome:quotas)` becomes `Sócios`.
+ */
 export const parameterLabel = (label: string): string => label.replace(/ e quotas.*/, '');
 
-/** The names of the standard clauses and of their parameters, under keys that no power can have. */
+/**
+ * Returns the display names of the standard clause templates and their parameters. The keys are prefixed, so
+ * that they cannot collide with the key of a power.
+ */
 export const templateNames = (templates: readonly MandateTemplate[]): Names =>
   Object.fromEntries(
     templates.flatMap(({ id, clause, parameters }) => [

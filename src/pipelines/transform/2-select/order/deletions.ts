@@ -3,7 +3,10 @@ import type { Db, Tx } from '../../../../platform/postgres/pool.ts';
 import { silverHash } from '../../../definition/code-hash.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
 
-/** Rows for `pipeline_deletions`, which replace those of `setIds`. */
+/**
+ * An index of which responses deleted which key hash buckets. Its rows replace those of the capture sets
+ * `setIds` in `pipeline_deletions`.
+ */
 export type DeletionIndex = {
   readonly setIds: readonly string[];
   readonly captures: readonly {
@@ -13,16 +16,19 @@ export type DeletionIndex = {
   }[];
 };
 
-/** The bucket of a record that deletes every key. */
+/** The special key hash bucket under which a truncate record, which deletes every key, is indexed. */
 const everyKey = -1;
 
-/** With more keys than this, all responses with deletions are read. */
+/** If a merge's keys fall into more hash buckets than this, every response that has a deletion is read. */
 const maxBuckets = 100_000;
 
 const bucketSql = (key: readonly string[]): string =>
   `('0x' || md5(concat_ws(chr(31), ${key.map((column) => `${quoteName(column)}::VARCHAR`).join(', ')}))[1:6])::INTEGER`;
 
-/** The deletions among `selected` lines and `typed` records, by capture. */
+/**
+ * Returns, for each captured response, the hash buckets of the keys that it deletes. Key deletions come from
+ * `selected`, and truncates from `typed`.
+ */
 export const findDeletions = async (
   { connection }: DuckSession,
   { silver }: Pipeline,
@@ -41,7 +47,10 @@ export const findDeletions = async (
   }));
 };
 
-/** The merged captures that may have deleted one of the keys of `lines`, and the merged sets that are not indexed yet. */
+/**
+ * Returns the already merged responses that may have deleted a key of `lines`, and the merged capture sets
+ * whose deletions are not indexed yet.
+ */
 export const deletingCaptures = async (
   { pool, session }: { readonly pool: Db; readonly session: DuckSession },
   pipeline: Pipeline,
@@ -64,7 +73,7 @@ export const deletingCaptures = async (
   return { captureIds: captures.rows.map(({ id }) => id), unindexed: sets.rows.map(({ id }) => id) };
 };
 
-/** Stores the index, in the transaction that commits silver. */
+/** Stores the deletion index in `pipeline_deletions`, in the transaction that commits silver. */
 export const indexDeletions = async (
   tx: Tx,
   pipeline: Pipeline,

@@ -10,15 +10,18 @@ import { conflictsSql } from '../duplicates.ts';
 import { type SilverDeps, selectRows, storedColumns } from '../lines.ts';
 import { newestOf } from './rules.ts';
 
-// An event is one record's observation of its key. It consists of the key, the `newest` columns, `_mark` (the
-// row's hash, or '' for a deletion), `_seen_at`, `posicao` and the requested range. Only the events of new
-// lines have a `_line`.
+// In this file, an event is one observation of a key in a source record. It consists of the key, the `newest`
+// columns, `_mark` (the row's hash, or '' for a deletion), `_seen_at`, `posicao` and the requested time
+// range. Only the events of rows not yet merged have a `_line` id.
 
 const valuesOf = (pipeline: Pipeline): string[] => [
   ...new Set([...pipeline.silver.key, ...newestOf(pipeline)]),
 ];
 
-/** The events of some lines of these captures, as a SELECT. */
+/**
+ * Returns a SELECT of one event (key observation) for each row of `lines`, with the time range that its
+ * capture requested.
+ */
 export const lineEvents = async (
   session: DuckSession,
   pipeline: Pipeline,
@@ -55,7 +58,7 @@ export const storedEvents = async (
 };
 
 /**
- * Types already merged captures again, to recover their events for the keys in `lines`. Nothing is
+ * Parses already merged responses again, to recover their observations of the keys in `lines`. Nothing is
  * quarantined or counted.
  */
 export const mergedEvents = async (
@@ -66,8 +69,8 @@ export const mergedEvents = async (
   const { session } = deps;
   const { key, newest = [] } = pipeline.silver;
   const { known, table } = await storedColumns(deps, pipeline);
-  // The contract was already enforced at the merge. A subset of a set's captures may lack a field that the
-  // whole set has.
+  // Allow missing fields: the contract was already enforced when these responses were merged, and a subset of
+  // them may lack a field that the others have.
   const contract = { ...pipeline.silver.contract };
   if (contract.columns === 'freeze') contract.columns = 'evolve';
   const lenient = { ...pipeline, silver: { ...pipeline.silver, contract } };
@@ -88,8 +91,9 @@ export const mergedEvents = async (
 };
 
 /**
- * Returns the merged captures that end after the earliest of these captures starts. Returns none unless a
- * merged range lies entirely after one of these captures, because no range can be out of order otherwise.
+ * Returns the already merged captures whose time range ends after the earliest start among `captures`.
+ * Returns none unless some merged range lies entirely after a range in `captures`, because otherwise no range
+ * is out of order.
  */
 export const laterCaptureIds = async (
   db: Db,

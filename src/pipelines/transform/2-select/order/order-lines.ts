@@ -10,7 +10,10 @@ import { type DeletionIndex, deletingCaptures, findDeletions } from './deletions
 import { laterCaptureIds, lineEvents, mergedEvents, storedEvents } from './known-events.ts';
 import { isUnrankedSql, newestOf, type Order, orderSql, readsByRange } from './rules.ts';
 
-/** A new line belongs before a version that silver has, so the history changes. The caller rebuilds silver. */
+/**
+ * An incoming row is older than a version that silver already has, so the history changes. The caller
+ * rebuilds silver.
+ */
 export class LateVersionError extends ExpectedError {
   constructor(pipeline: string) {
     super(`${pipeline}: a version is older than one in silver; run with --rebuild`, 1);
@@ -32,9 +35,8 @@ type Job = {
 };
 
 /**
- * Sorts the lines into the source's order (see `orderSql`). In an incremental merge, it also drops lines that
- * repeat an older version.
- * @throws LateVersionError
+ * Sorts the incoming rows into the source's order (see `orderSql`). In an incremental merge, it also drops
+ * rows that repeat an older version. @throws LateVersionError
  */
 export const orderLines = async (
   deps: SilverDeps,
@@ -77,7 +79,7 @@ export const orderLines = async (
   return { ordered: await view(session, 'ordered', ordered), deletions };
 };
 
-/** Whether a capture's range ends before that of an earlier capture starts. */
+/** Whether any capture's time range ends before the range of a previously fetched capture starts. */
 const hasEarlierRange = (captures: readonly IndexedCapture[]): boolean => {
   let latest = Number.NEGATIVE_INFINITY;
   return captures.some(({ rangeFrom, rangeTo }) => {
@@ -98,7 +100,7 @@ const sort = ({ deps, order }: Job, fresh: string, known: readonly string[]): Pr
 const exists = async (session: DuckSession, from: string): Promise<boolean> =>
   (await count(session, `(SELECT 1 FROM ${from} LIMIT 1)`)) > 0;
 
-/** Finds the latest stored event for each key of the new lines: its current row or its deletion. */
+/** Finds the latest stored state of each key of the incoming rows: its current silver row or its deletion. */
 const findStored = async (
   job: Job,
   isIndexed: boolean,
@@ -128,8 +130,8 @@ const findStored = async (
 };
 
 /**
- * Checks that no silver row is newer than a truncation, which would delete every row. @throws
- * LateVersionError
+ * Checks that no silver row is newer than an incoming truncate record, which would wrongly delete that row
+ * too. @throws LateVersionError
  */
 const requireNothingNewer = async (
   { deps, pipeline, order: { newest } }: Job,
@@ -148,9 +150,9 @@ const requireNothingNewer = async (
 };
 
 /**
- * Orders new events among the known ones. Most increments come after the current rows, so the history is read
- * only if one does not. The responses of later ranges are read only if `newest` does not decide the order.
- * @throws LateVersionError
+ * Orders the incoming versions among those already merged. They usually come after the current rows, so the
+ * history table is read only if some version does not. Responses for later time ranges are read only if
+ * `newest` does not decide the order. @throws LateVersionError
  */
 const orderOnTop = async (
   job: Job,

@@ -4,11 +4,17 @@ import { hasPlaceholder } from '../../../definition/url-template.ts';
 import type { CaptureSet } from '../../../extract/capture-sets.ts';
 import { list } from '../../workspace.ts';
 
-/** The columns that order a key's versions across responses. A source that is a log gives them in order already. */
+/**
+ * The columns that order a key's versions across responses. Empty for a source that is a log, whose versions
+ * already arrive in order.
+ */
 export const newestOf = ({ silver, source }: Pipeline): readonly string[] =>
   source.kind === 'custom' && source.inOrder ? [] : (silver.newest ?? []);
 
-/** Whether a response describes its requested range. A source that continues from a position describes the present. */
+/**
+ * Whether responses describe the time range that was requested. False for a source that resumes from a saved
+ * position, whose responses describe the present.
+ */
 export const readsByRange = ({ source, windows }: Pipeline, sets: readonly CaptureSet[]): boolean => {
   if ('full' in windows || source.kind === 'stream') return false;
   if (source.kind === 'custom') return !source.inOrder && sets.every(({ watermark }) => watermark === null);
@@ -26,15 +32,18 @@ export const isUnrankedSql = (newest: readonly string[]): string =>
   newest.map((column) => `${quoteName(column)} IS NULL`).join(' AND ') || 'true';
 
 /**
- * Puts events in the source's order. `events` has the columns of `order`, `_seen_at`, `posicao`, `_line` and the requested
- * range as `_from` and `_to`. The result adds `_rank`, `_order` and `_since`.
+ * Sorts observations of keys (`events`) into the source's order. `events` has the columns that `order` names,
+ * `_seen_at`, `posicao`, `_line` and the requested time range as `_from` and `_to`. The result adds `_rank`,
+ * `_order` and `_since`. The sort criteria are:
  *
- * 1. `newest` decides. An event without a value, such as a bare deletion, ranks with the best one before it.
- * 2. Then the range: an event goes before those of ranges that start after its own has ended. Overlapping ranges cannot
- *    be told apart.
- * 3. Then the time of the fetch.
+ * 1. The `newest` columns. An event without them, such as a deletion with only a key, takes the highest rank
+ *    among the events before it.
+ * 2. The time range: an event goes before those whose range starts after its own has ended. Overlapping
+ *    ranges tie.
+ * 3. The fetch time.
  *
- * `_since` is when the event or a later one was first seen, so a version that arrived late is valid for no time.
+ * `_since` is the earliest fetch time of the event and those after it, so a version that arrived late has an
+ * empty validity period.
  */
 export const orderSql = (events: string, { group, newest, byRange }: Order): string => {
   const over = (order: string): string =>
