@@ -43,7 +43,7 @@ const environmentOf = (stack: string, name: string): Record<string, unknown> => 
 };
 
 describe('task roles', () => {
-  it('gives each task role exactly the described statements for the resources that exist', () => {
+  it('gives each task role exactly the IAM statements of the deployment description, except those for absent resources', () => {
     const absent = [
       'sources',
       'source_keys',
@@ -115,7 +115,7 @@ describe('CloudFormation stacks', () => {
     }
   });
 
-  it("retains the lake's replaced files as long as Aurora retains backups", () => {
+  it("sets the workers' BACKUP_KEEP_DAYS to Aurora's backup retention period", () => {
     const [cluster] = propertiesOf('LastroData', 'AWS::RDS::DBCluster');
     assert.equal(
       environmentOf('LastroDesk', 'worker')['BACKUP_KEEP_DAYS'],
@@ -130,7 +130,7 @@ describe('CloudFormation stacks', () => {
     );
   });
 
-  it('evaluates rules no more often than managed Prometheus allows', () => {
+  it('evaluates alert rules no more often than managed Prometheus allows', () => {
     const [rules] = propertiesOf('LastroDesk', 'AWS::APS::RuleGroupsNamespace');
     const intervals = [...String(rules?.['Data']).matchAll(/interval: (\w+)/g)].map(
       ([, interval]) => interval,
@@ -182,7 +182,7 @@ describe('standby region', () => {
     );
   });
 
-  it("lets erasures reach the other region's bucket", () => {
+  it("gives the workers access to the other region's bucket, for erasing personal data", () => {
     assert.deepEqual(
       ['LastroDesk', 'StandbyLastroDesk'].map(
         (stack) => environmentOf(stack, 'worker')['OBJECT_STORE_REPLICAS'],
@@ -216,7 +216,7 @@ describe('standby region', () => {
     );
   });
 
-  it('replicates the store in both directions', () => {
+  it("replicates the object store's bucket between the two regions in both directions", () => {
     const copied = ['LastroData', 'StandbyLastroData'].map((stack) => {
       const store = propertiesOf(stack, 'AWS::S3::Bucket').find(({ BucketName }) => BucketName);
       return [store?.['BucketName'], JSON.stringify(store?.['ReplicationConfiguration'])];
@@ -243,7 +243,7 @@ describe('standby region', () => {
 describe('lake sharing', () => {
   const grants = propertiesOf('LastroSharing', 'AWS::LakeFormation::PrincipalPermissions');
 
-  it('grants an area its own rows, and the tables that belong to no area', () => {
+  it('grants a bank department (area) its own rows, and the tables that belong to no department', () => {
     const granted = grants
       .flatMap(
         (grant) => (grant['Resource'] as { DataCellsFilter?: Record<string, string> }).DataCellsFilter ?? [],
@@ -254,7 +254,7 @@ describe('lake sharing', () => {
     assert.ok(granted.includes('areas lastro-all'), granted.join());
   });
 
-  it('creates filters only for the tables that exist after the first order, unless others are named', async () => {
+  it('creates Lake Formation filters only for the tables that exist after the first order, and for those in laterTables', async () => {
     const tables = propertiesOf('LastroSharing', 'AWS::LakeFormation::DataCellsFilter').map(
       (filter) => `${filter['DatabaseName']}.${filter['TableName']}`,
     );
@@ -272,7 +272,7 @@ describe('lake sharing', () => {
     );
   });
 
-  it("first adds the deploying role to the data lake's administrators", () => {
+  it('makes the deployment role a data lake administrator before it registers the S3 location and creates filters', () => {
     const { Resources } = templateOf('LastroSharing');
     assert.equal(Resources['Admins']?.Properties['MutationType'], 'APPEND');
     assert.match(
@@ -284,14 +284,14 @@ describe('lake sharing', () => {
       if (Type.endsWith('::DataCellsFilter')) assert.deepEqual(DependsOn, ['Tables']);
   });
 
-  it('opts the reader in to each table, not only to the database', () => {
+  it("outputs a command that opts a department's role in to Lake Formation for each table, not only for the database", () => {
     const command = outputOf('LastroSharing', 'OptInCRD01').replaceAll('\\', '');
     assert.ok(command.includes('{"Database":{"Name":"gold"}}'), command);
     for (const table of deployment.first_order_tables)
       assert.ok(command.includes(`{"Table":{"DatabaseName":"gold","Name":"${table.slice(5)}"}}`), table);
   });
 
-  it('lets the workers create tables in the registered location', () => {
+  it('lets the workers create tables in the S3 location that is registered with Lake Formation', () => {
     const grant = JSON.stringify(
       grants.find((each) => String(each['Permissions']) === 'DATA_LOCATION_ACCESS'),
     );

@@ -52,7 +52,7 @@ describe('synthetic archived orders', () => {
     expect(await orders(second, 'SELECT count(*)::INT AS rows FROM t')).toEqual([{ rows: 1_040 }]);
   });
 
-  it('writes one file per month and area, sorted by client and covered by the lookup index', async () => {
+  it('writes one file per month and bank department, sorted by client and covered by the lookup index', async () => {
     const files = await liveFiles(first);
     expect(files).toHaveLength(4);
     expect(files.reduce((sum, { records }) => sum + records, 0)).toBe(1_010);
@@ -72,7 +72,7 @@ describe('synthetic archived orders', () => {
     }
   });
 
-  it('includes hostile values in one of every `hostileEvery` orders', async () => {
+  it('includes values that are hard to escape, such as formulas and line breaks, in one of every `hostileEvery` orders', async () => {
     const [found] = await orders(
       first,
       `SELECT count(*) FILTER (contrato_id LIKE '=cmd%')::INT AS formulas, count(*) FILTER (contrato_id LIKE E'%\\r\\n%')::INT AS lines,

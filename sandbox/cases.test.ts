@@ -142,13 +142,13 @@ describe('sandbox cases', () => {
     ]);
   });
 
-  it('gives every case a unique name and the same area', () => {
+  it('gives every sample order a unique name and the bank department CRD01', () => {
     const cases = sandboxCases();
     expect(new Set(cases.map(({ name }) => name)).size).toBe(cases.length);
     expect(new Set(cases.map(({ request }) => request.areaId))).toEqual(new Set(['CRD01']));
   });
 
-  it('uses every demo company in a case', () => {
+  it('uses every demo company in at least one sample order', () => {
     const used = JSON.stringify([sandboxCases(), undeterminedCases()]);
     const unused = [...demoCompanies().values()].filter(({ company }) => !used.includes(company.cnpj));
     expect(unused.map(({ key }) => key)).toEqual([]);
@@ -156,7 +156,7 @@ describe('sandbox cases', () => {
 });
 
 describe('demo companies', () => {
-  it('gives every demo company and person a valid, unique document', () => {
+  it('gives every demo company and person a valid, unique CNPJ or CPF', () => {
     const all = [...demoCompanies().values()];
     const cnpjs = all.map(({ company }) => company.cnpj);
     const cpfs = all.flatMap(({ people }) => people.map((person) => person.cpf));

@@ -112,7 +112,7 @@ describe('lastro token', () => {
     });
   });
 
-  it("issues a customer token whose client id does not reveal the customer's documents", async () => {
+  it("issues a customer token whose client id does not reveal the customer's CPFs or CNPJs", async () => {
     const minted = JSON.parse(await run(['token', '--client', '12ABC34501DE35,52998224725', '--json'])) as {
       token: string;
     };

@@ -275,7 +275,7 @@ describe('partner isolation', () => {
 });
 
 describe('partner response cache', () => {
-  it('serves parameters, domains and people to many callers with one request each', async () => {
+  it('calls the parameters, domains and people services once each, however many callers ask', async () => {
     const { partners } = open();
     sandbox.faults.add({ partner: '*', kind: 'latency', ms: 20 });
     const areas = await Promise.all(Array.from({ length: 50 }, () => partners.parameters('CRD01', call)));
@@ -299,7 +299,7 @@ describe('partner response cache', () => {
     expect(sandbox.calls.snapshot(joint.company).company).toMatchObject({ powers: 2, registry: 2 });
   });
 
-  it('parses recorded evidence again without calling the partner', async () => {
+  it('parses a recorded partner response again without calling the partner', async () => {
     const { partners, metrics } = open();
     const answer = await partners.powers(joint, call);
     const contacts = await partners.people(['90000000094'], call);

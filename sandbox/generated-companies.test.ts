@@ -12,7 +12,7 @@ describe('generated companies', () => {
     expect(generateCompanies(8, 50)).not.toEqual(generateCompanies(7, 50));
   });
 
-  it('generates valid, unique documents, with letters in about a third of the CNPJs', () => {
+  it('generates valid, unique CPFs and CNPJs, with letters in about a third of the CNPJs', () => {
     expect(companies.filter((company) => !cnpj.isValid(company.cnpj))).toEqual([]);
     expect(people.filter((person) => !cpf.isValid(person.cpf))).toEqual([]);
     const demos = [...demoCompanies().values()];

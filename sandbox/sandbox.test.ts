@@ -78,7 +78,7 @@ describe('sandbox token issuer', () => {
   });
 
   it.each([...staffScopes])(
-    'issues the scope %s through the least privileged client that has it',
+    'issues the scope %s through the least privileged OAuth client that has it',
     async (scope) => {
       const minted = await mintToken({ issuer: sandbox.issuer, area: 'CRD02', scope });
       const owner = areaScopes.includes(scope) ? 'area' : 'staff';
@@ -86,7 +86,7 @@ describe('sandbox token issuer', () => {
     },
   );
 
-  it("denies staff scopes to an area's system client", async () => {
+  it("denies staff scopes to the OAuth client of a bank department's applications", async () => {
     const response = await fetch(`${sandbox.issuer}/token`, {
       method: 'POST',
       headers: { authorization: `Basic ${btoa('area-CRD01:sandbox-area-CRD01')}` },
@@ -96,7 +96,7 @@ describe('sandbox token issuer', () => {
     expect(await response.json()).toMatchObject({ error: 'invalid_scope', scope: 'admin' });
   });
 
-  it('rejects unknown areas and scopes', async () => {
+  it('rejects token requests for unknown bank departments and scopes', async () => {
     const mint = (area: string, scope: string) => mintToken({ issuer: sandbox.issuer, area, scope });
     await expect(mint('XXX99', 'orders:read')).rejects.toThrow(
       'unknown area XXX99; use a sandbox area (CRD01, ',

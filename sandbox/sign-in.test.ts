@@ -84,24 +84,31 @@ const exchange = async (code: string, change: Record<string, string> = {}) => {
 };
 
 describe('sandbox sign-in', () => {
-  it.each(demoPeople)('gives $id a token with exactly their scopes, areas and customers', async (person) => {
-    const back = await signIn(person.id);
-    expect(back.searchParams.get('state')).toBe('the-state');
-    const { status, body, cors } = await exchange(back.searchParams.get('code') ?? '');
-    expect(status).toBe(200);
-    expect(cors).toBe('http://127.0.0.1:54321');
-    const claims = decodeJwt(body.access_token);
-    expect(claims).toMatchObject({
-      iss: sandbox.issuer,
-      aud: 'lastro',
-      sub: person.id,
-      client_id: 'portal',
-      areas: person.areas,
-      clients: person.clients,
-    });
-    expect(new Set(String(claims.scope).split(' '))).toEqual(new Set(person.scopes));
-    expect(decodeJwt(body.id_token)).toMatchObject({ nonce: 'the-nonce', name: person.name, aud: 'portal' });
-  });
+  it.each(demoPeople)(
+    'gives the user $id a token with exactly their scopes, bank departments and customers',
+    async (person) => {
+      const back = await signIn(person.id);
+      expect(back.searchParams.get('state')).toBe('the-state');
+      const { status, body, cors } = await exchange(back.searchParams.get('code') ?? '');
+      expect(status).toBe(200);
+      expect(cors).toBe('http://127.0.0.1:54321');
+      const claims = decodeJwt(body.access_token);
+      expect(claims).toMatchObject({
+        iss: sandbox.issuer,
+        aud: 'lastro',
+        sub: person.id,
+        client_id: 'portal',
+        areas: person.areas,
+        clients: person.clients,
+      });
+      expect(new Set(String(claims.scope).split(' '))).toEqual(new Set(person.scopes));
+      expect(decodeJwt(body.id_token)).toMatchObject({
+        nonce: 'the-nonce',
+        name: person.name,
+        aud: 'portal',
+      });
+    },
+  );
 
   it('lists the demo users and rejects anyone else', async () => {
     const go = browser();

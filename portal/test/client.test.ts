@@ -65,7 +65,7 @@ describe('API client', () => {
     expect(refused).toHaveBeenCalledOnce();
   });
 
-  it('maps a proxy error page to the type unknown and a network failure to no-answer', async () => {
+  it('reports a proxy\'s error page as the problem type "unknown", and a network failure as "no-answer"', async () => {
     const page = answering(() => problem(502, '<h1>Bad gateway</h1>'));
     await expect(page.call('GET /v1/areas')).rejects.toMatchObject({ type: 'unknown', status: 502 });
     const away = answering(() => Promise.reject(new TypeError('Failed to fetch')));

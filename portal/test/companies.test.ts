@@ -4,7 +4,7 @@ import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { fullCompany } from './sample-companies.ts';
 
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
-  'shows the approver every field of %s',
+  'shows the approver of a company change every field in the %s section',
   (section) => {
     const items = fullCompany[section] as Record<string, unknown>[];
     const isShown = (field: string) =>

@@ -129,7 +129,7 @@ const edited = (list: EntryList, index: number, typed: Record<string, Value>) =>
   return recordOf(tables, withRow(form, list, row.id, row))[list]?.[index];
 };
 
-describe('editing an entry', () => {
+describe('editing a person, rule or instrument in the company form', () => {
   it("clears a representative's contact details when the CPF is changed to another person's", () => {
     const { email, phone, ...office } = fullCompany.people?.[0] ?? {};
     expect([email, phone]).not.toContain(undefined);
@@ -147,7 +147,7 @@ describe('editing an entry', () => {
     ['the user can dismiss', { afterTerm: '' }, undefined],
     ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
   ])(
-    'when a term is edited, %s a representative who was set to stay in office after it',
+    'when the end of a term of office is edited, %s a representative who was set to stay in office after the term',
     (_, typed, expected) => {
       const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
       expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);
@@ -163,7 +163,7 @@ describe('editing an entry', () => {
     expect(edited('rules', 0, { power: ['sign_guarantee'] })).not.toHaveProperty('exceptPowers');
   });
 
-  it("suggests the company's roles for a template", () => {
+  it("prefills a rule template's parameters with roles that the company has", () => {
     expect(edited('rules', 3, { kind: 'diretor-com-procurador' })).toMatchObject({
       with: { diretores: 'diretor', procuradores: 'procurador' },
     });
@@ -189,7 +189,7 @@ describe('editing an entry', () => {
     },
   );
 
-  it("updates an instrument's entries when its id changes, and removes them when it is removed", () => {
+  it('updates the entries that cite a legal instrument when its id changes, and removes them when the instrument is removed', () => {
     const form = formOf(tables, fullCompany);
     const first = rowsIn(form.values, 'instruments')[0] as Row;
     const renamed = saved(withInstrument(form, first, withValue(first, 'id', 'cs')));
@@ -232,7 +232,7 @@ describe('revoking and replacing representatives and instruments', () => {
   const endedBy = (target: Target) =>
     endedWith(viewOf(record), target, viewOf(revoked(record, target, '2026-05-10T17:00:00Z')).states);
 
-  it('lists the entries that end with a revoked instrument or grant, at any depth of delegation', () => {
+  it('lists the instruments, people and rules that lapse when an instrument or a representative is revoked, at any depth of delegation', () => {
     const { instruments, people, rules } = endedBy({ list: 'instruments', index: 0 });
     expect([instruments, people, rules]).toEqual([
       record.instruments?.slice(1),
@@ -247,7 +247,7 @@ describe('revoking and replacing representatives and instruments', () => {
     ['2026-05-10', '2026-05-10T17:00:00.000Z'],
     ['2026-06-01', '2026-06-01T00:00:00-03:00'],
   ])(
-    'a successor who starts on %s inherits the office, but not the contact details or the instrument',
+    "a successor who starts on %s inherits the predecessor's office, but not their contact details or appointing instrument",
     (from, at) => {
       const office = successorOf(viewOf(record), 1, '2026-05-10');
       const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
@@ -287,9 +287,12 @@ describe('revoking and replacing representatives and instruments', () => {
     ['p', { kind: 'procuracao' }],
     ['s', { kind: 'substabelecimento', delegatedFrom: 'p' }],
     [undefined, { kind: 'ata' }],
-  ])('the successor of a person under instrument %s is offered a new one: %j', (instrument, offered) => {
-    expect(appointmentOf(withAna({ instrument }), 1)).toEqual(offered);
-  });
+  ])(
+    'replacing a person appointed by instrument %s suggests the new instrument %j for the successor',
+    (instrument, offered) => {
+      expect(appointmentOf(withAna({ instrument }), 1)).toEqual(offered);
+    },
+  );
 
   it("does not give a removed instrument's identifier to a new one", () => {
     const instruments = [{ id: 'instrumento-1', kind: 'procuracao' as const }];

@@ -3,7 +3,7 @@ import { quotaWords } from '../src/pages/consorcios/quota-words.ts';
 import { initialForm, percentageOf, requestOf } from '../src/pages/consorcios/simulation.ts';
 
 describe('consórcio simulation form', () => {
-  it('requests a simulation by credit or by instalment, never both', () => {
+  it('requests a simulation by credit amount or by instalment amount, never both', () => {
     expect(requestOf(initialForm)).toEqual({ body: { credito: '30000.00' }, violations: [] });
     const wish = { ...initialForm, by: 'parcela', value: '585', segment: 'Imóvel', months: '60' } as const;
     expect(requestOf(wish).body).toEqual({ parcela: '585.00', segmento: 'Imóvel', prazo: 60 });
@@ -58,7 +58,7 @@ describe('consórcio simulation form', () => {
   ])('parses the percentage %s as %s', (text, expected) => expect(percentageOf(text)).toBe(expected));
 });
 
-it('labels an overdue quota as overdue even if it has been awarded', () => {
+it('labels an overdue consórcio quota as overdue even if its credit has been awarded', () => {
   const contemplacao = { assembleia: 3, em: '2026-05-12', forma: 'lance', lance: '1000.00' } as const;
   const late = { parcelas: 2, valor: '900.00' };
   const none = { parcelas: 0, valor: '0.00' };

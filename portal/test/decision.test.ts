@@ -15,7 +15,7 @@ it('shortens names to first names unless two people share one', () => {
 
 const order = { status: 'completed', failureReason: null, waiting: null, combinations: 1 } as const;
 
-it('lists an outdated decision as outdated, not as a quorum', () => {
+it('labels an order with an outdated decision as outdated, not as having a quorum', () => {
   const awaiting = { ...order, signingState: 'awaiting_signatures' } as const;
   expect(orderState({ ...awaiting, outdated: true })).toMatchObject({
     tone: 'warn',
@@ -41,7 +41,7 @@ it('does not list a withdrawn or expired order in green', () => {
     expect(orderState({ ...order, signingState }).tone).toBe('off');
 });
 
-it('names the cause of a conflict only if the API states it', () => {
+it('names the cause of a 409 conflict only if the API response states it', () => {
   const titleOf = (reason?: string) => problemWords({ type: 'conflict', status: 409, reason }).title;
   expect(titleOf('notified_recently')).toContain('10 minutos');
   expect(titleOf('withdrawn')).toBe('A ordem foi retirada');

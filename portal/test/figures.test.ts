@@ -20,7 +20,7 @@ describe('dashboard indicators', () => {
     ]);
   });
 
-  it('formats changes, shares and durations, and omits a change that has no baseline', () => {
+  it('formats changes, percentages and durations, and omits a change that has no baseline', () => {
     expect([growth(108, 100), growth(50, 100), growth(100, 100), growth(5, 0)]).toEqual([
       '8% a mais',
       '50% a menos',

@@ -105,7 +105,7 @@ describe('new-order form', () => {
     ]);
   });
 
-  it('declares the signers only if the area does not look up powers', async () => {
+  it('includes user-declared signers in the request only if the bank department does not look up signing powers', async () => {
     const person = {
       id: 1,
       party: '',
@@ -147,7 +147,7 @@ describe('new-order form', () => {
     expect(orderBody({ ...state, power: 'consulted' }, standards).body.signing).toBeUndefined();
   });
 
-  it("requests a clause's rules only once it is complete, and identifies people by form id instead of CPF", () => {
+  it('requests the rules of a signing clause only once the clause is filled in, and identifies people by form row id instead of CPF', () => {
     const person = { party: '', document: '529.982.247-25', name: 'Ana', email: '', phone: '' };
     const company = '12ABC34501DE35';
     const chosen = (clause: Partial<ClauseState>): NewOrderState => ({
@@ -183,7 +183,7 @@ describe('new-order form', () => {
       expect(missingOf({ ...filled, amount }, standards)).toEqual(['o valor']);
   });
 
-  it("prefills single options and the last order's values without overriding the user's choice", () => {
+  it("prefills fields that have only one option and repeats the last order's values, without overriding the user's choice", () => {
     const two = {
       ...standards,
       platforms: [
@@ -202,7 +202,7 @@ describe('new-order form', () => {
     expect(filledIn({ ...empty, platform: 'bankline' }, two, last).platform).toBe('bankline');
   });
 
-  it('lists each company once and generates unused item ids', () => {
+  it('lists each company of an order once, and gives a new form row an unused id', () => {
     const guarantors = [
       { id: 3, type: 'company' as const, document: '12ABC34501DE35' },
       { id: 1, type: 'person' as const, document: '52998224725' },
@@ -245,7 +245,7 @@ describe('review form', () => {
     expect(reviewSchema.safeParse(body).success).toBe(true);
   });
 
-  it('sends the signer combinations of a permitting rule that applies', () => {
+  it('sends the signer combinations that the reviewer entered for a permitting rule marked as applicable', () => {
     const alternatives = [
       {
         id: 1,
@@ -319,7 +319,7 @@ describe('report form', () => {
     });
   });
 
-  it('sends only the parameters and options that the kind and format accept', () => {
+  it("sends only the parameters and options that the report's type and file format accept", () => {
     expect(asked('kind=area-orders&areaId=CRD01&orderId=x', { format: 'csv' })).toEqual({
       kind: 'area-orders',
       parameters: { areaId: 'CRD01' },
@@ -339,7 +339,7 @@ describe('report form', () => {
     expect(parseReportRequest(sent).violations).toEqual([]);
   });
 
-  it('strips punctuation from a CPF but not from other client keys', () => {
+  it('strips punctuation from a client id only if it is a CPF', () => {
     expect(asked('kind=client-orders&clientId=529.982.247-25').parameters).toEqual({
       clientId: '52998224725',
     });

@@ -36,8 +36,8 @@ const decisionOf = (state: LabCase, cents = state.amountCents): Decision => {
   return decide(parsed.input) as Decision;
 };
 
-describe('laboratory case', () => {
-  it('decides the example case according to its rules', () => {
+describe('a scenario in the rule simulator (laboratory)', () => {
+  it('decides the example scenario according to its rules', () => {
     const decision = decisionOf(example);
     expect(decision.verdict).toBe('no_quorum');
     const input = inputOf(example, example.amountCents) as QuorumInput;
@@ -48,14 +48,14 @@ describe('laboratory case', () => {
     expect(decisionOf(example, 100_000_001).reasons).toContain('no_rule');
   });
 
-  it('reaches a quorum after any one of the suggested steps', () => {
+  it('reaches a quorum after any one of the suggested fixes is applied', () => {
     const { nearest } = decisionOf(example);
     const steps = nearest.map(({ repairs }) => stepWords(example, repairs));
     expect(steps.toSorted()).toEqual(['Ligar Breno', 'Ligar Lia', 'Tirar o limite de Ivo']);
     for (const { repairs } of nearest) expect(decisionOf(repaired(example, repairs)).verdict).toBe('quorum');
   });
 
-  it('changes the verdict only at the limit of a rule or a person', () => {
+  it("changes the verdict only where the amount crosses a rule's or a person's limit", () => {
     const edges = edgesOf(example);
     expect(edges).toEqual([15_000_000, 20_000_000, 100_000_000]);
     for (const [index, edge] of edges.entries()) {
@@ -68,7 +68,7 @@ describe('laboratory case', () => {
     ]);
   });
 
-  it('round-trips a case through a link without names, and rejects malformed links', () => {
+  it("round-trips a scenario through a link that omits people's names, and rejects malformed links", () => {
     const fragment = toFragment(example);
     expect(decodeURIComponent(fragment)).not.toMatch(/Alma|Breno|Ivo|Lia/);
     const found = fromFragment(`#${fragment}`);
@@ -89,7 +89,7 @@ describe('laboratory case', () => {
     expect(withoutRule(ruled, rule).input).toEqual(example.input);
   });
 
-  it("leaves no gap between two rules when the first one's limit changes", () => {
+  it("leaves no gap between the amount ranges of two rules when the first rule's upper limit changes", () => {
     const [first] = example.input.rules;
     const changed = withEnd(example, first ?? expect.unreachable(), 30_000_000);
     expect(decisionOf(changed).verdict).toBe('quorum');
@@ -98,7 +98,7 @@ describe('laboratory case', () => {
   });
 });
 
-describe('laboratory case loaded from a company', () => {
+describe("a laboratory scenario loaded from a company's records", () => {
   const [ana, bia, caio] = ['pes_0a', 'pes_0b', 'pes_0c'];
   const company: CompanyRules = {
     document: '12ABC34501DE35',
@@ -154,19 +154,19 @@ describe('laboratory case loaded from a company', () => {
     expect(isNamed(state, '2')).toBe(true);
   });
 
-  it("preserves an alternative's other conditions when its sentence is edited", () => {
+  it("preserves a signer combination's extra conditions when its group requirements are edited", () => {
     const [rule = expect.unreachable()] = state.input.rules;
     const same = withSentences(state, rule, sentencesOf(rule, state)).input.rules[0]?.alternatives?.[0];
     expect(same).toEqual({ ...rule.alternatives?.[0], id: '1' });
   });
 
-  it('lets a switched-on person sign, and restores the input when a limit is removed', () => {
+  it('lets a person sign once the user enables them, and restores the scenario when an added amount limit is removed', () => {
     const on = { ...state, switched: { 2: true } };
     expect(decisionOf(on).coalitions.minimal).toEqual([['1', '2']]);
     expect(withLimit(withLimit(state, '1', 700), '1', null).input).toEqual(state.input);
   });
 
-  it('puts neither names nor permanent ids in the link', () => {
+  it("puts neither names nor permanent ids in the scenario's shareable link", () => {
     expect(decodeURIComponent(toFragment(state))).not.toMatch(/Ana|Bia|Caio|Aurora|12ABC|pes_/);
   });
 });

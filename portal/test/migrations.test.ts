@@ -22,7 +22,7 @@ const moved = {
 } as const;
 
 describe('migration status text', () => {
-  it('says that all rows arrived only if there is a certificate', () => {
+  it('says that all rows were migrated only if the migration has a verification certificate', () => {
     expect(claimOf({ ...moved, losses: [...moved.losses] })).toEqual({
       title: 'Todas as 21.614 linhas chegaram, com 1 perda aceita',
       detail: '70 de 71 colunas são idênticas à origem. A que difere está na lista de perdas.',
@@ -32,14 +32,14 @@ describe('migration status text', () => {
     );
   });
 
-  it('says that a migration was rolled back or returned to the source', () => {
+  it('says that a migration was rolled back, or that the applications switched back to the source database', () => {
     expect(claimOf({ ...moved, losses: [], state: 'copied', phase: 'returned' }).title).toBe(
       'As aplicações voltaram à origem',
     );
     expect(claimOf({ ...moved, losses: [], state: 'rolled_back' }).title).toBe('A migração foi desfeita');
   });
 
-  it('describes a loss with the number of affected values', () => {
+  it('describes a loss of precision with the number of affected values', () => {
     expect(lossWords(loss)).toEqual({
       name: 'Fração de segundo cortada',
       detail: 'dbo.Cota.VendidaEm guardava 100 ns; o destino guarda 1 µs. 404 valores.',

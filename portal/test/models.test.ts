@@ -8,7 +8,7 @@ const month = (name: string, real: number | null, expected: number): Month =>
   ({ month: name, contractsBad: { real, expected } }) as Month;
 
 describe('credit model charts', () => {
-  it('uses expected values only after the last known month', () => {
+  it('plots expected values only after the last month with an actual value', () => {
     const line = lineOf(
       [month('2026-01-01', 0.1, 0.2), month('2026-02-01', 0.3, 0.2), month('2026-03-01', null, 0.4)],
       ({ contractsBad }) => contractsBad?.real,
@@ -37,7 +37,7 @@ describe('credit model status text', () => {
     expect(modelWords({ alerts: [], measuredAt: '2026-12-22T06:00:00Z' }).tone).toBe('good');
   });
 
-  it('takes the title from the most serious alert', () => {
+  it("takes a model's status headline from its most serious alert", () => {
     const alerts = [alert('drift', 'warning'), alert('auc', 'critical')];
     expect(modelWords({ alerts, measuredAt: '2026-12-22T06:00:00Z' })).toMatchObject({
       tone: 'bad',

@@ -15,7 +15,7 @@ it.each([
     { kind: 'model_train' },
     'A última execução de “Treino de modelos” em giro_pj falhou',
   ],
-])('replaces keys with display names in the alert summary: %s', (summary, labels, shown) => {
+])('replaces internal identifiers with display names in the alert summary: %s', (summary, labels, shown) => {
   expect(alertSummary({ summary, labels })).toBe(shown);
 });
 

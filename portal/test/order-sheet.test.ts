@@ -37,13 +37,13 @@ const sheetOf = (count: number, moreRows = 0): Pick<OrderSheet, 'rows' | 'moreRo
 });
 
 describe('order spreadsheet', () => {
-  it('puts a file below the filled rows, up to the limit, and replaces it when it is read again', () => {
+  it("appends a file's rows below the filled rows, up to the row limit, and replaces them when the file is read again", () => {
     const first = withSheet([{ ...emptyRow(4), amount: '5' }], sheetOf(100, 2), 'file');
     expect([first.rows.length, first.rows[1]?.id, first.leftOut]).toEqual([100, 5, 3]);
     expect(withSheet(first.rows, sheetOf(1), 'file').rows.map(({ id }) => id)).toEqual([4, 5]);
   });
 
-  it("maps an act's name to its key, takes the document type from the file, and does not pad documents", () => {
+  it("maps a legal act's name to its key, takes the party type (person or company) from the file, and does not zero-pad a CPF or CNPJ", () => {
     const made = orders(
       { document: '123456797', amount: '10,00', act: 'assinar' },
       { document: '123', documentType: 'person', amount: '1.50' },
@@ -55,7 +55,7 @@ describe('order spreadsheet', () => {
     expect(violationsOf(made)).toEqual([{ pointer: '/orders/1/amountCents', message: 'not an amount' }]);
   });
 
-  it('reports a problem cell as a violation until that field is edited', () => {
+  it('reports an invalid imported cell as a validation error until that field is edited', () => {
     const row: Row = { ...emptyRow(1), amount: '25.000', problems: { amount: 'not-an-amount' } };
     expect(
       violationsOf(orders(edited(row, { contractId: '2,02612E+11' }))).map(({ message }) => message),

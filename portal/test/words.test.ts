@@ -11,7 +11,7 @@ import { problemWords } from '../src/words/problems.ts';
 import { kindTitle, reportGroups } from '../src/words/reports.ts';
 import { violationWords } from '../src/words/violations.ts';
 
-it('formats the archiving age in Portuguese', () => {
+it('formats the age at which orders are archived in Portuguese', () => {
   expect(['6mo', '1y', '90d', '1mo', '2y'].map(archiveAge)).toEqual([
     'seis meses',
     'um ano',

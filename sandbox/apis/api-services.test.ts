@@ -59,7 +59,7 @@ describe('SGS', () => {
     expect((await get(sgs(11, '2020-01-01', '02/01/2020'))).status).toBe(400);
   });
 
-  it('ends a series at the current day, and returns at most the last twenty values', async () => {
+  it('ends a series at the current day, and rejects a request for more than the last twenty values', async () => {
     expect((await rows(sgs(11, '20/11/2026', '31/12/2026'))).at(-1)?.data).toBe('25/11/2026');
     expect((await rows(sgs(433, '01/08/2026', '31/12/2026'))).map(({ data }) => data)).toEqual([
       '01/08/2026',
@@ -70,7 +70,7 @@ describe('SGS', () => {
     expect((await get('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/21')).status).toBe(400);
   });
 
-  it('restates or withdraws a value when a change is registered', async () => {
+  it('corrects or withdraws a published value when an override is registered', async () => {
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-02', value: '0.018000' });
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-03', value: null });
     expect(await rows(sgs(11, '02/01/2020', '06/01/2020'))).toEqual([
@@ -84,7 +84,7 @@ describe('PTAX', () => {
   const context =
     'https://was-p.bcnet.bcb.gov.br/olinda/servico/PTAX/versao/v1/odata$metadata#_CotacaoDolarPeriodo';
 
-  it('reproduces recorded quirks: two quotes 27 ms apart, none on a weekend, one published days late', async () => {
+  it('reproduces quirks of the real service: two quotes 27 ms apart, no quote on a weekend, and a quote published days late', async () => {
     expect((await get(ptax('04-23-2025', '04-23-2025'))).text).toBe(
       `{"@odata.context":"${context}","value":[{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.416"},{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.443"}]}`,
     );
@@ -119,7 +119,7 @@ describe('PTAX', () => {
 });
 
 describe('IBGE and BrasilAPI', () => {
-  it('lists municipalities with their states, the newest without a microrregião', async () => {
+  it('lists municipalities with their states, and gives the newest municipality no microrregião', async () => {
     const all = await rows('/ibge/api/v1/localidades/municipios');
     expect(all).toHaveLength(5_571);
     expect(all[0]).toMatchObject({
@@ -176,7 +176,7 @@ describe('fault injection in the public APIs', () => {
     }
   };
 
-  it('changes a type, drops a field, adds a field or returns an empty success', async () => {
+  it("changes a field's type, drops or adds a field, or returns no records, according to the injected fault", async () => {
     expect((await spoiled({ kind: 'type_change' })).text).toBe('[{"data":"02/01/2020","valor":0.017089}]');
     expect((await spoiled({ kind: 'dropped_field', field: 'data' })).text).toBe('[{"valor":"0.017089"}]');
     expect((await spoiled({ kind: 'added_field', field: 'fonte' })).text).toBe(
@@ -190,7 +190,7 @@ describe('fault injection in the public APIs', () => {
     expect((await spoiled({ kind: 'empty' }, quote)).text).toContain('"value":[]');
   });
 
-  it('throttles, fails, returns HTML or truncates the response', async () => {
+  it('returns a 429, a 5xx, an HTML page or a truncated body, according to the injected fault', async () => {
     expect((await spoiled({ kind: 'throttle' })).status).toBe(429);
     expect((await spoiled({ kind: 'error', status: 500 })).status).toBe(500);
     expect((await spoiled({ kind: 'html' })).text).toContain('<html>');
@@ -205,7 +205,7 @@ describe('fault injection in the public APIs', () => {
     expect(sandbox.calls.snapshot().partners.sgs).toEqual({ requests: 2, health: 0, spoiled: 1 });
   });
 
-  it('adds and clears data changes over HTTP', async () => {
+  it('adds and clears overrides of API values over HTTP', async () => {
     const post = (body: unknown): Promise<Response> =>
       fetch(`${sandbox.url}/sandbox/changes`, { method: 'POST', body: JSON.stringify(body) });
     expect((await post({ api: 'sgs', key: '11/2020-01-02', value: '1.5' })).status).toBe(201);

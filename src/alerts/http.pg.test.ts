@@ -77,7 +77,7 @@ const add = async (change: Partial<Alert> = {}): Promise<string> => {
   return id;
 };
 
-it('paginates open alerts, newest first, and hides the alerts of other areas', async () => {
+it('paginates open alerts, newest first, and hides the alerts of other bank departments', async () => {
   const [first, , , rural] = [
     await add(),
     await add({ state: 'pending' }),
@@ -98,7 +98,7 @@ it('paginates open alerts, newest first, and hides the alerts of other areas', a
   expect((await call('caio CRD01 orders:read', 'GET', '/v1/alerts')).status).toBe(403);
 });
 
-it('lets only the first user acknowledge an alert, and only that user release it', async () => {
+it('lets only the first user acknowledge an alert, and only that user remove the acknowledgement', async () => {
   await database.pool.query(`INSERT INTO usuarios_portal VALUES ('ana', 'Ana Moreira', now())`);
   const id = await add();
   const path = `/v1/alerts/${id}/acknowledge`;
@@ -124,7 +124,7 @@ it('lets only the first user acknowledge an alert, and only that user release it
   ]);
 });
 
-it('silences matching alerts until the silence ends, and rejects an empty match', async () => {
+it('silences matching alerts until the silence ends, and rejects a silence without match criteria', async () => {
   const [one, other] = [
     await add({ labels: { partner: 'people' } }),
     await add({ labels: { partner: 'powers' } }),
@@ -141,7 +141,7 @@ it('silences matching alerts until the silence ends, and rejects an empty match'
   expect((await call(ana, 'POST', '/v1/silences', { ...silence, match: {} })).status).toBe(422);
 });
 
-it('reports partner states across all processes, queues, and gaps in sources', async () => {
+it('reports partner health across all processes, the state of job queues, and gaps in ingested data', async () => {
   const at = (secondsAgo: number): number => now.getTime() - secondsAgo * 1_000;
   const told = (partner: string, name: string, value: number, labels: object = {}) => ({
     labels: { ...labels, partner, __name__: name },

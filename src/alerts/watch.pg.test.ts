@@ -205,7 +205,7 @@ it('sends notifications while the firewall hangs', async () => {
   await worker.end();
 });
 
-it('stores a partner outage immediately, even while an evaluation waits for a delivery', async () => {
+it('stores the metrics that show a partner outage immediately, even while an evaluation waits for an e-mail to be sent', async () => {
   const [asked, answered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const sendMail = (): Promise<void> => {
     asked.resolve();
@@ -226,7 +226,7 @@ it('stores a partner outage immediately, even while an evaluation waits for a de
   await worker.end();
 });
 
-it('releases the lease if it is closed during an evaluation', async () => {
+it("releases the evaluator's lease if the process stops alerting during an evaluation", async () => {
   const worker = startProcess('worker');
   await rounds(1, worker);
   const refreshed = worker.refresh();
@@ -237,7 +237,7 @@ it('releases the lease if it is closed during an evaluation', async () => {
   await worker.end();
 });
 
-it('keeps all readings of the last ten minutes, and one per five minutes before that', async () => {
+it('keeps all metric snapshots of the last ten minutes, and one per five minutes before that', async () => {
   const end = now;
   await database.pool.query(
     `INSERT INTO metric_readings (instance, read_at, samples)

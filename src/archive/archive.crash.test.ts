@@ -4,7 +4,7 @@ import { crashSeed, failpoints, killedRun } from '../../test/crash/archive-crash
 describe('an archive run under crashes, failing calls and concurrent updates', () => {
   // Each test has its own database and lake and mostly waits for disk I/O, so five run concurrently.
   it.concurrent.each(Array.from({ length: 1_000 }, (_, seed) => seed))(
-    'seed %i: never loses or duplicates an order, and never deletes one that changed or has no receipt',
+    'seed %i: never loses or duplicates an order, and never deletes from DynamoDB an order that changed or has no archive receipt',
     (seed) => crashSeed(seed),
   );
 

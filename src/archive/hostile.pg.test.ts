@@ -37,7 +37,7 @@ const without = (item: Item, name: string): Item =>
   Object.fromEntries(Object.entries(item).filter(([key]) => key !== name));
 
 describe('archiving of unusual orders', () => {
-  it('keeps orders that are changed or recreated during a run and archives them again, and tolerates deleted ones', async () => {
+  it('keeps orders in DynamoDB that are changed or recreated during a run, archives them again, and tolerates orders deleted by others', async () => {
     const old = (id: string): Item => without(order(id), 'versao');
     /** The state of each order just before the archive deletes it; null means already deleted. */
     const meanwhile: Record<string, Item | null> = {
@@ -75,7 +75,7 @@ describe('archiving of unusual orders', () => {
     expect(table.items.size).toBe(0);
   });
 
-  it('round-trips unusual content through the lake, and keeps invalid or unprovable orders in DynamoDB', async () => {
+  it('round-trips unusual content through the lake, and keeps orders in DynamoDB that are invalid or cannot be deleted conditionally', async () => {
     const trip =
       '{"__proto__":{"S":"x"},"constructor":{"N":"1"},"":{"S":""},"$map":{"M":{"$binary":{"S":"x"}}},"_atributos":{"S":"mine"}}';
     const ours = { M: { _atributos: { M: { versao: { N: '9' } } } } };
@@ -200,7 +200,7 @@ describe('an archive run', () => {
     expect([...table.items.keys()]).toEqual(Object.keys(spoilt));
   });
 
-  it('splits windows into batches, and scans into chunks that a later run resumes from', async () => {
+  it("splits a month's orders into batches and a table scan into chunks, and resumes an interrupted scan in the next run", async () => {
     const small = memoryOrders(
       Array.from({ length: 16 }, (_, at) => order(`o${at}`)),
       { pageSize: 1 },

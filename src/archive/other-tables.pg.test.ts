@@ -56,7 +56,7 @@ it('refuses an erasure while another table has an unverified batch', async () =>
   await expect(erased).rejects.toThrow('run `lastro archive run --table outra`, then repeat the erasure');
 });
 
-it('counts orders missing from the index, and names them in a full scan', async () => {
+it('counts orders missing from the DynamoDB index, and reports their ids when the whole table is scanned', async () => {
   const indexed = memoryOrders(
     [order('o1'), without(order('sem-area'), 'area_id'), without(order('sem-data'), 'data_criacao')],
     { index: true },
@@ -108,7 +108,7 @@ it('continues archiving and restoring in a table that was restored under another
   );
 });
 
-it('does not take over a batch while a run holds its original table', async () => {
+it('does not reassign a batch to a copy of its DynamoDB table while a run is active on the original', async () => {
   table.set(order('o1'));
   const copy = memoryOrders([order('o1')]);
   let beside: Counts | undefined;

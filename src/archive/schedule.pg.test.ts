@@ -52,7 +52,7 @@ describe('a scheduled run', () => {
       env: env(),
     });
 
-  it('archives due orders, and records the run with its input for retries', async () => {
+  it("archives due orders, and stores the run's options so that it can be retried", async () => {
     const { stdout } = await run('ordens');
     expect(JSON.parse(stdout)).toMatchObject({ archived: 2, removed: 2 });
     expect(await listRuns(desk.db, { kinds: ['archive'] })).toMatchObject([
@@ -60,7 +60,7 @@ describe('a scheduled run', () => {
     ]);
   });
 
-  it('fails with an error that names the remaining ledger holes', async () => {
+  it('fails with an error that names the areas and months still missing in the ledger', async () => {
     await transaction(desk.db, (tx) =>
       plan(tx, {
         pipeline: 'archive',
@@ -85,7 +85,7 @@ describe('a scheduled run', () => {
 });
 
 describe('GET of an order that was archived', () => {
-  it('responds with 410 and points to reports for an archived order', async () => {
+  it('responds with 410 for an archived order, and refers the caller to the reports endpoint', async () => {
     const answer = await desk.call<{ type: string; detail: string }>('GET', '/v1/orders/ord_antiga');
     expect(answer.status).toBe(410);
     expect(answer.body.type).toBe('/problems/order-archived');

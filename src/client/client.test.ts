@@ -69,7 +69,7 @@ describe('the API client', () => {
     expect(error.message).toContain('/power: unknown power');
   });
 
-  it('throws a conflict with its reason', async () => {
+  it('throws an error of type conflict, with its reason, for a 409 response', async () => {
     const problem = { type: '/problems/conflict', title: 'Conflict', status: 409, reason: 'already_decided' };
     const { call } = await serve(reply(409, 'application/problem+json', JSON.stringify(problem)));
     await expect(call('GET /v1/orders')).rejects.toMatchObject({
@@ -78,7 +78,7 @@ describe('the API client', () => {
     });
   });
 
-  it("throws a proxy's page as an unknown problem", async () => {
+  it("throws an error of type unknown for a proxy's HTML error page", async () => {
     const { call } = await serve(reply(503, 'text/html', '<h1>down</h1>', { 'retry-after': '7' }));
     await expect(call('GET /v1/orders')).rejects.toMatchObject({
       status: 503,
@@ -87,7 +87,7 @@ describe('the API client', () => {
     });
   });
 
-  it('times out on a silent server', async () => {
+  it('times out if the server never responds', async () => {
     const { call } = await serve(() => {}, { timeoutMs: 20 });
     await expect(call('GET /v1/orders')).rejects.toMatchObject({ name: 'TimeoutError' });
   });

@@ -51,7 +51,7 @@ const shown = (rows: Record<string, unknown>[]): string[] =>
     )
     .sort();
 
-describe('formats', () => {
+describe('input file formats', () => {
   /** File names follow JSONTestSuite: `y_` is valid, `n_` is invalid, `i_` may be either. */
   const expectRowsAndQuarantine = async (files: Map<string, Buffer>): Promise<void> => {
     const names = [...files.keys()];
@@ -269,7 +269,7 @@ describe('deduplication', () => {
     expect((await fixture.run()).summary).toMatchObject({ rows: 4, gaps: 0 });
   });
 
-  it('detects exactly the repeated offsets and the gaps', async () => {
+  it('detects exactly the Kafka offsets that are repeated or missing', async () => {
     const run = { table: eventsTable, runId: 'run_1' };
     await database.pool.query(
       `INSERT INTO runs (run_id, kind, subject, source, trigger, started_by, lease, fence, started_at)
@@ -338,7 +338,7 @@ describe('deduplication', () => {
   });
 });
 
-describe('partitions', () => {
+describe('table partitioning', () => {
   it('writes one file per topic if the table is partitioned by topic', async () => {
     for (const topic of ['a', 'b']) {
       for (const n of [0, 1])

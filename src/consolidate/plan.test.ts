@@ -69,7 +69,7 @@ describe('plan', () => {
     );
   });
 
-  it('skips a file whose version was already ingested, and passes on the hashes of its other versions', () => {
+  it('skips a file whose version was already ingested, and plans a changed file with the content hashes of its earlier versions', () => {
     const listing = [folder('f/', { 'a.json': 1, 'b.json': 1 })];
     const taken = new Map([
       [

@@ -65,7 +65,7 @@ describe('progress', () => {
   });
 });
 
-describe('limits', () => {
+describe('batch time and memory limits', () => {
   it('warns once at 80 % of a limit and aborts the batch above it', () => {
     vi.useFakeTimers();
     const notices: string[] = [];

@@ -67,7 +67,7 @@ it('ingests each document once when two processes concurrently write batches wit
   await expectEachOnce();
 });
 
-it('takes over the batch of an assistant that fails or stalls, and rejects the late commit', async () => {
+it('the main process takes over the batch of an assisting process that fails or stalls, and rejects its late commit', async () => {
   await putFiles();
   const [written, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let stalled: Promise<unknown> | undefined;

@@ -51,7 +51,7 @@ const expectExampleDomains = async (webhooks: { path: string; text: string }[]):
   expect(await fixture.icebirdRows('kconnect.repository_activity')).toHaveLength(activity.length);
 };
 
-it('builds the example domains from webhook payloads', async () => {
+it('builds the example GitHub domain tables from webhook payloads', async () => {
   const repository = { full_name: 'banco/mesa' };
   const pull = (id: number, state: string, hour: number) => ({
     id,
@@ -82,7 +82,9 @@ it('builds the example domains from webhook payloads', async () => {
   );
 });
 
-it('builds the example domains from every fifth GitHub example payload', async ({ skip }) => {
+it("builds the example GitHub domain tables from every fifth of GitHub's example payloads", async ({
+  skip,
+}) => {
   const examples = testData('json/github-webhooks');
   if (examples.skip) skip(examples.skip);
   const paths = globSync('*/*.json', { cwd: examples.path })

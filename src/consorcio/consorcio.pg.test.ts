@@ -77,7 +77,7 @@ it('detects a consórcio database that was migrated or has a configured URL', as
 });
 
 describe('plans', () => {
-  it("lists a segment's plans that cover a credit, smallest first", async () => {
+  it("lists a segment's plans that offer at least the requested credit, smallest credit first", async () => {
     const { body } = await get('planos?segmento=VEICULO%20LEVE&credito=30000&prazo=60&limit=2');
     expect(body.items).toMatchObject([
       { grupo: 'A00060', credito: '30000.00', parcela: '585.00', prazo: 60, vagas: 108, indice: 'IPCA' },
@@ -87,7 +87,7 @@ describe('plans', () => {
 });
 
 describe('a simulation', () => {
-  it('reproduces the published example for a given credit', async () => {
+  it('reproduces a published consórcio example when given its credit amount', async () => {
     const { status, body } = await simulate({
       segmento: 'Veículo leve',
       credito: '30000.00',
@@ -106,12 +106,12 @@ describe('a simulation', () => {
     ]);
   });
 
-  it('picks the largest credit that a given instalment affords', async () => {
+  it("picks the plan with the largest credit whose instalment fits the customer's budget", async () => {
     const { body } = await simulate({ segmento: 'motocicleta', parcela: '561.60', prazo: 50 });
     expect(body).toMatchObject({ grupo: 'M00050', credito: '24000.00', parcela: { total: '561.60' } });
   });
 
-  it("projects the group's past index change by default", async () => {
+  it("by default, projects instalments with the past year's change in the group's price index", async () => {
     const { body } = await simulate({ grupo: 'A00060', credito: '30000' });
     expect(body.reajuste).toMatchObject({ indice: 'IPCA', anual: expect.stringMatching(/^[1-9]\.\d{4}$/) });
     expect(body.reajuste.parcelas).toHaveLength(4);
@@ -134,7 +134,7 @@ describe('a simulation', () => {
 });
 
 describe('a quota', () => {
-  it('shows paid and owed shares that add up to the total, and masks the holder', async () => {
+  it("shows a quota's paid and owed percentages, which add up to the total, and masks the holder's name and CPF", async () => {
     const { body } = await get('cotas/I00200/2');
     const { pago, devido } = body;
     expect(pago.parcelas + devido.parcelas).toBe(200);

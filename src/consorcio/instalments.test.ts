@@ -15,7 +15,7 @@ const plan = { prazo: 60, taxaAdministracao: 150_000n, fundoReserva: 20_000n } a
 const uninsured = { seguroMensal: 0n, seguroSobre: 'saldo' } as const;
 
 describe('instalments', () => {
-  it('at a constant price, each component adds up to its share to the cent', () => {
+  it('at a constant price, the instalments of each component add up to its contractual percentage of the price, to the cent', () => {
     fc.assert(
       fc.property(terms, price, (contract, credit) => {
         const all = [...instalmentsOf(newDebt(contract), contract, () => credit)];
@@ -58,7 +58,7 @@ describe('instalments', () => {
     expect(all.at(-1)?.total).toBe(95_853n);
   });
 
-  it('instalments follow the price, and past payments keep their share of it', () => {
+  it("instalments rise with the asset's price, and earlier payments still count as the same percentage of it", () => {
     const debt = newDebt({ prazo: 24, taxaAdministracao: 0n, fundoReserva: 0n });
     const all = [...instalmentsOf(debt, uninsured, (month) => (month <= 12 ? 2_400_000n : 4_800_000n))];
     expect([all[11]?.total, all[12]?.total, all[23]?.total]).toEqual([100_000n, 200_000n, 200_000n]);
@@ -82,7 +82,7 @@ describe('a bid', () => {
   const debt = newDebt(plan);
   const paid = [...instalmentsOf(debt, uninsured, () => 6_000_000n)].slice(0, 1);
 
-  it('a bid can pay off the last instalments: 30 % covers 15 of 1.95 % and part of another', () => {
+  it('a bid of 30 % of the price pays off the last 15 instalments, of 1.95 % each, and part of another', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'last' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
     // Each instalment is 1,170.00. After one instalment and the bid, 70,200.00 − 1,170.00 − 18,000.00 =
@@ -98,7 +98,7 @@ describe('a bid', () => {
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });
 
-  it('a bid reduces the debt by its amount to within a cent, in either mode', () => {
+  it('a bid reduces the debt by its amount to within a cent, whether it shortens the term or lowers the instalments', () => {
     const pays = fc.constantFrom('last', 'each');
     const bidOf = fc.bigInt(1n, 1_000_000n);
     fc.assert(

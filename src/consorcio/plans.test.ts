@@ -27,7 +27,7 @@ const plans = [
 const groups = (wish: Parameters<typeof plansFor>[1]) => plansFor(plans, wish).map(({ plan }) => plan.grupo);
 
 describe('plans', () => {
-  it('lists plans that cover a credit, by smallest credit and then lowest instalment', () => {
+  it('lists plans that offer at least the requested credit, by smallest credit and then lowest instalment', () => {
     expect(groups({ segmento: 'IMOVEL', credito: 25_000_000n })).toEqual(['I2', 'I3', 'I4']);
   });
   it('lists plans within an instalment budget, largest credit first', () => {

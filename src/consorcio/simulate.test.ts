@@ -51,12 +51,12 @@ describe('a simulation', () => {
     ]);
   });
 
-  it('counts the years from the first assembly of the group', () => {
+  it("counts the years between price adjustments from the group's first assembly", () => {
     const { reajuste } = simulate({ ...car, prazo: 55, realizadas: 5 }, { anual: 50_000n });
     expect(reajuste.parcelas.map(({ mes }) => mes)).toEqual([8, 20, 32, 44]);
   });
 
-  it('splits a bid into own funds and the part deducted from the credit', () => {
+  it("splits a bid into the member's own funds and the amount deducted from the credit", () => {
     const lance = { recursosProprios: 100_000n, embutido: 200_000n, mes: 1 };
     expect(simulate(car, { anual: 0n, lance }).lance).toEqual({
       mes: 1,

@@ -51,14 +51,14 @@ it('accepts a body of exactly 1 MiB and rejects a larger one', async () => {
   expect([await post(1_048_576), await post(1_048_577)]).toEqual([201, 413]);
 });
 
-it('skips the civil status check and newer partner calls under partner contract 1', async () => {
+it('skips the civil status check and newer partner calls if PARTNERS_CONTRACT is 1', async () => {
   const incapable = sandboxCases().find(({ expect }) => expect.failureReason === 'person_incapable');
   expect((await desk.decide(incapable.request)).status).toBe('completed');
   const call = { requestId: 'req_1', signal: new AbortController().signal };
   expect((await desk.parts.partners.companies(['12ABC34501DE35'], call)).value).toEqual([]);
 });
 
-it('deletes only the evidence after the retention period, unless ORDER_RETENTION is orders', async () => {
+it("deletes an order's evidence but keeps the order after the retention period, unless ORDER_RETENTION is `orders`", async () => {
   const { orderKey } = await desk.decide(orderOf('alone'));
   const { db, log, config } = desk.parts;
   const after = (years: number, retention = config.ORDER_RETENTION) =>

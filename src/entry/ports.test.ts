@@ -38,7 +38,7 @@ describe('servesPort', () => {
 
   const recordOf = (api: string) => ({ pid: 1, api, sandbox: null, startedAt: '2026-01-01T00:00:00Z' });
 
-  it('recognises a port as its own only if the recorded API responds on it, under any host name', async () => {
+  it('attributes a port to `lastro up` only if the API recorded in up.json responds on it, under any host name', async () => {
     expect((await listenError('127.0.0.1', port))?.code).toBe('EADDRINUSE');
     expect(await servesPort(recordOf(`http://127.0.0.1:${port}`), port)).toBe(true);
     expect(await servesPort(recordOf(`http://localhost:${port}`), port)).toBe(true);

@@ -59,7 +59,7 @@ const sign = (orderKey: string, n: number) =>
     signatures: [{ document: cpfNumber(n), signedAt: new Date().toISOString() }],
   });
 
-it('release 0.3.0 starts after ordinary work', async () => {
+it('release 0.3.0 can still start on the database after mandates are applied and an order is signed', async () => {
   await desk.apply(citing({}));
   await desk.apply({ areas: [{ id: 'JUR02', name: 'Garantias', guarantorPower: 'sign_credit_contract' }] });
   const { orderKey } = await desk.orderFor(cnpjNumber(1));
@@ -68,7 +68,7 @@ it('release 0.3.0 starts after ordinary work', async () => {
   expect(await releaseStarts()).toBe(true);
 });
 
-describe('release 0.3.0 refuses to start', () => {
+describe('data that blocks a rollback to release 0.3.0', () => {
   const power = { key: 'assinar_swap', name: 'Swap' };
 
   it.each([
@@ -77,7 +77,7 @@ describe('release 0.3.0 refuses to start', () => {
     ["an instrument's last day", citing({ until: '2099-01-01' })],
     ["an instrument's first day", citing({ from: '2020-01-01' })],
     ['a power that needs an amount', { powers: [{ ...power, hasAmount: true }] }],
-  ])('while a mandate has %s', async (_, records) => {
+  ])('release 0.3.0 refuses to start while a mandate has %s', async (_, records) => {
     await desk.apply(records);
     expect(await releaseStarts()).toBe(false);
     await expect(prepare()).rejects.toThrow('Mandates with revokedAt');
@@ -89,7 +89,7 @@ describe('release 0.3.0 refuses to start', () => {
     expect(await releaseStarts()).toBe(true);
   });
 
-  it('while a revocation awaits approval', async () => {
+  it('release 0.3.0 refuses to start while a revocation awaits approval', async () => {
     const as = await desk.token('*', 'mandates:read mandates:write');
     const body = { records: { companies: [company(1, { revokedAt })] }, reason: 'Revogação.' };
     const { body: change } = await desk.call<{ id: string }>('POST', '/v1/mandates/changes', { as, body });
@@ -108,7 +108,7 @@ describe('release 0.3.0 refuses to start', () => {
       },
     ],
     [3, 'has a signature that does not count', (key: string) => sign(key, 9)],
-  ])('while order %i %s', async (n, _, restrict) => {
+  ])('release 0.3.0 refuses to start while order %i %s', async (n, _, restrict) => {
     await desk.apply({ companies: [company(n)] });
     const { orderKey } = await desk.orderFor(cnpjNumber(n));
     await restrict(orderKey);
@@ -121,14 +121,14 @@ describe('release 0.3.0 refuses to start', () => {
   it.each([
     ['unconfirmed_mandates', `'companies', '${cnpjNumber(8)}', 'h', now()`, cnpjNumber(8)],
     ['lost_limit_uses', "'ord_lost', 'c', 'p', 'sign', 'bankline', NULL, 1, now()", 'ord_lost'],
-  ])('while a restore has left a row in %s', async (table, values, name) => {
+  ])('release 0.3.0 refuses to start while a restore has left a row in %s', async (table, values, name) => {
     await desk.db.query(`INSERT INTO ${table} VALUES (${values})`);
     expect(await releaseStarts()).toBe(false);
     await expect(prepare()).rejects.toThrow(name);
     await desk.db.query(`DELETE FROM ${table}`);
   });
 
-  it('while an open table has declared or inherited masks', async () => {
+  it('release 0.3.0 refuses to start while a table open to all lake readers has declared or inherited column masks', async () => {
     const [config, pool] = [configOf(), desk.db];
     const { lake, close } = await openConfiguredLake({ config, pool });
     await using _ = { [Symbol.asyncDispose]: close };

@@ -18,7 +18,7 @@ const getFigures = async (path: string, as?: string): Promise<Figures> =>
   (await desk.call<Figures>('GET', `/v1/insights/${path}`, as === undefined ? {} : { as })).body;
 
 describe('figures of the desk', () => {
-  it("reports order outcomes, visible only to the orders' own area", async () => {
+  it('reports order outcomes, visible only to the bank area that placed the orders', async () => {
     const decided = await desk.decide(orderOf('joint'));
     const refused = await desk.decide(orderOf('all_reserved'));
     expect([decided.status, refused.status]).toEqual(['completed', 'failed']);

@@ -17,7 +17,7 @@ const oneRow = async (name: string): Promise<Change> => {
   return { table, append: await writeDataFiles(fixture, table, '(SELECT 1 AS id)') };
 };
 
-it('commits several tables once, and reports their snapshots', async () => {
+it('commits several tables together, reports their snapshots, and ignores a repeat with the same commit id', async () => {
   const changes = [await oneRow('once.b'), await oneRow('once.a')];
   const first = await commit(deps, { fence: 'none', id: 'c1' }, changes);
   expect(Object.keys(first.snapshots)).toEqual(['once.a', 'once.b']);

@@ -122,7 +122,7 @@ describe('appending loads', () => {
     expect(await tables()).not.toContain('a.bad');
   });
 
-  it('rejects a file of another table, a change of type, and a table of another writer', async () => {
+  it('rejects a file with different columns, a change of column type, and a table that loads do not own', async () => {
     const own = await t.file('own.csv', 'id,n\n1,2\n');
     await t.load(own, 'a.own');
     await expect(t.load(await t.file('other.csv', 'id,m\n1,2\n'), 'a.own')).rejects.toThrow(
@@ -179,7 +179,7 @@ describe('replacing and upserting loads', () => {
     expect(typesOf(await t.load(old, 'b.replaced', '--type', 'id=string'))).toEqual(['id string']);
   });
 
-  it('keeps the value that an earlier file of the same upsert gave a column', async () => {
+  it("in an upsert of several files, a column that the later file lacks keeps the earlier file's value", async () => {
     await t.load(await t.file('m0.csv', 'id,a,b\n1,w,old\n3,w,old\n4,w,old\n'), 'b.several');
     const first = await t.file('m1.csv', 'id,a,b\n1,x,new\n2,x,new\n3,x,\n');
     const second = await t.file('m2.csv', 'id,a\n1,y\n2,y\n3,y\n4,y\n');
@@ -254,7 +254,7 @@ describe('timestamps with more than six decimals', () => {
   it.each([
     ['small', 1],
     ['large', 30_000],
-  ])('truncates timestamps to microseconds in a %s file, with a note', async (name, count) => {
+  ])('truncates timestamps to microseconds in a %s file, and reports the truncation', async (name, count) => {
     const plain = `1,2026-03-05 10:00:00.123456,${'x'.repeat(130)}\n`.repeat(count);
     const file = await t.file('ticks.csv', `id,at,text\n${plain}2,2026-03-05 10:00:00.1234569,x\n`);
     const summary = await t.load(file, `d.${name}`);
@@ -265,7 +265,7 @@ describe('timestamps with more than six decimals', () => {
     ]);
   });
 
-  it('adds no note if only trailing zeros are truncated', async () => {
+  it('reports no truncation if only trailing zeros are dropped', async () => {
     const file = await t.file('zeros.csv', 'id,at\n1,2026-03-05 10:00:00.1230000\n');
     expect(noteOf(await t.load(file, 'd.zeros'))).toBe('');
   });

@@ -221,7 +221,7 @@ describe('contract version 2 in stored mandates', () => {
   const verdict = async (cnpj: string, change: object = {}) =>
     (await desk.orderFor(cnpj, change)).parties[0]?.verdict;
 
-  it('limits an approval to its ceiling, term and subject, and expires the decision with it', async () => {
+  it('an approval applies only within its ceiling, dates, contract and powers, and the decision expires with it', async () => {
     const approval = {
       fact: 'conselho',
       upTo: '100000.00',
@@ -295,7 +295,7 @@ describe('contract version 2 in stored mandates', () => {
     expect(await verdict(cnpj)).toBe('quorum');
   });
 
-  it('treats declared signing as contract version 2 if it uses a version 2 field', async () => {
+  it('signing rules declared in an order use quorum contract version 2 if they have a version 2 field', async () => {
     const rules = [
       {
         id: 'r',

@@ -116,7 +116,7 @@ describe('a limit per period', () => {
     expect(await outcome(limitedByTemplate, reais(50.01))).toBe('no_grouping');
   });
 
-  it('counts orders placed before the limit was entered, except withdrawn ones', async () => {
+  it('counts orders placed before the period limit was added to the mandate, except withdrawn orders', async () => {
     await place(limitedLater, reais(30));
     await place(limitedLater, { ...reais(30), signers: [cpf('S')] });
     await post(`/${(await place(limitedLater)).orderKey}/withdraw`, { reason: 'Cliente desistiu.' });
@@ -128,7 +128,7 @@ describe('a limit per period', () => {
     expect(await outcome(limitedLater, reais(40))).toBe('P S');
   });
 
-  it('releases a limit when others complete the order, and keeps it charged when its holder signs', async () => {
+  it("an order counts against a person's period limit if that person signs it, but not if others complete it", async () => {
     const sign = async (letter: string) => {
       const order = await place(idle);
       const signatures = [{ document: cpf(letter), signedAt: new Date().toISOString() }];
@@ -138,14 +138,14 @@ describe('a limit per period', () => {
     expect([await sign('A'), await sign('P'), await sign('A')]).toEqual(['A P', 'A P', 'A']);
   });
 
-  it("does not charge a limit for an act under the same person's other grant", async () => {
+  it("does not count an order against one role's period limit if the person signs under another role", async () => {
     expect(await outcome(twoRoles, large)).toBe('AP');
     expect(await outcome(twoRoles)).toBe('P');
   });
 });
 
 describe('order details from stored mandates', () => {
-  it('does not enable people whose term ended, and omits those who left long ago', async () => {
+  it('marks people whose term of office ended as not enabled, and omits those who left long ago', async () => {
     const { parties, orderKey } = await place(withFormer);
     expect(parties[0]?.people.map(({ name, enabled }) => [name, enabled]).sort()).toEqual([
       ['A', true],
@@ -163,7 +163,7 @@ describe('order details from stored mandates', () => {
     });
   });
 
-  it('an order reports a refused approval and suggests no signers', async () => {
+  it('an order whose required corporate approval was refused reports the refusal and suggests no signers', async () => {
     const alone = company(directors, [board], refusal);
     await desk.apply({ companies: companies.slice(-1) });
     for (const cnpj of [alone, refused]) {
@@ -174,11 +174,11 @@ describe('order details from stored mandates', () => {
   });
 });
 
-describe("an area's settings", () => {
+describe('the settings of a bank department (area)', () => {
   const area = { id: 'JUR01', name: 'Jurídico', notify: false };
   afterAll(() => desk.apply({ areas: [area] }));
 
-  it('uses the guarantor power that the area names', async () => {
+  it("checks a guarantor against the power named in the department's guarantorPower setting", async () => {
     await desk.apply({ areas: [{ ...area, guarantorPower: 'sell_asset' }] });
     expect(await outcome(borrower, asGuarantor(forbidsGuarantees))).toBe('G');
     await expect(desk.apply({ areas: [{ ...area, guarantorPower: 'typo' }] })).rejects.toThrow(
@@ -186,7 +186,7 @@ describe("an area's settings", () => {
     );
   });
 
-  it('sends a guarantor to review, and names the setting, if its power is not in the reference data', async () => {
+  it('sends an order to review, and names the guarantorPower setting, if that setting is not a power in the reference data', async () => {
     // Store the department's settings directly, because power keys are not validated when a partner system
     // defines them.
     const entry = { kind: 'areas' as const, content: { ...area, guarantorPower: 'avalizar' } };
@@ -204,7 +204,7 @@ describe("an area's settings", () => {
     expect(order.presentation.headline).toContain('guarantorPower');
   });
 
-  it("does not let a loan without an amount bypass the area's maximum", async () => {
+  it("does not let a loan without an amount bypass the department's maximum amount", async () => {
     await desk.apply({ areas: [{ ...area, maxAmount: '1000.00' }] });
     const order = {
       areaId: 'JUR01',
@@ -234,7 +234,7 @@ describe('"all" and "majority" requirements', () => {
     ['includes quotas held in another role', withQuotas('sócio-administrador', 'A', 25), ['B + C']],
     ['is out of reach if another role holds most of them', withQuotas('cotista', 'A', 70), []],
     ["counts a partner's quotas once", withQuotas('diretor', 'B', 20), ['B']],
-  ])('a majority of the capital %s', async (_, cnpj, expected) => {
+  ])('a requirement for a majority of the share capital %s', async (_, cnpj, expected) => {
     expect(await signersOf(cnpj)).toEqual(expected);
   });
 
@@ -247,7 +247,7 @@ describe('"all" and "majority" requirements', () => {
       [...of(role, 'A'), ...of(other, 'B')],
       [{ power: '*', signers: [{ [role]: 'all' }] }],
     );
-    it(`a requirement for all holders of the role ${role} includes the spelling ${other}`, async () => {
+    it(`a requirement for all holders of the role ${role} includes people whose role is spelled ${other}`, async () => {
       expect(await signersOf(cnpj)).toEqual(['A + B']);
     });
   }

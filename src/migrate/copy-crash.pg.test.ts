@@ -21,7 +21,7 @@ describe.each([{ isTracked: false }, { isTracked: true }])('with change tracking
   });
 });
 
-it('splits the last range once new rows have outgrown it, even if the copy is killed meanwhile', async () => {
+it("splits a table's last key range once new rows make it too large, even if the copy is killed meanwhile", async () => {
   const fixture = await openCrashFixture({ isTracked: true, rows: 10 });
   try {
     await runAndDie(fixture, Number.POSITIVE_INFINITY);

@@ -49,7 +49,7 @@ const credits = async (): Promise<unknown[]> => {
 };
 
 describe('a migration', () => {
-  it('certifies the tables, views, keys and identities', async () => {
+  it('validate issues a certificate that covers the tables, views, keys and identity columns', async () => {
     const { certificate } = await fixture.migrate<Validated>('validate', fixture.plan);
     expect(certificate.tables.map(({ source, rows }) => [source, rows])).toEqual([
       ['dbo.Cota', 3],
@@ -122,7 +122,7 @@ describe('a migration', () => {
     );
   });
 
-  it('reports the stages and certificate of the migration', async () => {
+  it("reports the migration's certificate and which of its steps have started", async () => {
     const shown = await readMigration(fixture.target.pool, 'vendas');
     expect(shown).toMatchObject({
       id: 'vendas',

@@ -11,7 +11,7 @@ it.for([
   { script: 'northwind/instnwnd.sql', tables: 13, views: 16, rows: 3_308, manual: 0 },
   { script: 'adventureworks/instawdb.sql', tables: 71, views: 20, rows: 1, manual: 12 },
 ])(
-  '$script: every object is accepted by PostgreSQL or named by assess',
+  '$script: every object is either migrated to PostgreSQL or reported in a finding of assess',
   async ({ script, manual, ...counts }, { skip }) => {
     const data = testData(`sqlserver/${script}`);
     if (data.skip) skip(data.skip);

@@ -174,8 +174,8 @@ describe('migrated values', () => {
   });
 });
 
-describe('the certificate', () => {
-  it('counts the losses and names who accepted them', () => {
+describe('the migration certificate', () => {
+  it('counts the values that lost data in the migration, and names who accepted each loss', () => {
     expect(certificate.losses).toEqual([
       {
         finding: 'unstorable:dbo.Caso.Nulo',
@@ -195,7 +195,7 @@ describe('the certificate', () => {
   });
 });
 
-describe('the assessment', () => {
+describe('the assessment of the source database', () => {
   it('finds values that PostgreSQL cannot store', () => {
     expect(findings.map(({ id, values }) => [id, values])).toEqual(
       expect.arrayContaining([
@@ -206,15 +206,15 @@ describe('the assessment', () => {
   });
 });
 
-describe('the target', () => {
-  it('escapes U+0000 as the plan specifies', async () => {
+describe('the target PostgreSQL database', () => {
+  it('escapes U+0000 as the migration plan specifies', async () => {
     const { rows: found } = await fixture.target.pool.query(
       'SELECT nulo FROM casos.caso ORDER BY id LIMIT 2',
     );
     expect(found).toEqual([{ nulo: 'a\\u0000b' }, { nulo: '' }]);
   });
 
-  it('stores the offset of a datetimeoffset in a companion column', async () => {
+  it('stores the offset of a datetimeoffset in a separate column', async () => {
     const { rows: found } = await fixture.target.pool.query(
       'SELECT instante_offset FROM casos.caso ORDER BY id LIMIT 2',
     );

@@ -28,7 +28,7 @@ const sixMonthsBefore = (day: string): string => {
   return new Date(Date.UTC(at.getUTCFullYear(), at.getUTCMonth() - 6)).toISOString().slice(0, 10);
 };
 
-test('detects a shock once outcomes mature and retrains, over a 24-month portfolio', async () => {
+test('detects a jump in the default rate once outcomes mature, and retrains, over a 24-month portfolio', async () => {
   const learn = (asOf: string) => trainModel(deps, model, { asOf, reason: 'teste' });
   const decide = (version: Version) =>
     transaction(deps.pool, (tx) =>

@@ -86,7 +86,7 @@ describe('API authentication', () => {
   });
 });
 
-describe("another area's orders", () => {
+describe('the orders of another bank department (area)', () => {
   const there = { type: '/problems/not-found', status: 404 };
 
   it("returns 404 when reading, cancelling or reviewing another area's order", async () => {

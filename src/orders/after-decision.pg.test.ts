@@ -48,7 +48,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-describe('after a restore', () => {
+describe('orders after a database restore', () => {
   const replay = (kind: string, body: Record<string, unknown>, idOf = desk.deps.idOf) => {
     const entries = [{ kind, body, at: new Date().toISOString() }];
     return replayOrders({ ...desk.deps, idOf }, { entries, segments: [], unreadable: [], head: undefined });
@@ -66,18 +66,21 @@ describe('after a restore', () => {
       { signingState: 'withdrawn', cause: 'quorum_lost' },
     ],
     [{ event: 'cancelled' }, { signingState: 'withdrawn', cause: 'requested' }],
-  ])('an order whose journal entry is %j ends again, and takes no signature', async (ending, message) => {
-    const order = await desk.orderFor(plain);
-    expect(await end(order, ending)).toMatchObject([{ reapplied: true }]);
-    const { rows } = await desk.db.query(
-      'SELECT corpo::json FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia DESC LIMIT 1',
-      [order.orderKey],
-    );
-    expect(rows).toMatchObject([{ corpo: message }]);
-    expect((await desk.sign(order, 'A')).reason).toBe(message.signingState);
-  });
+  ])(
+    'replaying the journal entry %j ends the order again, so that it accepts no signature',
+    async (ending, message) => {
+      const order = await desk.orderFor(plain);
+      expect(await end(order, ending)).toMatchObject([{ reapplied: true }]);
+      const { rows } = await desk.db.query(
+        'SELECT corpo::json FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia DESC LIMIT 1',
+        [order.orderKey],
+      );
+      expect(rows).toMatchObject([{ corpo: message }]);
+      expect((await desk.sign(order, 'A')).reason).toBe(message.signingState);
+    },
+  );
 
-  it('an order that was signed under a later person id key is signed again, by the signers that it knows', async () => {
+  it('an order that was signed after a rotation of the person id key is marked as signed again, with only the signers that the restored order lists', async () => {
     const order = await desk.orderFor(plain);
     const { idOf } = desk.deps;
     const rotated = Object.assign(personIds(randomBytes(32)), {
@@ -97,7 +100,7 @@ describe('after a restore', () => {
     expect((await desk.read(order)).failureReason).toBe('cancelada');
   });
 
-  it('a lost order still uses a limit after the person id key is rotated', async () => {
+  it('an order lost in the restore still counts against a period limit after the person id key is rotated', async () => {
     const [oldKey, company, at] = [randomBytes(32), '00000000000191', new Date()];
     const use = { envelope_id: 'ord_lost', empresa: company, pessoa_id: personIds(oldKey)(a.cpf) };
     const act = { poder: 'sign_credit_contract', canal: 'bankline', valor_centavos: 80, em: at };
@@ -111,8 +114,8 @@ describe('after a restore', () => {
   });
 });
 
-describe('checking an order again', () => {
-  it("neither withdraws it nor decides it again if the partner's response is incomplete", async () => {
+describe('rechecking a decided order', () => {
+  it("neither withdraws the order nor decides it again if the powers partner's response is incomplete", async () => {
     const order = await desk.orderFor(plain);
     const { partners } = desk.deps;
     const powers: typeof partners.powers = async (...given) => {
@@ -129,7 +132,7 @@ describe('checking an order again', () => {
     });
   });
 
-  it('follows a change event without a key for open orders, but not for signed ones', async () => {
+  it('rechecks open orders, but not signed ones, after a change event for all CPFs and CNPJs (`*`)', async () => {
     const [open, signed] = [await desk.orderFor(plain), await desk.sign(await desk.orderFor(plain), 'A')];
     const checksOf = async ({ orderKey }: OrderView): Promise<number> =>
       (await desk.db.query('SELECT conferencias FROM envelopes WHERE envelope_id = $1', [orderKey])).rows[0]
@@ -141,7 +144,7 @@ describe('checking an order again', () => {
     expect(await checksOf(signed)).toBe(ofSigned);
   });
 
-  it('does not contradict a signed order whose evidence was deleted when its signer leaves', async () => {
+  it("does not mark a signed order as contradicted when its signer leaves the company, if the order's evidence was deleted", async () => {
     const company = await desk.company([a, b], anyOne);
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'A');
     await desk.db.query('DELETE FROM evidencias WHERE envelope_id = $1', [order.orderKey]);
@@ -149,19 +152,19 @@ describe('checking an order again', () => {
     expect((await desk.read(order)).signing).toMatchObject({ state: 'signed', contradictedAt: null });
   });
 
-  it('sends no reminder for an area that notifies its signers itself', async () => {
+  it('sends no reminder for a bank department (area) that notifies its signers itself', async () => {
     expect((await desk.post(await desk.orderFor(plain), 'remind')).body.reason).toBe(
       'notifications_disabled',
     );
   });
 });
 
-describe('the public check', () => {
+describe('the public order verification route', () => {
   const check = async ({ orderKey, certificate }: OrderView) =>
     (await desk.call('GET', `/v1/orders/${orderKey}/verification/${codeOf(certificate ?? '')}`, { as: null }))
       .body;
 
-  it('says that an order cannot be signed while a change waits to be applied to it', async () => {
+  it('reports that an order cannot be signed while it waits for a recheck after a change', async () => {
     const order = await desk.orderFor(plain);
     await desk.db.query(
       "INSERT INTO reconferencias (envelope_id, mudou, tentar_em) VALUES ($1, true, now() + interval '1 hour')",
@@ -172,7 +175,7 @@ describe('the public check', () => {
     expect(answer).toMatchObject({ hold: 'changed', signable: false });
   });
 
-  it('gives the earliest end of a term among the parties', async () => {
+  it("reports the earliest end of a term of office among the parties' signers as `stableUntil`", async () => {
     const borrower = await desk.company([{ ...a, until: '2098-12-31' }], anyOne);
     const guarantor = await desk.company([{ ...b, until: '2097-12-31' }], anyOne);
     const order = await desk.orderFor(borrower.cnpj, {
@@ -217,7 +220,7 @@ describe('a signed PDF', () => {
     expect((await desk.read(order)).signingState).toBe('awaiting_signatures');
   });
 
-  it('signs nothing when it is confirmed with only a seal', async () => {
+  it('adds no signature to the order if it is confirmed but has only a company seal', async () => {
     const order = await desk.orderFor(plain);
     const pdf = signPdf(contractPdf(['SELO']), authority.seal('PLATAFORMA', plain));
     await send(order, 'signed-document', pdf);
@@ -227,7 +230,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it("waits for a confirmation if another area's order has its signature, and does not name that order", async () => {
+  it("awaits confirmation if its signature was already sent for another department's order, and does not reveal that order", async () => {
     await desk.apply({ areas: [{ id: 'JUR02', name: 'Outra', notify: false, signingDeadlineDays: 1 }] });
     const scope = 'orders:read orders:write';
     const { token } = await mintToken({ issuer: desk.sandbox.issuer, area: 'JUR02', isStored: true, scope });
@@ -245,7 +248,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it('is refused if a contract was attached while the file was being checked without one', async () => {
+  it('is rejected if a contract was attached to the order while the PDF was being checked', async () => {
     const order = await desk.orderFor(plain);
     const checkPdf = async () => {
       await send(order, 'contract', contractPdf(['ENTRETANTO']));
@@ -257,7 +260,7 @@ describe('a signed PDF', () => {
     await expect(receiveSignedDocument(deps, reader, order, upload)).rejects.toThrow('attached meanwhile');
   });
 
-  it('can have its contract attached before the order is decided', async () => {
+  it('can have its unsigned contract attached to the order before the order is decided', async () => {
     const file = contractPdf(['ANTES']);
     const { contract } = await send(await desk.orderFor(reserved), 'contract', file);
     expect(contract?.sha256).toBe(hash('sha256', file));

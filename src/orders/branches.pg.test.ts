@@ -62,7 +62,7 @@ describe('orders without quorum', () => {
   });
 });
 
-describe("orders that violate the area's parameters", () => {
+describe('orders that violate the parameters of their bank department (area)', () => {
   it.each(byEnd.refused ?? [])('rejects the order with 422: $name', async ({ request }) => {
     const answer = await desk.call<{ type: string; violations: unknown[] }>('POST', '/v1/orders', {
       body: request,

@@ -125,7 +125,7 @@ describe('batched evidence writes', () => {
     expect(kept.status).toBe('fulfilled');
   });
 
-  it('reuses evidence until its partner reports a change to a party or its people', async () => {
+  it('reuses a stored partner response until that partner reports a change to a party of the order or to its representatives', async () => {
     const [orderKey, undecided] = await Promise.all([placed(), placed()]);
     await Promise.all([answerOf(orderKey), answerOf(undecided)]);
     await desk.db.query(

@@ -178,15 +178,18 @@ describe("a company's rules", () => {
     ...['joint', 'half', 'bands', 'mandatory', 'not_together', 'both_groups_cumulative', 'monthly_limit'],
     ...['forbidden', 'all_reserved', 'expired_membership', 'no_rule_for_act', 'no_representatives'],
     ...['unread_rule', 'other_reservation', 'not_the_requester', 'groups_not_available'],
-  ])('returns rules that give the same decision as an order for %s', async (key) => {
-    const { input } = await get<Rules>(path(key));
-    const body = { ...input, act: { ...input.act, amountCents: 12_500_000 } };
-    const decider = await desk.token('CRD01', 'quorum:decide');
-    const decided = await desk.call<QuorumOutput>('POST', '/v1/quorum/decisions', { as: decider, body });
-    const simulated = await desk.call('POST', '/v1/orders/simulate', { body: orderOf(key) });
-    const { verdict, reasons, people, coalitions } = requester(simulated.body).decision;
-    expect(decided.body).toMatchObject({ verdict, reasons, people, coalitions });
-  });
+  ])(
+    'returns signing rules that give the same decision as an order, for the sandbox company %s',
+    async (key) => {
+      const { input } = await get<Rules>(path(key));
+      const body = { ...input, act: { ...input.act, amountCents: 12_500_000 } };
+      const decider = await desk.token('CRD01', 'quorum:decide');
+      const decided = await desk.call<QuorumOutput>('POST', '/v1/quorum/decisions', { as: decider, body });
+      const simulated = await desk.call('POST', '/v1/orders/simulate', { body: orderOf(key) });
+      const { verdict, reasons, people, coalitions } = requester(simulated.body).decision;
+      expect(decided.body).toMatchObject({ verdict, reasons, people, coalitions });
+    },
+  );
 
   it('names people without their CPFs, and audits the access', async () => {
     const { text, body } = await desk.call<Rules>('GET', path('joint'));

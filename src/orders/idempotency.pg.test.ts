@@ -64,7 +64,7 @@ describe('a repeated Idempotency-Key', () => {
     expect(again.text).toBe(first.text);
   });
 
-  it('reads a large body, which a thread parses, as strictly and with the same hash as a small one', async () => {
+  it('parses a large body in a worker thread as strictly as a small body, and with the same request hash', async () => {
     const [key, text] = [randomUUID(), JSON.stringify(request)];
     const postPadded = (body: string) =>
       desk.call('POST', '/v1/orders', { body: body.padEnd(100_000), headers: { 'idempotency-key': key } });

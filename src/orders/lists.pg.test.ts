@@ -162,7 +162,7 @@ describe('query plans with 10,000 orders', () => {
   });
 
   it.each([[['Z1']], [['Z0', 'Z1']]])(
-    'lists quiet areas (%s) without scanning the orders of other areas',
+    'lists the orders of areas with few orders (%s) without scanning the orders of other areas',
     async (areas) => {
       for (const filter of [{}, { status: 'completed' } as const]) {
         const plan = await find(areas, filter);

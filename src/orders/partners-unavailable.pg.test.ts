@@ -46,7 +46,7 @@ const askedFor = (key: string) => desk.sandbox.calls.snapshot(demo(key).company.
 
 // Must run first, because an area's parameters and the reference data are cached for minutes once they have
 // been read.
-describe('unavailable area standards', () => {
+describe('an outage of the partners that serve area parameters and reference data', () => {
   it.each([
     ['domains', 'CRD01'],
     ['parameters', 'CRD02'],

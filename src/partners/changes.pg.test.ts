@@ -29,7 +29,7 @@ afterAll(async () => {
 const note = (stream: string, keys: readonly (string | null)[], at: string): Promise<void> =>
   transaction(database.pool, (tx) => recordChanges(tx, stream, keys, new Date(at)));
 
-it('records the latest change per CPF or CNPJ for partner streams, and ignores other streams', async () => {
+it('records the latest change per CPF or CNPJ for event streams named after a partner, and ignores other streams', async () => {
   await note('powers', ['12.345.678/0001-95', 'other'], '2026-11-22T12:00:00Z');
   await note('powers', ['12345678000195'], '2026-11-22T13:00:00Z');
   await note('cards', ['third'], '2026-11-22T13:00:00Z');
@@ -48,12 +48,15 @@ it.each([
   ['a\0b', 'anyone', true],
   ['0x00ff', 'anyone', true],
   ['x'.repeat(10_000), 'anyone', true],
-])('parses the event key in case %#, or else expires all responses', async (key, document, isEveryone) => {
-  await database.pool.query("DELETE FROM mudancas_parceiros WHERE parceiro = 'registry'");
-  await note('registry', [key], '2026-11-22T12:00:00Z');
-  expect(await lastChange(database.pool, 'registry', [document])).not.toBeNull();
-  expect((await lastChange(database.pool, 'registry', ['other'])) !== null).toBe(isEveryone);
-});
+])(
+  "reads a CPF or CNPJ from an event key, or expires all of the partner's responses if the key is unreadable (case %#)",
+  async (key, document, isEveryone) => {
+    await database.pool.query("DELETE FROM mudancas_parceiros WHERE parceiro = 'registry'");
+    await note('registry', [key], '2026-11-22T12:00:00Z');
+    expect(await lastChange(database.pool, 'registry', [document])).not.toBeNull();
+    expect((await lastChange(database.pool, 'registry', ['other'])) !== null).toBe(isEveryone);
+  },
+);
 
 it('refetches a response that an event invalidated, and serves the stale one if the partner fails', async () => {
   const answerAt = (receivedAt: string): PartnerResult<string> => ({

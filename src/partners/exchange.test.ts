@@ -50,7 +50,7 @@ const call = { requestId: 'req-7' };
 const domains = { plataformas: [], meios_assinatura: [], poderes: [] };
 
 describe('unusual partner responses', () => {
-  it('treats a person listed as their own spouse or assistant as having an unknown one', async () => {
+  it('treats the spouse or legal assistant as unknown if a civil record names the person themselves in that role', async () => {
     const person = { cpf: '1', nome: 'Ana', estado_civil: 'casada', conjuge: '1', assistentes: ['1'] };
     const partners = await against((_, response) => json(response, JSON.stringify({ pessoas: [person] })));
     const { value } = await partners.civilRecords(['1'], call);
@@ -68,7 +68,7 @@ describe('unusual partner responses', () => {
   });
 });
 
-describe('a request', () => {
+describe('requests to partners', () => {
   it('sends the request id, the token and the idempotency key', async () => {
     const seen: IncomingMessage['headers'][] = [];
     const partners = await against((request, response) => {
@@ -145,13 +145,16 @@ describe('partner responses', () => {
     ['U+0000', '\\u0000', 'malformed'],
     ['half a surrogate pair', '\\uD83D', 'malformed'],
     ['a whole one', '\\uD83D\\uDE00', 'an answer'],
-  ])('accepts a name only if it can be stored: %s', async (_, escaped, expected) => {
-    const partners = await against((_, response) =>
-      json(response, `{"pessoas":[{"cpf":"1","nome":"Ana ${escaped}","email":"","telefone":null}]}`),
-    );
-    const reason = await reasonOf(partners.people(['1'], call));
-    expect(reason.startsWith('not a failure') ? 'an answer' : reason).toBe(expected);
-  });
+  ])(
+    'accepts a name in a response only if it is storable text, without NUL or lone surrogates: %s',
+    async (_, escaped, expected) => {
+      const partners = await against((_, response) =>
+        json(response, `{"pessoas":[{"cpf":"1","nome":"Ana ${escaped}","email":"","telefone":null}]}`),
+      );
+      const reason = await reasonOf(partners.people(['1'], call));
+      expect(reason.startsWith('not a failure') ? 'an answer' : reason).toBe(expected);
+    },
+  );
 
   it('treats a 404 with an unexpected error code as a failure', async () => {
     const partners = await against((_, response) => json(response, '{"codigo":"OUTRA"}', 404));
@@ -167,7 +170,7 @@ describe('partner responses', () => {
     expect(String(error)).not.toMatch(/52998224725|ana@a/);
   });
 
-  it('drops people who were not requested', async () => {
+  it('drops people who were not requested from a contacts response', async () => {
     const person = (cpf: string) => ({ cpf, nome: 'Ana', email: '', telefone: null });
     const partners = await against((_, response) =>
       json(response, JSON.stringify({ pessoas: [person('1'), person('2')] })),
@@ -178,8 +181,8 @@ describe('partner responses', () => {
   });
 });
 
-describe('a second address', () => {
-  it("uses the second address while the first one's breaker is open, and records it in the result", async () => {
+describe('the fallback URL of a partner', () => {
+  it('uses the fallback URL while the circuit breaker of the primary URL is open, and records that in the result', async () => {
     const asked: string[] = [];
     const serve = async (name: string, status: number): Promise<string> => {
       const server = createServer((request, response) => {

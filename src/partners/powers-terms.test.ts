@@ -13,7 +13,7 @@ const dateArbitrary = fc
 
 const localDate = new Intl.DateTimeFormat('en-CA', { timeZone: 'America/Sao_Paulo' });
 
-describe('terms', () => {
+describe('validity periods', () => {
   it('ends "válida até 31/12" on 1 January 00:00 in São Paulo, to the second', () => {
     const term = validityOf('2026-01-01', '2026-12-31');
     expect(term).toEqual({ from: '2026-01-01T03:00:00Z', to: '2027-01-01T03:00:00Z' });
@@ -23,7 +23,7 @@ describe('terms', () => {
     expect(inside('2025-12-31T23:59:59-03:00', term)).toBe(false);
   });
 
-  it('covers exactly the local dates from the first to the last, inclusive', () => {
+  it('converts a date range to a period that covers exactly its local dates, including the first and the last', () => {
     fc.assert(
       fc.property(
         dateArbitrary,
@@ -48,7 +48,7 @@ describe('terms', () => {
     expect(validityOf(null, undefined)).toEqual({ from: null, to: null });
   });
 
-  it('refuses a term that ends before it begins', () => {
+  it('rejects a membership term that ends before it begins', () => {
     const group = { id: 'A', membros: [{ cpf: 'a', desde: '2026-05-02', ate: '2026-05-01' }] };
     expect(() => groupSchema.parse(group)).toThrow('begins before it ends');
     expect(validityOf('2026-05-01', '2026-05-01').to).toBe('2026-05-02T03:00:00Z');
@@ -72,28 +72,28 @@ describe('money', () => {
     (text) => expect(centsOf(text)).toBeUndefined(),
   );
 
-  it('includes the last value of a band and leaves out the next cent', () => {
+  it('converts an amount range so that it includes its upper limit and excludes the next cent', () => {
     expect(bandOf(0, 20_000_000)).toEqual({ minCents: 0, maxCents: 20_000_001 });
     expect(bandOf(20_000_001, null)).toEqual({ minCents: 20_000_001, maxCents: null });
     expect(bandOf(1_000, 1_000)).toEqual({ minCents: 1_000, maxCents: 1_001 });
   });
 });
 
-describe('reservations', () => {
-  it('reads a period limit with usedCents null, for Lastro to compute', () => {
+describe('restrictions on a representative (ressalvas)', () => {
+  it('parses a spending limit per period with usedCents null, leaving the used amount for Lastro to compute', () => {
     const given = { tipo: 'limite_periodo', valor_maximo: '100000.00', periodo: 'mes', produtos: ['credit'] };
     const read = { kind: 'period_limit', maxCents: 10_000_000, usedCents: null, period: 'month' };
     expect(readReservation(given)).toEqual({ ...read, products: ['credit'] });
   });
 
-  it('keeps a value limit inclusive, because the contract blocks only higher amounts', () => {
+  it('keeps an amount limit inclusive, because the quorum contract blocks only higher amounts', () => {
     expect(readReservation({ tipo: 'limite_valor', valor_maximo: '100000.00' })).toEqual({
       kind: 'value_limit',
       maxCents: 10_000_000,
     });
   });
 
-  it('keeps the powers and channels that a reservation applies to', () => {
+  it('keeps the powers and channels that a restriction applies to', () => {
     expect(
       readReservation({ tipo: 'suspensao', poderes: ['sign'], canais: ['bankline'], produtos: [] }),
     ).toEqual({ kind: 'suspended', powers: ['sign'], channels: ['bankline'] });
@@ -112,13 +112,13 @@ describe('reservations', () => {
       'ressalva não reconhecida (validade)',
     ],
     [{}, 'ressalva não reconhecida (undefined)'],
-  ])('turns an unrecognised reservation into one for review: %j', (given, text) => {
+  ])('converts an unrecognised restriction to the kind other, which requires review: %j', (given, text) => {
     expect(readReservation(given)).toEqual({ kind: 'other', text });
   });
 });
 
-describe('groups', () => {
-  it("keeps a term's extension, taking that of the last term when terms are merged", () => {
+describe('signer groups', () => {
+  it('keeps the extension of a term of office, and uses the extension of the last term when terms are merged', () => {
     const membersOf = (
       ...membros: { desde: string; ate?: string; prorrogacao?: 'em_vigor' | 'a_confirmar' }[]
     ) => readGroup({ id: 'A', membros: membros.map((term) => ({ cpf: 'a', ...term })) }).members;
@@ -129,7 +129,7 @@ describe('groups', () => {
     expect(membersOf(first, { desde: '2022-06-01' })[0]).not.toHaveProperty('extension');
   });
 
-  it('merges overlapping terms and keeps separate ones apart', () => {
+  it('merges overlapping terms of a member and keeps non-overlapping terms separate', () => {
     const cpf = '52998224725';
     const group = readGroup({
       id: 'A',
@@ -184,7 +184,7 @@ const rule = {
   ],
 };
 
-describe('rules', () => {
+describe('signing rules', () => {
   it("converts a rule to the quorum contract's form", () => {
     expect(readRule(rule, 'sign')).toEqual({
       id: 'R1',
@@ -214,7 +214,7 @@ describe('rules', () => {
     });
   });
 
-  it('gives unknown coverage to a rule that it cannot read with certainty', () => {
+  it('marks a rule that cannot be parsed with certainty as coverage: unknown', () => {
     const unread = { id: 'R1', version: 3, effect: 'permit', coverage: 'unknown', power: 'sign' };
     expect(readRule({ ...rule, firma_reconhecida: true }, 'sign')).toEqual(unread);
     expect(readRule({ ...rule, faixa: { de: '2.00', ate: '1.00' } }, 'sign')).toEqual(unread);
@@ -224,7 +224,7 @@ describe('rules', () => {
     expect(readRule({ ...rule, combinacoes: [] }, 'sign')).toMatchObject({ coverage: 'unknown' });
   });
 
-  it('counts a rule of unknown effect, or one that forbids some combinations, as an unread restriction', () => {
+  it('treats a rule as a prohibition with coverage: unknown if its effect is unrecognised or it forbids only some signer combinations', () => {
     expect(readRule({ ...rule, efeito: 'condiciona' }, 'sign')).toMatchObject({
       effect: 'forbid',
       coverage: 'unknown',

@@ -69,14 +69,14 @@ describe('a powers service response', () => {
     expect(() => readPowers(stray, asked)).toThrow(/^(?!.*52998224725)/);
   });
 
-  it('reports the sources that the service could not reach', () => {
+  it('reports which upstream data sources the powers service could not reach', () => {
     const powers = readPowers({ ...answer, grupos: [], fontes_indisponiveis: ['grupos'] }, asked);
     expect(powers.unavailable).toEqual(['groups']);
     expect(powers.groups).toEqual([{ id: 'A', members: [] }]);
   });
 });
 
-describe('a registry response', () => {
+describe('an operator registry response', () => {
   const account = {
     agencia: '1',
     conta: '2',
@@ -87,7 +87,7 @@ describe('a registry response', () => {
   const read = (situacao: string, ...contas: unknown[]) =>
     readRegistry({ operadores: [{ cpf: '1', situacao, contas }] }, company, ['1', '2']);
 
-  it('counts only an open account of the company that allows transactions', () => {
+  it('grants account access only for an account that is open, belongs to the company and allows transactions', () => {
     expect(read('ativo', account)[0]).toMatchObject({ active: true, accountAccess: true });
     expect(read('ativo', { ...account, acesso: 'consulta' })[0]).toMatchObject({ accountAccess: false });
     expect(read('ativo', { ...account, situacao: 'encerrada' })[0]).toMatchObject({ accountAccess: false });

@@ -108,7 +108,7 @@ describe('the response cache', () => {
     expect((await patient).value).toBe(1);
   });
 
-  it('does not cache values that the rule excludes', async () => {
+  it('does not cache values that the keeps predicate of the cache rule rejects', async () => {
     const { cache } = open();
     const rule = { ...long, keeps: (value: unknown) => value !== null };
     expect((await cache.get(rule, 'k', call, async () => answerOf(null))).value).toBeNull();
@@ -125,7 +125,7 @@ describe('the response cache', () => {
     await delay(50);
   });
 
-  it('bypasses the cache when replaying evidence', async () => {
+  it('bypasses the cache when replaying a response stored as evidence', async () => {
     const { cache } = open();
     const recorded = { raw: '', sha256: '', receivedAt: '' };
     await cache.get(long, 'k', { ...call, recorded }, async () => answerOf('old'));

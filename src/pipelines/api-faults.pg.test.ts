@@ -78,7 +78,7 @@ describe('API failures', () => {
     expect(await api.states(pipeline)).toEqual(['done']);
   });
 
-  it('marks the window as a hole after a long outage, and a later run refills it automatically', async () => {
+  it('marks a window as abandoned (state hole) after a long outage, and reloads it automatically in a later run', async () => {
     const pipeline = api.makePipeline();
     api.handler = (_, response) => json(response, 'down', 500);
     for (let attempt = 0; attempt < 5; attempt++) await api.run(pipeline);

@@ -69,7 +69,7 @@ const runs = async (): Promise<string[]> =>
     [kind, subject, state, trigger].join(' '),
   );
 
-it('defers a run while the pipeline is leased, then refreshes gold in a separate run', async () => {
+it('defers a run while another holder has the pipeline lease, then runs it and refreshes gold in a separate run', async () => {
   const lease = { name: 'pipeline/contas', holder: 'somebody', ttlMs: 60_000 };
   const taken = await acquireLease(database.pool, lease);
   await start();

@@ -36,7 +36,7 @@ describe('pipeline crash recovery', () => {
   });
 
   it.each(planFailpoints)(
-    'leaves only a scratch branch when a plan is killed with SIGKILL at %s',
+    'leaves nothing behind except a scratch branch when pipeline plan is killed with SIGKILL at %s',
     async (point) => {
       const { world, killed, left } = await killedPlan(point);
       expect(killed).toBe(true);

@@ -67,7 +67,7 @@ afterAll(async () => {
 });
 
 describe('runPipeline', () => {
-  it('loads an API into bronze, silver and gold, and records the window in the ledger', async () => {
+  it('loads an API into bronze, silver and gold, and records the window as done in the interval ledger', async () => {
     const { windows, gold } = await fixture.run(pipeline);
     expect(windows).toMatchObject([{ state: 'done', report: { calls: 1, records: 2, added: 2 } }]);
     expect(gold).toEqual([{ gold: 'selic_mensal', state: 'done', rows: 1 }]);
@@ -92,7 +92,7 @@ describe('runPipeline', () => {
     expect((await fixture.run(pipeline)).windows).toEqual([]);
   });
 
-  it('replaces a restated value, and keeps the old one in the history with its validity period', async () => {
+  it('replaces a value that the source has corrected, and keeps the old one in the history table with its validity period', async () => {
     quotes['2024-01-03'] = '0.018000';
     fixture.setClock('2024-01-05T02:00:00Z');
     const { windows, gold } = await fixture.run(pipeline);

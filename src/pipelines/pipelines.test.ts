@@ -117,7 +117,7 @@ describe('ranges', () => {
   const day = (n: number): Date => new Date(n * dayMs);
   const windows = fc.uniqueArray(fc.integer({ min: 0, max: 30 }), { maxLength: 12 });
 
-  it('finds gaps that complete the covered windows to the whole range, without overlap', () => {
+  it('finds gaps so that they and the covered windows fill the whole range without overlap', () => {
     fc.assert(
       fc.property(windows, fc.integer({ min: 1, max: 7 }), (starts, span) => {
         const covered = starts.map((n) => ({ from: day(n), to: day(n + 1) }));

@@ -107,7 +107,7 @@ describe('planPipeline with a changed model', () => {
   });
 
   // pipelines.crash.test.ts covers every failpoint with real SIGKILLs.
-  it('leaves the tables unchanged when a plan is killed, and drops its branch after it expires', async () => {
+  it('leaves the tables unchanged when planning is killed, and drops the leftover scratch branch after it expires', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const [silver = '', gold = ''] = tablesOf(pipeline);
@@ -147,7 +147,7 @@ describe('planPipeline with a changed model', () => {
     expect(await fixture.rows(silver)).toEqual(rows);
   });
 
-  it('fails a plan like the run if the contract freezes the table', async () => {
+  it('fails to plan a schema change if the data contract freezes the table, as a real run would', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const frozen = changed(pipeline, { table: 'freeze' });
@@ -162,7 +162,7 @@ describe('planPipeline with a changed model', () => {
     expect(await refsOf(`silver.${pipeline.name}`)).toEqual(['main']);
   });
 
-  it('fails a plan like the run if the quarantine budget or a blocking check is violated', async () => {
+  it('fails to plan if the quarantine limit is exceeded or a blocking check fails, as a real run does', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const { silver } = pipeline;

@@ -4,7 +4,7 @@ import { parseConfig } from '../platform/config.ts';
 import { startDue } from './jobs.ts';
 import { missingAddressOf } from './sandbox-sources.ts';
 
-it('a worker without a sandbox schedules only the pipelines that have a real address', async () => {
+it('a worker without a sandbox schedules only the pipelines whose API has a non-sandbox URL configured', async () => {
   const { pool, drop } = await testDatabase();
   onTestFinished(drop);
   const sandbox = 'http://127.0.0.1:8081';

@@ -43,7 +43,7 @@ it('every AWS client has a timeout', async () => {
   expect(unlimited.map(({ path }) => path)).toEqual([]);
 });
 
-it('listing areas continues past an empty DynamoDB page', async () => {
+it('listing bank departments (areas) continues past an empty DynamoDB page', async () => {
   const item = (area) => ({ area_id: { S: area }, ordem_id: { S: 'o' }, data_criacao: { S: '2020' } });
   const pages = [
     { Items: [item('A')], LastEvaluatedKey: item('A') },
@@ -134,13 +134,13 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
     },
   );
 
-  it('publishes and then fails if one of its own databases cannot be listed', async () => {
+  it("publishes the tables and then fails if one of Lastro's own Glue databases cannot be listed", async () => {
     const { publishAll, writes } = await open({ 'GetTables gold': 'GlueEncryptionException' });
     await expect(publishAll()).rejects.toThrow('GetTables gold failed');
     expect(writes).toContain('CreateTable gold.envelopes');
   });
 
-  it('does not return a partial list after an error if Glue is the only catalog', async () => {
+  it('listing tables fails on a Glue error instead of returning a partial list, if Glue is the only catalog', async () => {
     const { glue } = await open({ 'GetTables gold': 'GlueEncryptionException' });
     await expect(glueCatalog(glue).list()).rejects.toThrow('GetTables gold failed');
   });

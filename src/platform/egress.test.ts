@@ -109,7 +109,7 @@ it.each([
   ['https://api.example:8443', 'api.example:8443', undefined],
   ['https://api.example:8444', 'api.example:8443', 'proxy.example'],
   ['https://api.example', '*', undefined],
-])('%s with NO_PROXY=%s uses the proxy %s', (url, noProxy, proxy) => {
+])('a request to %s with NO_PROXY=%s uses the proxy %s', (url, noProxy, proxy) => {
   vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
   vi.stubEnv('NO_PROXY', noProxy);
   expect(proxyOf(new URL(url))?.hostname).toBe(proxy);

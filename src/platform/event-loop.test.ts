@@ -3,7 +3,7 @@ import { yieldAfter } from './event-loop.ts';
 
 const block = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
-it('lets other work run after a long step, even if the step fails', async () => {
+it('yieldAfter lets other work run after a long synchronous function, even if that function throws', async () => {
   const order: string[] = [];
   setTimeout(() => order.push('other'));
   await yieldAfter(() => {

@@ -27,7 +27,7 @@ it('reads names and addresses of streams', () => {
   ]);
 });
 
-it('reads a named connection and a key format, and the same addresses for feedback', () => {
+it("parses a Kafka stream's named connection and key format, and accepts the same broker address formats in KAFKA_BROKERS", () => {
   expect(streamSettings.parse('contas=kafka:main/ex.contas?key=long')).toEqual([
     { name: 'contas', source: { kind: 'kafka', topic: 'ex.contas', connection: 'main', keyFormat: 'long' } },
   ]);

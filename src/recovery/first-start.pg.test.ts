@@ -16,7 +16,7 @@ import { hasTables } from './first-start.ts';
 const start = async (env: NodeJS.ProcessEnv): Promise<void> =>
   (await openCommandPostgres(parseConfig(env), new PassThrough())).close();
 
-it('refuses to start, and fails the doctor check, if a home has lost its database folder', async () => {
+it('refuses to start, and fails the doctor check, if LASTRO_HOME has lost its database folder', async () => {
   await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
   const env = { LASTRO_HOME: home.path };
   await copyTemplateCluster(home.path);
@@ -34,7 +34,7 @@ it.each([
   ['BACKUP_STORE', 'backup/base/7/bkp_1/backup.json'],
   ['OBJECT_STORE', 'audit/seals/000000000001-0.jws'],
   ['OBJECT_STORE', 'journal/head'],
-])('a new home is refused if %s has %s', async (setting, key) => {
+])('refuses to start with a new LASTRO_HOME if %s contains %s', async (setting, key) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
   const store = await openDirectoryStore(join(folder.path, 'store'));
   await store.put(key, 'x');
@@ -53,7 +53,7 @@ it('recognises the database of any release, whichever tables it has', async () =
   }
 });
 
-it('an empty external database beside a used store is refused until `lastro database init`', async () => {
+it('refuses an empty external database while the object store has earlier data, until `lastro database init` is run', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
   const store = await openDirectoryStore(join(folder.path, 'store'));
   await store.put('journal/head', 'jrn_1');

@@ -45,7 +45,7 @@ const openAlerts = () => {
 };
 
 describe('a database whose WAL is streamed', () => {
-  it('keeps accepting commits without its receiver, and a drill finds all acknowledged commits', async () => {
+  it('keeps accepting commits while the WAL receiver is down, and a restore drill finds all acknowledged commits', async () => {
     const { db, act } = server;
     const first = startReceiver(store, env);
     opened.defer(first.stop);
@@ -113,7 +113,7 @@ describe('a database whose WAL is streamed', () => {
     await receiver.stop();
   });
 
-  it('reconnects when its connection goes silent', async () => {
+  it('reconnects the WAL receiver when its connection goes silent', async () => {
     const proxy = await startTcpProxy(server.url);
     opened.defer(proxy.close);
     const receiver = startReceiver(store, { ...env, DATABASE_URL: proxy.url }, { idleTimeoutMs: 1_000 });

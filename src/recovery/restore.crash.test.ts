@@ -73,7 +73,7 @@ const replaceSecond = async (change: (bytes: Buffer) => Buffer | Promise<Buffer>
 };
 
 describe('a restore', () => {
-  it("refuses a restore if a segment holds its neighbour's bytes, and restores the preceding WAL only on request", async () => {
+  it("refuses a restore if a WAL segment holds the previous segment's bytes, and restores up to the damage only with --incomplete", async () => {
     const intact = await verifyBackups({ store });
     expect(intact).toMatchObject({ intact: true, backups: 1, segments: 3 });
     expect(intact.restorable[0]?.to.getTime()).toBeGreaterThanOrEqual(between.getTime());
@@ -89,7 +89,7 @@ describe('a restore', () => {
     expect(await (await restore({ incomplete: true })).acts()).toEqual(['first']);
   });
 
-  it('does not start if replay ends before the last stored record', async () => {
+  it('the restored server does not start if replay ends before the last stored WAL record', async () => {
     await replaceSecond((bytes) => bytes.fill(0xff, 64, 68));
     expect(await verifyBackups({ store })).toMatchObject({
       problems: [expect.stringContaining('invalid record')],
@@ -99,7 +99,7 @@ describe('a restore', () => {
     );
   });
 
-  it('brings back keys that were created after the base backup', async () => {
+  it('restores signing keys that were created after the base backup', async () => {
     await writeFile(join(server.home, 'signing-keys.json'), 'new keys\n');
     const [backup] = (await findChain({ store })).backups as [BaseBackup];
     await eventually(
@@ -120,8 +120,8 @@ describe('a restore', () => {
   });
 });
 
-describe('a rehearsal that shares the backup store', () => {
-  it('a rehearsal does not take over the object store while the original is active', async () => {
+describe("a restore rehearsal that shares the original server's backup store", () => {
+  it('a restore rehearsal does not take over the object store while the original server is active', async () => {
     const home = join(root, 'rehearsal');
     const env = { ...process.env, ...(await newSecrets()), LASTRO_HOME: home, OBJECT_STORE: store.url };
     const program = fileURLToPath(new URL('../entry/lastro.ts', import.meta.url));
@@ -140,7 +140,7 @@ describe('a rehearsal that shares the backup store', () => {
     expect(await readHead(store)).toBeUndefined();
   });
 
-  it('a rehearsal cannot start a timeline while the original is active, and is never silently chosen for a restore', async () => {
+  it('a rehearsal server cannot store a new timeline while the original server is active, and a later restore never picks its timeline silently', async () => {
     const rehearsal = await restore({ at: between });
     expect(await rehearsal.acts()).toEqual(['first', 'second']);
     const refused = startReceiver(store, { LASTRO_HOME: rehearsal.home }, { quietMs: 120_000 });

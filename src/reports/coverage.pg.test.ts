@@ -45,7 +45,7 @@ const rowsOf = async (report: ReportView, as?: string): Promise<Record<string, u
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
 describe('report coverage', () => {
-  it('includes the current orders that the requester may see, and states its coverage', async () => {
+  it('includes the current orders that the requester may see, and states which data sources and period the report covers', async () => {
     const order = await desk.decide(
       orderOf('alone', { contractId: 'ctr-9', metadata: { valor: 12345678901234567890n.toString() } }),
     );

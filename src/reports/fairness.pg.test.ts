@@ -75,7 +75,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('fairness between clients', () => {
-  it('completes 30 reports of 6 clients in fair order within the concurrency limits, and rejects any more', async () => {
+  it("completes 30 reports of 6 clients in fair order within the concurrency limits, and rejects requests above a client's limit", async () => {
     const clients = await Promise.all(Array.from({ length: 6 }, (_, n) => client(n)));
     const answers = await Promise.all(
       clients.flatMap((one) => Array.from({ length: openPerClient }, (_, n) => ask(one, n))),

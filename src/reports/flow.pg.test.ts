@@ -162,7 +162,7 @@ describe('the report lifecycle', () => {
     );
   });
 
-  it('reuses the file of a recent identical request, unless the rights differ', async () => {
+  it("reuses the file of a recent identical request, unless the requester's rights differ", async () => {
     const first = await ask(eventsOf('ord-6'));
     const before = maker.made.length;
     const again = await ask(eventsOf('ord-6', { purpose: 'Outra finalidade' }), { wait: 0 });
@@ -249,7 +249,7 @@ describe('another user’s report', () => {
 });
 
 describe('per-client limits', () => {
-  it('enforces the open and daily limits exactly, with 429 and Retry-After', async () => {
+  it('enforces the limits on unfinished reports and on daily requests exactly, with 429 and Retry-After', async () => {
     during = (_, options) => pause(60_000, options);
     const as = await desk.token('CAM01', 'reports:read reports:write');
     const answers = await Promise.all(

@@ -88,7 +88,7 @@ describe('expired report files', () => {
     expect(await keep()).toMatchObject({ expired: 0 });
   });
 
-  it('deletes the file as an orphan if cleanup was killed after updating the row', async () => {
+  it("deletes an expired report's file as an orphan if cleanup was killed after marking the report expired", async () => {
     const { id, key } = await made('a', 'ord-3');
     await fixture.deps.db.query(
       `UPDATE relatorios SET status_relatorio = 'expirado' WHERE relatorio_id = $1`,
@@ -100,7 +100,7 @@ describe('expired report files', () => {
 });
 
 describe('orphaned objects', () => {
-  it('removes the objects of dead executions, and keeps those that can still be committed', async () => {
+  it('removes the objects of crashed report executions, and keeps those of an execution that can still commit', async () => {
     const running = await fixture.place('b', 'ord-1');
     await fixture.deps.db.query(
       `UPDATE relatorios SET status_relatorio = 'em_andamento', execucao = 2
@@ -120,7 +120,7 @@ describe('orphaned objects', () => {
     expect(await Promise.all(gone.map(isStored))).toEqual([false, false]);
   });
 
-  it('keeps the files of unknown reports until they are older than the retention period', async () => {
+  it('keeps files whose report is not in the database until they are older than the retention period', async () => {
     const key = 'reports/rpt_01ARZ3NDEKTSV4RRFFQ69G5FAV/1.csv';
     await fixture.store.put(key, 'x');
     expect(await orphans()).toBe(0);
@@ -131,7 +131,7 @@ describe('orphaned objects', () => {
 });
 
 describe('lost jobs', () => {
-  it('queues new jobs for waiting reports and expired claims', async () => {
+  it('queues new jobs for waiting reports and for reports whose lease has expired', async () => {
     const waiting = await fixture.place('c', 'ord-1');
     fixture.turns.splice(0);
     expect((await keep()).turns).toBe(1);
@@ -145,7 +145,7 @@ describe('lost jobs', () => {
 });
 
 describe('old report rows', () => {
-  it('pseudonymizes the CPFs in old requests, which can still be found by person', async () => {
+  it('pseudonymizes the CPFs in old report requests, and still finds those requests by person', async () => {
     const cpf = '52998224725';
     const { db } = fixture.deps;
     const forget = () => pseudonymizeRequests({ ...fixture.deps, limits: reportLimits, idOf: () => 'pes_1' });

@@ -43,7 +43,7 @@ const makeDue = (id: string) =>
     id,
   ]);
 
-it('submits one report per occurrence, even with concurrent runs or a schedule that did not advance', async () => {
+it("submits one report per scheduled time, even if the scheduler runs concurrently or the schedule's next time was not updated", async () => {
   const { status, body } = await schedule();
   expect(status).toBe(201);
   expect(body.next).toMatch(/-01T09:00:00.000Z$/);
@@ -63,7 +63,7 @@ it('submits one report per occurrence, even with concurrent runs or a schedule t
   expect(await list()).toEqual([]);
 });
 
-it('rejects invalid schedules, and records why an occurrence produced no report', async () => {
+it('rejects invalid schedules, and records why a due schedule produced no report', async () => {
   const foreign = { ...report, parameters: { areaId: 'CRD02' } };
   expect((await schedule({ report: foreign })).status).toBe(403);
   expect((await schedule({ until: inDays(800) })).status).toBe(422);

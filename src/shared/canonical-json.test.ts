@@ -65,7 +65,7 @@ describe('canonical JSON (RFC 8785)', () => {
     );
   });
 
-  it('produces the same text when streaming in parts', () => {
+  it('produces the same text when streaming in chunks', () => {
     const value = Array.from({ length: 5000 }, (_, i) => ({ id: `é${i}`, list: [i, [i]] }));
     const parts: string[] = [];
     writeCanonicalJson(value, (part) => parts.push(part));

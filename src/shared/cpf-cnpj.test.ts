@@ -16,7 +16,7 @@ describe('CPF and CNPJ validation', () => {
     expect(vectors.cnpj_invalido.filter(isCnpj)).toEqual([]);
   });
 
-  it('agrees with another CPF validator, except for the one number that it blocklists', () => {
+  it('agrees with cpf-cnpj-validator, except for the one valid CPF that the library blocklists', () => {
     const digits = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 9, maxLength: 9 });
     fc.assert(
       fc.property(digits, fc.integer({ min: 0, max: 99 }), (nine, end) => {

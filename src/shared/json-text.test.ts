@@ -73,7 +73,7 @@ describe('JSON text', () => {
     ]);
   });
 
-  it('reports only numbers whose fraction a double would lose', () => {
+  it('reports a number only if a double would lose its fractional part', () => {
     expect(
       violations('[1.00000000000000000001,9007199254740991.2,1e-400]').map(([pointer]) => pointer),
     ).toEqual(['/0', '/1', '/2']);

@@ -124,7 +124,7 @@ export const portSuite = (open: () => PortSetup): void => {
     );
   });
 
-  it('selects every order once, by the index and by a parallel scan, in pages', async () => {
+  it('returns every order exactly once across pages, both from the secondary index and from a parallel scan', async () => {
     const { table, set } = open();
     const orders = Array.from({ length: 30 }, (_, at) =>
       order(`sel${at}`, {

@@ -81,7 +81,7 @@ describe('order jobs interrupted at failpoints', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   }, 600_000);
 
-  it('resumes from stored evidence without querying the partner again', async () => {
+  it('resumes an order from the stored partner responses without querying the partners again', async () => {
     const joint = decidable[0];
     if (!joint) throw new Error('no case');
     const { orderKey } = await desk.place(joint.request);

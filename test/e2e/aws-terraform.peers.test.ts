@@ -161,7 +161,7 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
     });
   });
 
-  it("archives old orders from the module's table", async () => {
+  it('archives old orders from the DynamoDB table that Terraform created', async () => {
     const dynamodb = new DynamoDBClient(as('tester'));
     const TableName = outputs.orders_table_name;
     const options = { count: 20, until: new Date('2024-01-01') };
@@ -198,7 +198,7 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
     expect(await tablesInGlue('exemplo')).toHaveProperty(['exemplo.eventos']);
   });
 
-  it('publishes the tables of the first order to Glue, and the API queries them', async () => {
+  it('publishes the gold tables to Glue after the first order, and the API can query them', async () => {
     const tables = await waitLong(async () => {
       const found = await tablesInGlue('gold');
       expect(Object.keys(found)).toEqual(expect.arrayContaining([...deployment.first_order_tables]));

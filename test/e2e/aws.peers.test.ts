@@ -61,7 +61,7 @@ it("an installation's secrets round-trip through Secrets Manager as valid settin
 });
 
 describe('result delivery through SQS and EventBridge', () => {
-  it("enqueues a result once, and routes it only to its area's queue", async () => {
+  it("enqueues an order's result once, and routes it only to the queue of the bank department (area) that owns the order", async () => {
     const client = new SQSClient(aws);
     const createQueue = async (name: string, Attributes = {}): Promise<{ url: string; arn: string }> => {
       const { QueueUrl: url = '' } = await client.send(

@@ -68,7 +68,7 @@ describe('the OpenAPI document', () => {
     expect(document).toHaveProperty('components.schemas.Problem.properties.reason');
   });
 
-  it("allows unknown fields in responses, but not in requests or in this release's own output", () => {
+  it('allows unknown fields in responses, but not in requests or in the strict copy that tests validate against', () => {
     const allows = ({ components }: typeof document, name: string, value: object) =>
       new Ajv2020({
         strict: false,

@@ -116,7 +116,7 @@ const refused = async (env: NodeJS.ProcessEnv, words: string | RegExp): Promise<
 };
 
 describe('npm start', () => {
-  it("runs only once per home, adopts a killed run's database, and loses no order to SIGKILL or Ctrl-C", async () => {
+  it("allows one instance per `LASTRO_HOME`, reuses a killed instance's database, and loses no order to SIGKILL or Ctrl-C", async () => {
     const first = await begin();
     await first.place(1);
     expect(await first.decided(placed[0] ?? '')).toMatchObject({ status: 'completed', verdict: 'quorum' });

@@ -66,7 +66,7 @@ describe('typed values', () => {
     expect([queryInteger.safeParse('25.000').success, queryInteger.parse('25000')]).toEqual([false, 25_000]);
   });
 
-  it('finds the orders of a punctuated CNPJ and of a lower-case area', () => {
+  it('a report request accepts a punctuated CNPJ and a lower-case area id as order filters', () => {
     const { request } = parseReportRequest({
       kind: 'client-orders',
       format: 'csv',

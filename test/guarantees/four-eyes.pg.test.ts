@@ -57,9 +57,12 @@ describe.each(steps.map((step) => [step.name, step] as const))('%s', (_name, ste
   });
 
   if (step.gain === 'excluded')
-    it.each(Object.entries(guises('bia')))('does not serve its approver %s', async (_, claims) => {
-      expect(await request.isInEffect(await bank.person('bia', claims))).toBe(false);
-    });
+    it.each(Object.entries(guises('bia')))(
+      'has no effect for its own approver, who signs in %s',
+      async (_, claims) => {
+        expect(await request.isInEffect(await bank.person('bia', claims))).toBe(false);
+      },
+    );
 
   it('does not extend an approval to content that changed after it was shown', async () => {
     const { alter, approve, isInEffect, isAlteredInEffect = isInEffect } = await step.request(bank);
@@ -76,7 +79,7 @@ type Operation = {
   responses: Record<string, { $ref?: string }>;
 };
 
-it('has a row for every operation that the OpenAPI description shows to be an approval', async () => {
+it('the four-eyes cases cover every approval operation in the OpenAPI document', async () => {
   const { paths, components } = await bank.get('/openapi.json', bank.system);
   const wording = /\/(approv(e|al)|confirm|grant)\b|second.person|another person|two people|four.eyes/i;
   const approvals = Object.entries<Record<string, Operation>>(paths).flatMap(([path, operations]) =>

@@ -55,7 +55,7 @@ describe('IAM policies', () => {
     expect(actionsOn('api', 'store')).not.toContain('s3:DeleteObjectVersion');
   });
 
-  it('lets an erasure purge the replica, but not read or write it', () => {
+  it('lets the erasure command delete objects in the replica bucket, but not read or write them', () => {
     expect(actionsOn('command', 'replicas').sort()).toEqual([
       's3:DeleteObject',
       's3:DeleteObjectVersion',
@@ -68,7 +68,7 @@ describe('IAM policies', () => {
     expect(JSON.stringify(policies)).not.toContain('s3:PutLifecycleConfiguration');
   });
 
-  it("allows a stream's key only for that stream, and drops statements without a resource", () => {
+  it("allows a Kinesis stream's KMS key only for that stream, and drops policy statements without a resource", () => {
     const streams = ['arn:aws:kinesis:sa-east-1:123456789012:stream/cards'];
     const keys = ['arn:aws:kms:sa-east-1:123456789012:key/*'];
     expect(renderPolicy(policies.worker, { ...noArns, streams, stream_keys: keys })).toEqual([
@@ -123,7 +123,7 @@ describe('deployment settings', () => {
     });
   });
 
-  it('omits the lease and replica settings in a single region', () => {
+  it('omits the region lease and replica bucket settings in a single-region deployment', () => {
     const names = Object.keys(renderSettings(all, { ...values, lease_bucket: '', replica_bucket: '' }));
     expect(all.map(({ name }) => name).filter((name) => !names.includes(name))).toEqual([
       'OBJECT_STORE_REPLICAS',
@@ -132,7 +132,7 @@ describe('deployment settings', () => {
   });
 });
 
-it("the store's lifecycle expires only temporary objects, and keeps versions beyond the recovery window", () => {
+it("the bucket's lifecycle rules expire only temporary objects, and keep old versions longer than database backups", () => {
   const { store } = deployment.lifecycle;
   const expiring = store.filter((rule) => rule.expiration_days !== null).map(({ prefix }) => prefix);
   expect(expiring).toEqual([deployment.athena_results_prefix, 'messages/']);

@@ -89,7 +89,7 @@ it.each([
   });
 });
 
-it("the processes' role can create the schemas of a migration, but cannot alter Lastro's tables", async () => {
+it("the services' database role can create the schemas of a data migration, but cannot alter Lastro's tables", async () => {
   const client = new pg.Client(databaseUrl);
   await client.connect();
   try {

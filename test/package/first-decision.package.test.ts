@@ -86,7 +86,7 @@ describe.each([
     return { orderKey, signers: combinations.map((ids) => ids.map(nameOf).sort().join(' + ')).sort() };
   };
 
-  it('decides the example company on both sides of its limit, and generates the PDF', async () => {
+  it("requires one signer up to the example company's amount limit and two above it, and generates the PDF", async () => {
     expect((await decide(5_000_000)).signers).toEqual(['Helena', 'Otávio']);
     const { orderKey, signers } = await decide(5_000_001);
     expect(signers).toEqual(['Helena + Otávio', 'Helena + Rita', 'Otávio + Rita']);

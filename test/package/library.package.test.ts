@@ -143,7 +143,7 @@ describe('a TypeScript program that imports the entry points', () => {
     expect([response.status, (await response.text()).length > 1e6]).toEqual([200, true]);
   });
 
-  it("runs all three entry points on the package's Node", async () => {
+  it('runs all three entry points on the Node binary installed with the package', async () => {
     const output = await run(folder, [join(folder, 'node_modules/.bin/node'), ...args]);
     expect(JSON.parse(output)).toEqual({ ...expected, pipeline: 'rates' });
   });

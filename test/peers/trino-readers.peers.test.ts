@@ -157,7 +157,7 @@ it('Trino reads columns that a load widened, at the current and at an older snap
 });
 
 describe('the rules of `lastro policies trino`', () => {
-  it('the Trino rules mask recognised values and hide all others', async () => {
+  it('the Trino rules mask personal values in a recognised format, and return null for all others', async () => {
     const shown = (await inTrino('rui', 'SELECT contato FROM crm.pessoas ORDER BY id')).flat();
     expect(Object.fromEntries(values.map((value, at) => [value, shown[at]]))).toEqual({
       ...masked,

@@ -46,14 +46,14 @@ const runSequence = async (kind: 'directory' | 's3', seed: number): Promise<void
 describe.each([
   { kind: 'directory', first: 1, count: seeds },
   { kind: 's3', first: 1_001, count: Math.ceil(seeds / 4) },
-] as const)('random work and restores to random times, on $kind', ({ kind, first, count }) => {
+] as const)('point-in-time recovery with the $kind object store', ({ kind, first, count }) => {
   it.each(Array.from({ length: count }, (_, at) => first + at))(
-    'keeps the invariants through random work and restores with seed %i',
+    'keeps the archive and lake consistent through random operations and restores with seed %i',
     (seed) => runSequence(kind, seed),
   );
 });
 
-describe('random signatures, withdrawals, limit uses, mandate changes, rotations and restores', () => {
+describe('point-in-time recovery of signatures, order withdrawals, limit usage, mandate changes and secret rotations', () => {
   it.each(Array.from({ length: seeds }, (_, at) => 2_001 + at))(
     'keeps the desk consistent through random changes and restores with seed %i',
     async (seed) => {

@@ -139,7 +139,7 @@ const limitTests = (context: () => Context): void => {
     ]);
   });
 
-  it('compaction on Athena can write more than 100 buckets', async () => {
+  it('compaction on Athena can write more than 100 bucket partitions', async () => {
     await fill('compacted.buckets', 'long', '(SELECT i::INT AS id, i AS valor FROM range(600) t(i))');
     await changePartitioning(context().fixture.lake, 'compacted.buckets', [
       { column: 'id', transform: 'bucket[110]' },
@@ -149,7 +149,7 @@ const limitTests = (context: () => Context): void => {
   });
 
   it.each(['TRANSFORM_ENGINE', 'SQL_ENGINE'])(
-    'a model reads timestamps with microsecond precision when %s=athena',
+    'a SQL model reads timestamps with microsecond precision when %s=athena',
     async (setting) => {
       const name = `models.${setting.toLowerCase()}`;
       await fill(name, 'timestamp', micros);

@@ -120,7 +120,7 @@ export const qualitySuite = (
       expect(new Set(report.results.map(({ checkedRows }) => checkedRows))).toEqual(new Set([6]));
     });
 
-    it('records a failing row with full precision, its pointer and the reason', () => {
+    it('records a failing row with full precision, the columns that identify it, and the reason', () => {
       const line = lines.find(({ check }) => check === 'lotes');
       expect(JSON.parse(line?.pointer ?? '')).toEqual({ moeda: 'USD', data: '2024-01-03', captura_id: 'b' });
       expect(JSON.parse(line?.row ?? '')).toMatchObject({

@@ -63,11 +63,14 @@ describe('baseline comparison', () => {
     ['settings.json', ['LASTRO_PORT', 'default'], /^LASTRO_PORT: default changed/],
     ['lake-tables.json', ['gold.envelopes', 'area_id'], /^gold.envelopes area_id: was removed/],
     ['types.json', ['$defs', 'Silver', 'properties', 'key'], /key: was removed/],
-  ])('%s passes unchanged, and fails without %j', (file, path, expected) => {
-    const part = parts.find((each) => each.file === file);
-    const [released, copy] = [readSurfaceFile('0.2.0', file), readSurfaceFile('0.2.0', file)];
-    expect(part.breaks(released, copy)).toEqual([]);
-    delete path.slice(0, -1).reduce((node, key) => node[key], copy)[path.at(-1)];
-    expect(part.breaks(released, copy)).toContainEqual(expect.stringMatching(expected));
-  });
+  ])(
+    'reports no breaking change for an unchanged %s, and reports one when %j is removed',
+    (file, path, expected) => {
+      const part = parts.find((each) => each.file === file);
+      const [released, copy] = [readSurfaceFile('0.2.0', file), readSurfaceFile('0.2.0', file)];
+      expect(part.breaks(released, copy)).toEqual([]);
+      delete path.slice(0, -1).reduce((node, key) => node[key], copy)[path.at(-1)];
+      expect(part.breaks(released, copy)).toContainEqual(expect.stringMatching(expected));
+    },
+  );
 });

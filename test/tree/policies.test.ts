@@ -6,7 +6,7 @@ import { ownPolicy } from '../../src/lake/policies/table-policy.ts';
 import { findKind } from '../../src/reports/kinds/kinds.ts';
 import { reportKinds } from '../../src/reports/reports.ts';
 
-it('policies name columns that their tables have', async () => {
+it('lake access policies name only columns that exist in their tables', async () => {
   const policies = await readPolicies();
   const tables = { ...lakeTables, [archivedOrdersTable]: archivedOrdersDefinition };
   const missing = Object.entries(tables).flatMap(([table, { columns }]) => {

@@ -20,7 +20,7 @@ it("warns in the headline if the signers' authority depends on an assumption", (
   });
 });
 
-it('tells a reviewer which orders already have a signature', () => {
+it('tells a reviewer in which other orders the same signature was already used', () => {
   const check = { status: 'valid' as const, code: 'valid' as const, reason: '', caveats: [], signatures: [] };
   expect(doubtWords({ check, standings: [], otherOrders: ['A1', null] })).toContain(
     'já foi usada em uma ordem de outra área e na ordem A1.',

@@ -27,7 +27,7 @@ export const approve = async (change: string): Promise<void> => {
 };
 
 export const companyTests = (): void => {
-  it('stores a company once a second person approves, and shows who signs', async () => {
+  it('stores a company once a second person approves it, and shows who may sign for it', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(1));
@@ -64,7 +64,7 @@ export const companyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  it('treats a past end date as a dismissal, and warns that a reviewed clause sends orders to review', async () => {
+  it("treats a term's past end date as a dismissal, and warns that a free-text clause sends orders to human review", async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));

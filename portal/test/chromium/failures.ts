@@ -12,7 +12,7 @@ export const failureTests = (): void => {
     await button('Mostrar 1 nova ordem').waitFor();
   });
 
-  it('fits dead jobs and long alert texts on a phone', async () => {
+  it('shows dead-lettered jobs and long alert texts on a phone without horizontal overflow', async () => {
     const alert = {
       id: 'alr_1',
       severity: 'critical',
@@ -33,7 +33,7 @@ export const failureTests = (): void => {
     await page.unroute('**/v1/operations');
   });
 
-  it('offers to resend dead deliveries that are older than those listed', async () => {
+  it('offers to resend dead-lettered webhook deliveries that are older than the listed deliveries', async () => {
     const target = 'https://credito.example/retorno';
     const receiver = { channel: 'webhook', target, pending: 0, deliveredAt: null };
     const items = [

@@ -6,7 +6,7 @@ import { isDecided, orderOf } from '../../../test/services/desk.ts';
 import { as, desk, inaccessible, page } from './fixture.ts';
 
 export const groundTests = (): void => {
-  it("cites the instrument and clause that authorise an order's signers", async () => {
+  it("cites the legal instrument and clause that authorise an order's signers", async () => {
     const file = fileURLToPath(new URL('../../../examples/mandates/grupo-horizonte.yaml', import.meta.url));
     await runCommand(register, ['mandates', 'apply', file], {
       pool: desk.db,

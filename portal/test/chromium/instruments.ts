@@ -43,7 +43,7 @@ const firstPixel = () =>
 
 /** These tests run in order, and each continues with the company record as the previous test left it. */
 export const instrumentTests = (): void => {
-  it('enters instruments beside their document, with a preview of who could sign', async () => {
+  it('lets the user enter a legal instrument next to its PDF, and previews who could sign', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Moinho Boa Vista Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpj);
@@ -97,7 +97,7 @@ export const instrumentTests = (): void => {
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
   });
 
-  it('replaces an officer in one step, with the minutes that appoint the successor', async () => {
+  it('replaces a company officer in one step, and attaches the meeting minutes that appoint the successor', async () => {
     await as('Ana Moreira', companyPage);
     await button('Substituir Helena Prado (gerente geral)').click();
     await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');

@@ -40,7 +40,7 @@ const quorumFalls = async (): Promise<void> => {
 const powersFail = () => desk.sandbox.faults.add({ partner: 'powers', kind: 'outage' });
 
 export const journeyTests = (): void => {
-  it('drills down from a falling quorum share to the orders behind it', async () => {
+  it('drills down from a drop in the percentage of orders with a quorum to the orders that caused it', async () => {
     await quorumFalls();
     await as('Clara Nogueira', '/indicadores');
     await page.getByText(/^queda de \d/).waitFor();
@@ -59,7 +59,7 @@ export const journeyTests = (): void => {
 };
 
 export const outageTests = (): void => {
-  it('names every queue, and fits its counts and button on a phone and on a wide screen', async () => {
+  it('shows every job queue with a display name, and its counts and button fit both phone and wide screens', async () => {
     // Which queues have jobs depends on the time of day, so rewrite the API response to show jobs in all of
     // them.
     await page.route('**/v1/operations', async (route) => {

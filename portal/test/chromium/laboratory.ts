@@ -3,7 +3,7 @@ import { orderOf } from '../../../test/services/desk.ts';
 import { as, button, desk, inaccessible, page, verdict } from './fixture.ts';
 
 export const laboratoryTests = (): void => {
-  it("loads a company's people, groups and rules into the laboratory", async () => {
+  it("loads a company's people, groups and signing rules into the rule simulator (laboratory)", async () => {
     await desk.decide(orderOf('joint'));
     await as('Ana Moreira', '/laboratorio');
     await button('Carregar empresa').click();

@@ -62,7 +62,7 @@ export const newOrderTests = (): void => {
     await verdict(who).waitFor();
   });
 
-  it('warns that nobody will be asked to sign an order without quorum, and shows the remedies', async () => {
+  it('warns that nobody will be asked to sign an order without quorum, and lists the obstacles to resolve', async () => {
     await as('Ana Moreira', '/ordens/nova');
     await fillOrder(demo('all_reserved').company.cnpj);
     await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
@@ -77,7 +77,7 @@ export const newOrderTests = (): void => {
     expect(await page.getByLabel('Valor').inputValue()).toBe('125.000,00');
   });
 
-  it('previews the signers of a declared clause and submits it if the area does not look up powers', async () => {
+  it('previews and submits the signers of a clause entered by the user if the bank department does not look up signing powers', async () => {
     await as('Ana Moreira', '/ordens/nova');
     // Use a signing platform that does not require account access, because these signers are not authorised
     // users of any bank account.

@@ -48,7 +48,9 @@ const expectSigners = async (order: OrderView, request: object): Promise<void> =
 };
 
 const decisionTests = (): void => {
-  it("shows exactly the decision's combinations as signers", { timeout: 600_000 }, async () => {
+  it("shows exactly the signer combinations in the order's quorum decision", {
+    timeout: 600_000,
+  }, async () => {
     const isLong = process.env['LASTRO_TEST_SUITE'] === 'crash';
     const sample =
       /16 with both|gives a fiança|membership has expired|not sign together|whom the order names|majority of the/;
@@ -85,7 +87,7 @@ const decisionTests = (): void => {
     expect(await button('Lembrar quem assina').count()).toBe(0);
   });
 
-  it('offers to notify the company only if somebody can be notified', async () => {
+  it('offers to notify the company about an order only if there is somebody to notify', async () => {
     const refused = await desk.decide(orderOf('expired_membership'));
     await as('Ana Moreira', `/ordens/${refused.orderKey}`);
     await page

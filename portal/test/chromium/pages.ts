@@ -14,7 +14,7 @@ const pages: readonly (readonly [path: string, text: string])[] = [
 ];
 
 export const pageTests = (): void => {
-  it('has no accessibility violations on the remaining pages', async () => {
+  it('has no accessibility violations on the pages that no other test opens', async () => {
     await as('Renata Prado');
     const found: Record<string, string[]> = {};
     for (const [path, text] of pages) {

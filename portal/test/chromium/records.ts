@@ -31,7 +31,7 @@ const stored = async (key: string): Promise<unknown> => {
 };
 
 export const recordTests = (): void => {
-  it("stores an individual with a spouse, an assistant and a document, and later records the person's death", async () => {
+  it("stores an individual with a spouse, a legal assistant and an attached file, and later records the person's death", async () => {
     const [cpf, spouse, assistant] = [cpfNumber(21), cpfNumber(22), cpfNumber(23)];
     await as('Renata Prado', '/cadastros?aba=pessoas');
     await link('Nova pessoa').click();
@@ -81,7 +81,7 @@ export const recordTests = (): void => {
     expect(await stored(cpf)).toEqual({ ...(record as object), deceased: true });
   });
 
-  it('changes a built-in power', async () => {
+  it('stores an approved edit to a built-in signing power', async () => {
     await as('Renata Prado', '/cadastros?aba=atos');
     await link('Emitir cédula de crédito bancário').waitFor();
     expect(await inaccessible()).toEqual([]);

@@ -48,7 +48,7 @@ export const reportTests = (): void => {
     await page.getByText(/^Pronto, [1-9]\d* linhas?/).waitFor();
   });
 
-  it('shows a loading select instead of a text field while the area list is slow', async () => {
+  it('shows a dropdown in its loading state, not a text field, while the list of bank departments loads', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     await page.route('**/v1/areas', async (route) => {
       await promise;

@@ -52,7 +52,7 @@ export const reviewTests = (): void => {
     await page.getByText('Outra pessoa precisa revisar esta ordem').waitFor();
   });
 
-  it('reuses a review answer for the same contract, and lets a second person approve a higher ceiling', async () => {
+  it("reuses a reviewer's answer for later orders of the same contract, and lets a second person approve a higher amount limit for it", async () => {
     const place = async (amountCents: number) => {
       const { orderKey } = await desk.place(
         orderOf('other_reservation', { contractId: 'CT-77', amountCents }),

@@ -87,7 +87,7 @@ export const signedPdfTests = (): void => {
       expect(await inaccessible()).toEqual([]);
     });
 
-    it('asks a reviewer to confirm the PDF of an order without a contract', async () => {
+    it('asks a reviewer to confirm the signed PDF if the order has no contract hash to compare it with', async () => {
       const sign = await signing();
       const { orderKey } = await desk.decide(
         orderOf('joint', { requester: { type: 'company', document: cnpj } }),

@@ -55,7 +55,7 @@ const run = (actionId: string, attempt = 0): Promise<void> => {
 const states = async (alert: Alert): Promise<unknown[]> =>
   (await actionsForAlerts(database.pool, [alert.id])).map(({ state, target }) => [state, target]);
 
-it('runs an action only if it is allowed, and once per alert despite duplicate plans and jobs', async () => {
+it('runs an automatic action only if it is allowed, and only once per alert even if it is enqueued or its job runs twice', async () => {
   const alert = await firing({ action: 'redrive', queue: 'delivery_dead' });
   await plan([alert], ['block']);
   expect(planned).toEqual([]);

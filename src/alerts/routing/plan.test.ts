@@ -85,7 +85,7 @@ describe('notification routing', () => {
     ]);
   });
 
-  it('closes a resolved alert without a notification if its receiver has only a phone', () => {
+  it('sends no resolution notice to a receiver who has only a phone-call address, and still closes the alert', () => {
     const phone = `{ receivers: { ana: { name: Ana, addresses: [{ phone: "+5511912345678" }] } }, routes: [{ tell: ana }] }`;
     const settings = { TWILIO_ACCOUNT_SID: 'AC1', TWILIO_AUTH_TOKEN: 'x', TWILIO_FROM: '+5511900000000' };
     const called = readRoutes(phone, 'routes.yml', settings);
@@ -113,7 +113,7 @@ describe('notification routing', () => {
     expect(notifiedAt([0], () => [alert], { from: morning + week * minute })).toEqual(['0 jorge new 1']);
   });
 
-  it("notifies when a route's hours start, also of alerts that fired earlier", () => {
+  it("notifies when a route's active hours begin, including for alerts that fired earlier", () => {
     const alert = alertOf('QuorumRateFell', { area: 'RUR01', severity: 'info' }, { severity: 'info' });
     expect(notifiedAt([-61, -60, 0], () => [alert])).toEqual(['-60 rural new 1']);
   });

@@ -85,7 +85,7 @@ const keysThere = async (): Promise<string[]> => {
   return Items.map(({ pk, sk }) => `${pk?.S} ${sk?.S}`).sort();
 };
 
-it('proposes a mapping for a table with another schema, archives with it, and restores the original items', async () => {
+it('proposes an attribute mapping for a DynamoDB table with a different schema, archives its orders with that mapping, and restores the original items', async () => {
   await expect(lastro(['run', '--table', 'pedidos'])).rejects.toThrow(
     /key of table pedidos to be ordem_id \(S\), found pk \(S\) and sk \(S\); run `lastro archive adopt pedidos`/,
   );

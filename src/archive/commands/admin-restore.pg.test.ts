@@ -88,7 +88,7 @@ const archiveTwoTables = async (): Promise<void> => {
   await archiveOrders('first', { a1: 1, both: 2 });
 };
 
-it("restores only a table's own orders and versions, and reports the others", async () => {
+it('restores only the order versions archived from the target DynamoDB table, and reports orders archived from other tables', async () => {
   await archiveTwoTables();
   await archiveOrders('second', { a1: 7 }, 'CRD02');
   const { stdout, stderr } = await archive('second', 'restore', '--area', 'CRD01', '--json');
@@ -120,7 +120,7 @@ it("restores another table's order by its id, with a warning", async () => {
   expect(stderr).toBe('a1: archived from table first, not from second\n');
 });
 
-it('restores the newest versions into either table after a batch was reassigned to a copy of the table', async () => {
+it('restores the newest order versions into a DynamoDB table and its copy, after the copy was archived too', async () => {
   for (const table of ['first', 'copy']) await createTable(table);
   await archiveOrders('first', { o1: 1, o2: 1 });
   await archiveOrders('first', { o2: 2 });

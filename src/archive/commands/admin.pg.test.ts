@@ -49,7 +49,7 @@ const maintenanceDeps = () => {
   return { pool, lake, journal, stagingFolder, clock, table: 'ordens' };
 };
 
-it('rejects a catalog that cannot join the transaction before starting any work', async () => {
+it('refuses to start archiving or compaction if the Iceberg catalog cannot share a PostgreSQL transaction', async () => {
   fill(2);
   const lake = { ...archive.lake, catalog: { ...archive.lake.catalog, alone: true as const } };
   const expected = /the archive commits .* expected LAKE_CATALOG=jdbc or jdbc\+glue/;
@@ -64,7 +64,7 @@ it('rejects a catalog that cannot join the transaction before starting any work'
 });
 
 describe('an archive receipt', () => {
-  it("verifies each order's receipt offline, and rejects forged receipts and other items", async () => {
+  it('verifies offline for each order, and is rejected if forged or checked against a different order or version', async () => {
     const items = fill(7);
     await archive.run();
     for (const item of items)
@@ -189,7 +189,7 @@ describe('restoring archived orders', () => {
     expect(await archivedOrder(database.pool, 'o0')).toMatchObject({ areaId: 'CRD01' });
   });
 
-  it('plans without changes, archives by per-area ages, and restores by area and month', async () => {
+  it("previews an archive run without changing anything, applies each area's minimum order age, and restores by area and month", async () => {
     fill(9, (at) => ({
       area_id: { S: `A${at % 2}` },
       data_criacao: { S: `2024-0${at === 0 ? 4 : 5}-05T00:00:00.000Z` },
@@ -267,7 +267,7 @@ describe('erasure', () => {
     return text;
   };
 
-  it("erases the person's own orders and anonymises the rest in every file, and keeps other receipts valid", async () => {
+  it("erases orders that the person requested, anonymises those in which they participate, and keeps other orders' receipts valid", async () => {
     withMaria();
     await archive.run();
     const kept = await Promise.all(['o3', 'o4', 'o5'].map(receiptOf));
@@ -302,7 +302,7 @@ describe('erasure', () => {
     ]);
   });
 
-  it('refuses to erase while a batch is unverified, or under a retention period or legal hold, citing the ground and date', async () => {
+  it('refuses to erase while a batch is unverified, or under a retention period or legal hold, citing the legal basis and date', async () => {
     withMaria();
     const dying = archive.run({
       failpoint: (point) => {

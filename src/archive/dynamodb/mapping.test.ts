@@ -61,7 +61,7 @@ describe('a table mapping', () => {
     expect(keyOf(mapping, '$&')).toEqual({ pk: { S: 'ORDER#$&' }, sk: { S: 'ORDER#$&' } });
   });
 
-  it("leaves the person's id under no attribute name after anonymisation", () => {
+  it("removes the person's id from both the original and the mapped attributes when anonymising", () => {
     const order = asOrder(theirs, mapping) as Item;
     for (const person of ['4711', '12']) {
       const text = canonicalItem(storedItem(anonymous(order, person, openFinder([]))));

@@ -131,7 +131,7 @@ describe('withRetries', () => {
     ).rejects.toThrow('slow (4 attempts)');
   });
 
-  it('delays each read until the units of earlier reads fit the rate limit', async () => {
+  it('delays each read until the capacity units consumed by earlier reads fit the rate limit', async () => {
     let at = 0;
     const table = withRetries(
       memoryOrders(Array.from({ length: 50 }, (_, index) => order(`o${index}`))),

@@ -88,7 +88,7 @@ describe('mentions of a person', () => {
     expect(withoutMentions(withNote(note), finder)).toEqual(withNote(note));
   });
 
-  it('finds mentions in attribute names, lists, sets and numbers, keeps numbers, and masks names in the report', () => {
+  it('finds mentions in attribute names, lists, sets and numbers, leaves numbers unchanged, and masks matching attribute names in reported paths', () => {
     const item = order('o1', {
       etiquetas: { SS: ['a', email.value] },
       lista: { L: [{ M: { texto: { S: phone.value } } }] },
@@ -107,7 +107,7 @@ describe('mentions of a person', () => {
     ]);
   });
 
-  it('never misses a mention in the row prefilter', () => {
+  it('never lets the fast prefilter reject a row that contains a mention', () => {
     const around = anyText({ maxLength: 8 });
     const written = fc.constantFrom('12345678909', '123.456.789-09', email.value, '(11) 98765-4321');
     fc.assert(

@@ -28,27 +28,30 @@ const changes: Record<string, (metadata: TableMetadata) => TableMetadata> = {
   }),
 };
 
-it.each(Object.entries(changes))('an erasure leaves no copy when %s', async (_, change) => {
-  const site = await openInstallation();
-  const snapshots = await openSnapshots(site);
-  onTestFinished(async () => {
-    await snapshots.close();
-    await site.close();
-  });
-  const [erased, other] = [cpfOf(123_456_789), cpfOf(987_654_321)];
-  await site.dynamo.load(
-    [erased, other].map((cpf, at) => order(`o${at}`, { cliente_requisitante_id: { S: cpf } })),
-  );
-  await site.lastro('archive', 'run');
-  await site.withLake((lake) =>
-    commitTable(lake, parseTableName(archivedOrdersTable), undefined, async ({ metadata }) =>
-      change(metadata),
-    ),
-  );
-  expect(await objectsNaming(site, [erased])).not.toEqual([]);
+it.each(Object.entries(changes))(
+  "an erasure leaves no copy of the person's id in the object store when %s",
+  async (_, change) => {
+    const site = await openInstallation();
+    const snapshots = await openSnapshots(site);
+    onTestFinished(async () => {
+      await snapshots.close();
+      await site.close();
+    });
+    const [erased, other] = [cpfOf(123_456_789), cpfOf(987_654_321)];
+    await site.dynamo.load(
+      [erased, other].map((cpf, at) => order(`o${at}`, { cliente_requisitante_id: { S: cpf } })),
+    );
+    await site.lastro('archive', 'run');
+    await site.withLake((lake) =>
+      commitTable(lake, parseTableName(archivedOrdersTable), undefined, async ({ metadata }) =>
+        change(metadata),
+      ),
+    );
+    expect(await objectsNaming(site, [erased])).not.toEqual([]);
 
-  await site.lastro('erase', erased, '--reference', 'LGPD-1');
+    await site.lastro('erase', erased, '--reference', 'LGPD-1');
 
-  expect(await objectsNaming(site, [erased])).toEqual([]);
-  expect(await objectsNaming(site, [other])).not.toEqual([]);
-});
+    expect(await objectsNaming(site, [erased])).toEqual([]);
+    expect(await objectsNaming(site, [other])).not.toEqual([]);
+  },
+);

@@ -15,7 +15,7 @@ const execute = async (url: string, sql: string): Promise<void> => {
   expect(page.error?.message).toBeUndefined();
 };
 
-it('rows that Trino deleted stay deleted through an erasure and a restore, and its statistics expire', async () => {
+it("rows that Trino deleted stay deleted after an erasure and a database restore, and the erasure deletes Trino's statistics file", async () => {
   const site = await openInstallation();
   onTestFinished(site.close);
   const snapshots = await openSnapshots(site);

@@ -85,7 +85,7 @@ describe('archive compaction', () => {
     await requireWhole(9);
   });
 
-  it('keeps rows, receipts and lookup intact when a compaction is skipped, rejected or killed', async () => {
+  it('keeps rows, receipts and the lookup index intact when a compaction is skipped, rejected or killed', async () => {
     const killedAt = (dieAt: string) => (point: string) => {
       if (point === dieAt) throw new Error('killed');
     };

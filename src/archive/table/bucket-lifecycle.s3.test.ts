@@ -87,7 +87,7 @@ describe('bucket lifecycle rules', () => {
     });
   });
 
-  it("does not shorten the deployment's retention of versions, and removes an earlier rule that did", async () => {
+  it("does not shorten an existing rule's retention of noncurrent versions, and removes its own earlier rule that did", async () => {
     const rule = (id: string, prefix: string, days: number): string =>
       `<Rule><ID>${id}</ID><Status>Enabled</Status><Filter><Prefix>${prefix}</Prefix></Filter><NoncurrentVersionExpiration><NoncurrentDays>${days}</NoncurrentDays></NoncurrentVersionExpiration></Rule>`;
     config = `<LifecycleConfiguration>${rule('versions', '', 36)}${rule('lastro-archive-noncurrent', 'lake/', 30)}</LifecycleConfiguration>`;

@@ -78,7 +78,7 @@ const rowsBehind = async ({
 };
 
 describe('the lookup of archived orders', () => {
-  it('selects all files that contain a key, and few others', async () => {
+  it('selects every data file that contains a given order, contract or client id, and few other files', async () => {
     const keys = (await allKeys()).filter((_, at) => at % 23 === 0);
     const total = (await paths()).length;
     let read = 0;

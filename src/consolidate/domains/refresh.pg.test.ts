@@ -93,7 +93,7 @@ describe('SQL model refresh', () => {
   });
 });
 
-it('keeps one stale mark per day for a model omitted from runs, and catches up when a run includes it', async () => {
+it('records each stale day once for a SQL model omitted from runs, and refreshes those days when a run includes the model', async () => {
   const marks = async () =>
     (await database.pool.query("SELECT FROM sql_model_stale WHERE table_name = 'kconnect.simple'")).rowCount;
   await fixture.put('a.json', '{"n":1}');
@@ -110,7 +110,7 @@ it('keeps one stale mark per day for a model omitted from runs, and catches up w
 });
 
 describe('rollback', () => {
-  it('rolls back events, quarantine, models, index and ledger in one commit, sends feedback, and lets the next run ingest the files again', async () => {
+  it('rolls back events, quarantine entries, SQL models, processed-file records and the ledger in one commit, sends feedback, and lets the next run ingest the files again', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('t+0+0000000000.json', '{"n":1,"v":"a"}');
     await fixture.run({ ...deps, clock: dayLater(0) });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseObjectName } from './object-name.ts';
 
 describe('object names', () => {
-  it('reads Confluent names', () => {
+  it("parses the object names of Confluent's S3 sink connector", () => {
     expect(parseObjectName('pay.in-v2+12+0000000042.json')).toEqual({
       format: 'json',
       kafka: { topic: 'pay.in-v2', partition: 12, offset: 42 },
@@ -11,7 +11,7 @@ describe('object names', () => {
     expect(parseObjectName('t+0+12345678901.ndjson')).toMatchObject({ format: 'lines' });
   });
 
-  it('reads Aiven names, with or without an extension', () => {
+  it("parses the object names of Aiven's S3 sink connector, with or without an extension", () => {
     const kafka = { topic: 'orders-br', partition: 3, offset: 1200 };
     expect(parseObjectName('orders-br-3-1200')).toEqual({ format: 'json', kafka });
     expect(parseObjectName('orders-br-3-00000000000000001200.gz')).toEqual({ format: 'json', kafka });

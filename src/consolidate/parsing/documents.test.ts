@@ -154,7 +154,7 @@ describe('documents of a file', () => {
   });
 });
 
-describe('properties', () => {
+describe('document splitting on random input', () => {
   it('accepts all output of JSON.stringify and nothing that JSON.parse rejects', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.nat(), fc.string({ maxLength: 2 }), (value, at, noise) => {
@@ -176,7 +176,7 @@ describe('properties', () => {
     );
   });
 
-  it('assigns every non-whitespace byte to exactly one piece', () => {
+  it('assigns every non-whitespace byte to exactly one document or invalid fragment', () => {
     const line = fc.constantFrom('{"a":1}', '{', '[1,2]', '"x"', '1 2', '{"a":1,"a":2}', '', ' ', '\u00e9');
     fc.assert(
       fc.property(fc.array(line), fc.constantFrom<DocumentFormat>('json', 'lines'), (lines, format) => {

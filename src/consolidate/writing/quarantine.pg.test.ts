@@ -28,7 +28,7 @@ const withDepth = (maxDepth: number) => ({
 });
 
 describe('quarantine', () => {
-  it('filters and shows quarantine entries, replays a corrected one, and restores it when the replay is rolled back', async () => {
+  it('filters and shows quarantine entries, replays a corrected entry, and quarantines it again when the replay is rolled back', async () => {
     await fixture.put('t+0+0000000007.json', '{"a":1}\n{"a":\n{"a":3}');
     await fixture.put('dup.json', '{"a":1,"a":2}');
     const first = await fixture.run();

@@ -31,8 +31,8 @@ const withdraw = async (subject: string, scope?: string): Promise<void> => {
   await withdrawRight(desk.parts, 'test', { clientId: '*', subject, right, reason: 'Desligada' });
 };
 
-describe('area and customer limits on tokens', () => {
-  it("denies an administrator of one area access to feedback and to other areas' data-access requests", async () => {
+describe('tokens limited to a bank department (area) or a customer', () => {
+  it("denies the administrator of one bank area access to /v1/feedback and to other areas' data-access requests", async () => {
     const [own, all] = [await token('a', 'admin', ['CRD02']), await token('b', 'admin', ['*'])];
     const until = new Date(Date.now() + 86_400_000).toISOString();
     const { body } = await desk.call<{ id: string }>('POST', '/v1/data-access', {
@@ -59,7 +59,7 @@ describe('area and customer limits on tokens', () => {
 });
 
 describe('withdrawing access', () => {
-  it('withdrawing a scope stops events on an open stream as soon as it blocks requests', async () => {
+  it('withdrawing a scope stops an already open event stream as soon as new requests are refused', async () => {
     const [as, other] = [
       await token('eva', 'orders:read', ['CRD01']),
       await token('f', 'orders:write', ['CRD01']),
@@ -132,7 +132,7 @@ describe('an auditor', () => {
     expect([await statusOf('/v1/orders', as), await statusOf('/v1/audit', clerk)]).toEqual([403, 403]);
   });
 
-  it('an auditor of one area is told that the audit list is partial', async () => {
+  it('an auditor limited to one bank area is told that the list of audit entries is partial', async () => {
     const as = await token('i', 'audit:read', ['CRD02']);
     expect((await desk.call('GET', '/v1/audit', { as })).body).toMatchObject({ partial: true, items: [] });
   });
@@ -146,7 +146,7 @@ describe('an auditor', () => {
   });
 });
 
-it('saves a document with the extension of its detected type', async () => {
+it("adds the extension of the detected file type to an uploaded document's name", async () => {
   const authorization = `Bearer ${await token('j', 'mandates:read mandates:write', ['CRD01'])}`;
   const path = `${desk.url}/v1/mandates/companies/${cnpj}/documents`;
   const uploaded = await fetch(`${path}?name=contrato.bat`, {

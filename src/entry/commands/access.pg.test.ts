@@ -74,7 +74,7 @@ describe('access withdraw for a person', () => {
   });
 });
 
-it("does not extend one role's write scope to another role's areas", async () => {
+it('does not let a person use the write scope of one role in the bank areas of another role', async () => {
   const answer = await desk.call('POST', '/v1/orders', { as: await person('ana'), body: orderOf('joint') });
   expect(answer.status).toBe(403);
 });
@@ -93,7 +93,7 @@ it.each([
       settlements: [{ kind: 'rule', party: 0, rule: 'r', outcome: 'applies' }],
     },
   ],
-])('rejects a service account as the second person at %s', async (path, body) => {
+])('rejects a service account at %s, where a second person must review or approve', async (path, body) => {
   const as = await issuer.token({
     aud: 'lastro',
     azp: 'motor',

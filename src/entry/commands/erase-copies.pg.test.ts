@@ -84,7 +84,7 @@ describe('lastro erase for orders in PostgreSQL', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('erases the messages of an order that retention has deleted, except under a legal hold', async () => {
+  it('erases the messages of an order already deleted at the end of its retention period, except under a legal hold', async () => {
     const cpf = cpfOfPerson('mother');
     const [own, other] = [await decidedOrder(cpf), await decidedOrder(cpfOfPerson('father'))];
     await desk.db.query('DELETE FROM envelopes WHERE envelope_id = ANY ($1)', [
@@ -122,7 +122,7 @@ describe('lastro erase for archived orders', () => {
     expect(exitCode).toBe(1);
   });
 
-  it("lists a mention that stays in somebody else's order, and exits with 1", async () => {
+  it("lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {
     const cpf = cpfOfPerson('wife');
     await archive(order('ord_numero', { avalista: { N: cpf } }));
     const { stdout, exitCode } = await erase(cpf);
@@ -130,7 +130,7 @@ describe('lastro erase for archived orders', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('exits with 0 if every mention was replaced', async () => {
+  it("exits with 0 if every mention of the person's CPF in other orders was replaced", async () => {
     const cpf = cpfOfPerson('stranger');
     await archive(order('ord_texto', { nota: { S: `ver CPF ${cpf}` } }));
     const { stdout, exitCode } = await erase(cpf);

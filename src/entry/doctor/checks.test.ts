@@ -131,7 +131,7 @@ it('passes an existing Kinesis stream and fails an unknown one', async () => {
   ]);
 });
 
-it('fails an issuer with a mismatched name, a missing preset or no mapped roles', async () => {
+it('fails the OIDC checks if the issuer reports another URL, its provider preset is missing, or no roles are mapped', async () => {
   expect(await identityChecks(parseConfig({}), `${issuer.url}/`).issuer()).toMatchObject({
     status: 'fail',
     found: expect.stringContaining('reports its issuer as'),

@@ -60,7 +60,7 @@ describe('personal data in signed PDFs', () => {
       retentionDays: 3_650,
     });
 
-  it('a signed PDF appears in the subject access report, and erasure lists it until its file is removed', async () => {
+  it('a signed PDF appears in the subject access report, and an erasure reports the PDF until its file is removed', async () => {
     const cpf = '77100333342';
     const { key, signed } = await orderSignedBy('Zeca Testemunha', cpf);
     const sha256 = hash('sha256', signed);
@@ -76,7 +76,7 @@ describe('personal data in signed PDFs', () => {
     expect([listed(await desk.erase(cpf)), await desk.placesWith(['Zeca'])]).toEqual([[], []]);
   });
 
-  it('erasure keeps a signed PDF if another area is under a legal hold, or if another order has the same file', async () => {
+  it('erasure keeps a signed PDF if another bank area is under a legal hold, or if another order has the same file', async () => {
     const cpf = '77100666660';
     const { signed } = await orderSignedBy('Hugo Testemunha', cpf);
     await desk.upload(
@@ -140,7 +140,7 @@ describe("personal data in a mandate's free text", () => {
     expect(text).toContain('a sócia de CPF ***.002.222-**');
   });
 
-  it("erasure keeps a person whom a mandate's current text names, and removes them from past versions once it no longer does", async () => {
+  it("erasure keeps a person named in a mandate's current text, and removes them from past versions once the current text omits them", async () => {
     const kept = { exitCode: 1, mandates: { kept: [{ record: company, ground: 'named_by_others' }] } };
     expect(await desk.erase(cpf, '--dry-run')).toMatchObject(kept);
     await apply('Eleição de RITA MARCADA', 'Administra a sócia.');
@@ -153,7 +153,7 @@ describe("personal data in a mandate's free text", () => {
   });
 });
 
-it("replaces an instrument's id that names the person, and lists it while another's entry cites it", async () => {
+it("erasure replaces a legal instrument's id that contains the person's name, but keeps and reports it while another person's entry cites it", async () => {
   const [cpf, company] = ['11144477735', '11222333000181'];
   const apply = (ata: string) =>
     desk.apply({

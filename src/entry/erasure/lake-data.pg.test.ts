@@ -29,7 +29,7 @@ afterAll(async () => {
   await desk.close();
 });
 
-it("erasure deletes a stream's events only if the declared field holds the CPF, and lists the other matches", async () => {
+it("erasure deletes a stream's events only if the field declared as personal holds the CPF, and reports matches in other fields", async () => {
   const cpf = '77100555590';
   const [own, others] = [
     `{"titular":{"cpf":"${cpf}"}}`,
@@ -57,7 +57,7 @@ describe('personal data in the lake', () => {
   const why = ({ remaining }: Leftovers) =>
     Object.fromEntries(remaining.map((each) => [each.place, each.why]));
 
-  it('erasure keeps and lists lake data that is only masked, undeclared, within retention, under a legal hold or pinned by a tag', async () => {
+  it('erasure keeps and reports lake data that is declared only as masked, not declared as personal, within retention, under a legal hold or pinned by a tag', async () => {
     const undeclared = await desk.loadCsv('outros.livre', `titular,n\n${cpf},1\n`, '--type', 'titular=long');
     expect(undeclared.notices).toContainEqual(expect.stringContaining('CPFs in titular are not declared'));
     expect((await desk.loadCsv('outros.mascara', `cpf,n\n${cpf},1\n`, '--personal', 'cpf')).notices).toEqual(
@@ -103,7 +103,7 @@ describe('personal data in the lake', () => {
     expect(await pipelines.rows('outros.contratos', 'fim::VARCHAR AS fim')).toEqual([{ fim: '2999-01-01' }]);
   });
 
-  it('personal lake columns appear in the record of processing', async () => {
+  it('lake columns with personal data appear in the LGPD record of processing activities', async () => {
     const record = await desk.run(access, 'access', 'record');
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');

@@ -248,7 +248,7 @@ describe('erasing a person whose data is in every subsystem', () => {
     expect((await desk.erase('93000344489')).desk.kept).toMatchObject([{ orderId: other.orderKey }]);
   });
 
-  it("an erased person's data remains only where the output says, and nowhere once those copies expire", async () => {
+  it("an erased person's data remains only in the locations that `lastro erase` reports, and nowhere once those copies expire", async () => {
     await desk.db.query(`UPDATE envelopes SET excluir_em = now() - interval '1 day'`);
     const untouched = (await loadTable(pipelines.lake, 'credito.clientes')).metadata.snapshots.at(
       -1,

@@ -52,7 +52,7 @@ export default definePipeline({
 const files: Files = { 'connections.yml': '{}', 'pipelines/fees.ts': pipeline, 'files/ação 1.pem': 'x' };
 
 describe('a mounted configuration folder', () => {
-  it('the configuration folder has a file name for every setting that takes a path', () => {
+  it('every setting that takes a path has a conventional file name in the configuration folder', () => {
     const notTheBanks = ['LASTRO_HOME', 'LASTRO_CONFIG', 'LASTRO_POSTGRES_BIN'];
     const takingPaths = Object.entries(settings).flatMap(([name, { about }]) =>
       /^(\w+ )?(file|folder|path)\b|as a (file )?path|or a folder/i.test(about) && !notTheBanks.includes(name)

@@ -130,7 +130,7 @@ describe('commands in an empty folder', () => {
     expect(rowCount).toBe(0);
   });
 
-  it('Lastro adds a .gitignore to a home folder that holds only keys, but not to a shared folder', async () => {
+  it("Lastro adds a .gitignore to a LASTRO_HOME that holds only keys, but not to one that also holds the user's files", async () => {
     const folder = await emptyFolder();
     execFileSync('git', ['init', '-q'], { cwd: folder });
     await runInFolder(folder, ['quorum', 'keys', 'list']);

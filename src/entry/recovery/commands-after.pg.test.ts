@@ -68,7 +68,7 @@ const checkSignatureOf = async (cpf: string) => {
 };
 const undetermined = { exitCode: 1, authority: 'undetermined', authorityReason: 'unconfirmed_mandate' };
 
-it("a signer's authority is undetermined if a restore lost the revocation of their instrument", async () => {
+it("a signer's authority is undetermined if a restore lost the revocation of the legal instrument that empowers them", async () => {
   const revoked = companyOf(helena, { revokedAt: '2020-01-01T00:00:00Z' });
   const warning = async () => (await site.attempt('mandates', 'show', cnpj)).stderr;
   await applyMandates(site, companyOf(helena));
@@ -84,7 +84,7 @@ it("a signer's authority is undetermined if a restore lost the revocation of the
   expect(await warning()).toBe('');
 });
 
-it('a person whose record a restore lost stays unconfirmed until it is entered again, even if no restored mandate names them', async () => {
+it('a person whose record was lost in a restore stays unconfirmed until the record is entered again, even if no restored mandate names them', async () => {
   await applyMandates(site, companyOf(helena));
   await lose(() => applyMandates(site, { ...companyOf(otavio), ...deathOf(otavio) }));
   await reconcile();
@@ -96,7 +96,7 @@ it('a person whose record a restore lost stays unconfirmed until it is entered a
   expect((await site.pool().query('SELECT FROM lost_subject_keys')).rowCount).toBe(0);
 });
 
-it('partner data is not used for a person whose record a restore lost, until it is re-entered or confirmed by CPF or hash', async () => {
+it('partner data is not used for a person whose record was lost in a restore, until the record is re-entered, or confirmed by CPF or its hash', async () => {
   await lose(() => applyMandates(site, deathOf(helena, otavio, rita)));
   await reconcile();
   const partner = { civilRecords: async () => ({ raw: '[]' }) } as unknown as Partners;
@@ -128,7 +128,7 @@ const givenChampions = async (...numbers: number[]): Promise<void> => {
 };
 const champion = async () => (await currentRoles(site.pool(), 'giro')).champion;
 
-it('after a restore, a rolled-back model neither scores nor becomes the target of a later rollback', async () => {
+it('after a database restore, a credit model that had been rolled back is neither used for scoring nor the target of a later rollback', async () => {
   await givenChampions(1, 2, 3);
   await lose(() => model('rollback').then(() => model('rollback')));
   const score = await site.attempt('model', 'score', 'giro', '--from', 'a.b', '--table', 'a.c');
@@ -139,14 +139,14 @@ it('after a restore, a rolled-back model neither scores nor becomes the target o
   expect(again.error).toContain('no previous champion');
 });
 
-it('reconciliation reapplies a rollback to a higher version number, but not a promotion of a lower one', async () => {
+it("reconciliation reapplies a credit model's rollback to a higher version number, but not the promotion of a lower version", async () => {
   await givenChampions(3, 2);
   await lose(() => model('rollback').then(() => promote(1)));
   await reconcile();
   expect(await champion()).toBe(3);
 });
 
-it("reconciliation does not apply a rolled-back version's cut-off to the champion", async () => {
+it('reconciliation does not apply the score cut-off of a rolled-back credit model to the model in production', async () => {
   await givenChampions(1);
   const cutOff = async () => (await loadWithCutOff(site.pool(), 'giro', 1)).approve.from;
   const before = await cutOff();

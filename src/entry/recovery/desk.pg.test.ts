@@ -161,7 +161,7 @@ describe('a process that starts on a restored database', () => {
     });
   });
 
-  it('gives no quorum to a company if a restore lost a change to its mandate or its director', async () => {
+  it("a company's orders stay undecided if a restore lost a change to its mandate or its director", async () => {
     for (const company of [aurora, other])
       expect(await area.order(company)).toMatchObject({ status: 'processing', signingState: null });
   });
@@ -171,7 +171,7 @@ describe('a process that starts on a restored database', () => {
     expect((await area.sign(keys.open, aurora)).body.signingState).toBe('awaiting_signatures');
   });
 
-  it('orders lost in a restore still count against a period limit', async () => {
+  it("orders lost in a restore still count against the signers' yearly amount limit", async () => {
     expect((await area.order(limited, 20_000)).verdict).toBe('no_quorum');
   });
 
@@ -184,7 +184,7 @@ describe('a process that starts on a restored database', () => {
     expect(String(startWithLeakedKey)).toMatch(/not starting.*PREVIOUS_PERSON_ID_KEYS/);
   });
 
-  it('a restore does not undo restrictions on table readers or the end of access to personal columns', async () => {
+  it('a restore does not undo restrictions on who may read a table, or bring back ended access to personal columns', async () => {
     const { metadata } = await site.withLake((lake) => loadTable(lake, 'dados.narrowed'));
     expect(metadata.properties['lastro.readers']).toBe('areas:JUR01');
     expect(metadata.properties['lastro.personal']).toContain('hidden');
@@ -200,7 +200,7 @@ describe('a process that starts on a restored database', () => {
     },
   );
 
-  it("a restore does not undo an approval's revocation, a model's rollback or a raised cut-off", async () => {
+  it("a restore does not undo the revocation of a saved review answer, a credit model's rollback or a raised score cut-off", async () => {
     const db = site.pool();
     expect((await db.query('SELECT FROM respostas_revisao WHERE revogada_em IS NULL')).rowCount).toBe(0);
     expect((await currentRoles(db, 'giro')).champion).toBe(1);
@@ -209,7 +209,7 @@ describe('a process that starts on a restored database', () => {
 });
 
 describe('the reconciliation', () => {
-  it('reconciliation lists the lost operations of each area, and omits records that are already confirmed', async () => {
+  it('reconciliation lists the lost operations of each bank area, and omits mandate records that an operator has already confirmed', async () => {
     await site.lastro('mandates', 'confirm', '900.000.303-25', '--reason', 'Entered by mistake');
     const { reconciliation } = await site.lastro<{ reconciliation: Reconciliation }>(
       ...['database', 'restored', '--reason', 'test'],
@@ -238,7 +238,7 @@ describe('the reconciliation', () => {
 });
 
 describe('operation after reconciliation', () => {
-  it("re-entering a lost change confirms the company and keeps the change's original time, but a different change does not confirm it", async () => {
+  it("re-entering a lost mandate change clears the company's unconfirmed status and keeps the change's original time, but a different change does not clear it", async () => {
     const unconfirmed = () => site.lastro<{ key: string; changedAt: string }[]>('mandates', 'unconfirmed');
     const [lost] = await unconfirmed();
     await applyMandates(site, mandatesOf({ suspended: true }));
@@ -259,7 +259,7 @@ describe('operation after reconciliation', () => {
     expect(await unconfirmed()).toHaveLength(1);
   });
 
-  it('an operator can release the limit reserved by a lost order, but not by an existing one', async () => {
+  it('an operator can release the amount that a lost order counts against a signing limit, but not that of an existing order', async () => {
     const release = (key: string) =>
       site.attempt('database', 'release-limits', key, '--reason', 'Not signed');
     expect((await release(keys.lostOpen)).exitCode).toBe(0);
@@ -286,7 +286,7 @@ describe('operation after reconciliation', () => {
     await expect.poll(waited).toBeLessThan(60);
   });
 
-  it("the journal contains no personal data, and only the order desk's segments expire", async () => {
+  it('the recovery journal contains no personal data, and only its segments with order desk entries expire', async () => {
     await stop();
     await site.withLake(async ({ store }) => {
       const journal = openJournal(parseConfig(site.env), site.pool(), store);

@@ -70,7 +70,7 @@ const openApi = () =>
   });
 
 describe('restore to before an archive run', () => {
-  it('detects the stale database, deletes nothing, and recovers the archived orders and their receipts', async () => {
+  it('detects the stale database, deletes nothing, and recovers the archived orders and their signed archive receipts', async () => {
     await open();
     await archive({ a1: 'ana', a2: 'ana' });
     const restore = await snapshots.take();
@@ -121,7 +121,7 @@ describe('restore to before an archive run', () => {
     expect(await restored()).toMatchObject({ finished: true, archive: { batches: 0 } });
   });
 
-  it('undoes a batch that was committed and never signed, so that its orders are archived once', async () => {
+  it('undoes an archive batch that was committed but never signed, so that its orders are archived only once', async () => {
     await open();
     const restore = await snapshots.take();
     await archive({ a1: 'ana' });
@@ -139,7 +139,7 @@ describe('restore to before an archive run', () => {
     expect(await archivedIds()).toEqual(['a1', 'b1']);
   });
 
-  it('reports a lost data file, and does not fall back to a state from before it', async () => {
+  it('reports a lost data file of the archive, and does not fall back to a snapshot from before that file', async () => {
     await open();
     await archive({ a1: 'ana' });
     const before = await storedKeys(site);
@@ -152,7 +152,7 @@ describe('restore to before an archive run', () => {
     });
   });
 
-  it('recovers the batches of release 0.2.0, which left only their signed roots', async () => {
+  it('recovers the archive batches of release 0.2.0, which left signed Merkle roots but no journal entries or receipts', async () => {
     await open();
     await archive({ a1: 'ana' });
     const restore = await snapshots.take();
@@ -189,7 +189,7 @@ describe('restore to before an erasure', () => {
     expect(await objectsNaming(site, [maria])).toEqual([]);
   });
 
-  it('erases the person again, in every version and replica, and keeps the archive readable', async () => {
+  it('erases the person again, from every object version and replica, and keeps the archive readable', async () => {
     await open('s3');
     await archive({ a1: 'ana', m1: maria });
     const receipt = await receiptOf('a1');
@@ -238,7 +238,7 @@ describe('restore to before an erasure', () => {
 });
 
 describe('restore to before an access withdrawal and a legal hold', () => {
-  it('rejects the withdrawn client at once, raises an alert, and deletes no orders before the hold is reapplied', async () => {
+  it('immediately rejects a client whose access was withdrawn, raises an alert, and deletes no orders before the legal hold is reapplied', async () => {
     await open();
     let api = await openApi();
     const { orderKey } = await api.place(orderOf('alone'));
@@ -274,7 +274,7 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     expect(await expire()).toMatchObject({ orders: 1 });
   });
 
-  it('journals a withdrawal made with the wrong OBJECT_STORE once the right store is used', async () => {
+  it('journals an access withdrawal made with the wrong OBJECT_STORE as soon as a process uses the right store', async () => {
     await open();
     await site.lastro('archive', 'hold', 'CRD02', '--reason', 'starts the journal');
     const restore = await snapshots.take();
@@ -289,7 +289,7 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     expect(await restored()).toMatchObject({ withdrawals: 1 });
   });
 
-  it('does not finish with a damaged journal unless the loss is accepted', async () => {
+  it('reconciliation does not finish with a damaged journal unless --accept-loss is given', async () => {
     await open();
     const restore = await snapshots.take();
     await site.lastro('archive', 'hold', 'CRD01', '--reason', 'Processo 1');

@@ -141,7 +141,7 @@ it('adds the signing state column to a table from release 0.2, and keeps it up t
   expect(await state()).toEqual([{ state: 'retirada' }]);
 });
 
-it('forgets the requester of an order that was removed just before the table gained a column', async () => {
+it('removes from the lake the requester of an order that was deleted just before the table gained a column', async () => {
   const id = await place(noon(30));
   await run();
   await deps.pool.query('DELETE FROM envelopes WHERE envelope_id = $1', [id]);
@@ -158,7 +158,7 @@ it('counts each order once after its table was dropped', async () => {
   await expectSame();
 });
 
-it('exports the other orders when a decided order has no end in its timeline', async () => {
+it("still exports all orders when a decided order's timeline lacks its `decided` event", async () => {
   const [incomplete, complete] = [await place(noon(40), 'CRD09'), await place(noon(41))];
   await decide(incomplete, noon(42), true);
   await decide(complete, noon(43), true);
@@ -176,7 +176,7 @@ it('exports the other orders when a decided order has no end in its timeline', a
   expect(rows).toEqual([]);
 });
 
-it('leaves what arrives during an export for the next one, so steady traffic cannot keep it running', async () => {
+it('leaves changes that arrive during an export for the next export, so that steady traffic cannot keep one running', async () => {
   const { pool, lake, files } = deps;
   await run();
   await place(noon(50));

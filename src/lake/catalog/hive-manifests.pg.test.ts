@@ -153,7 +153,7 @@ const rowsShown = async (lake: Lake, key: string): Promise<unknown> => {
   return text === '' ? 0 : countOf(text.split('\n'));
 };
 
-it("refreshes Hive manifests in the worker's minute job, including commits of killed processes", async () => {
+it("the worker's once-a-minute job refreshes Hive manifests, including after commits by killed processes", async () => {
   const env = { LASTRO_HOME: join(test.folder, 'minutes') };
   const open = () => openConfiguredLake({ config: parseConfig(env), pool: database.pool });
   const queues = lakeQueues.map((queue) => ({ ...queue }));

@@ -106,7 +106,7 @@ describe('the Glue catalog mirror', () => {
     await to.swap(name, { from: await to.load(name), to: null });
   });
 
-  it('never publishes an older pointer when publishers run concurrently', async () => {
+  it("never replaces a table's metadata location in Glue with an older one when publishers run concurrently", async () => {
     const { lake, to } = open();
     await createTable(lake, 'm.busy', { columns });
     const publishers = Array.from({ length: 4 }, open);

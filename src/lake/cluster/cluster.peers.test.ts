@@ -97,7 +97,7 @@ describe.skipIf(!hasSeaweed()).each([
 
   if (isAthena) athenaSuite(() => ({ fixture, statements, home, env: cluster.env }));
 
-  it('builds silver equal to the source for any page size, cap, order, gap and repetition', async () => {
+  it("builds a silver table equal to the source API's data for any page size, result cap and order, with skipped or repeated days", async () => {
     const before = statements.length;
     await silverEqualsTruth(fixture, 3, 49);
     expect(statements.length).toBeGreaterThan(before);
@@ -203,7 +203,7 @@ describe.skipIf(!hasSeaweed()).each([
     },
   );
 
-  it('runs a model on Trino only if it means the same there, and the plan shows what would differ', async () => {
+  it("runs a SQL model on Trino only if it gives the same results as on DuckDB, and the pipeline's plan shows what would differ", async () => {
     const share =
       'SELECT 1 AS k, CAST(100 * count(CASE WHEN id < 2 THEN 1 END) / count(*) AS DECIMAL(9, 2)) AS pct FROM silver.motores WHERE id < 3';
     const gold: Gold[] = [

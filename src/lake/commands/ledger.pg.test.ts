@@ -22,7 +22,7 @@ afterAll(() => database.drop());
 const lastro = async (...args: string[]): Promise<string> =>
   (await runCommand(register, ['ledger', ...args], { pool: database.pool })).stdout;
 
-it('shows intervals and holes, as a table and as JSON', async () => {
+it("shows the ledger's planned and missing intervals, as a table and as JSON", async () => {
   const rows = JSON.parse(await lastro('--json')) as Record<string, unknown>[];
   expect(rows.map(({ state, from, error }) => [state, from, error])).toEqual([
     ['planned', '2026-01-01T00:00:00.000Z', null],
@@ -49,7 +49,7 @@ it('exits with 1 from --check if windows are missing, and with 2 on invalid argu
   await expect(lastro('refill', 'x')).rejects.toMatchObject({ exitCode: 2 });
 });
 
-it('refills and skips an interval, and shows its history', async () => {
+it('plans a missing interval again with `refill`, skips it with `skip`, and shows its history', async () => {
   const holes = JSON.parse(await lastro('--state', 'hole', '--json')) as { id: string }[];
   const id = holes[0]?.id ?? '';
   expect(JSON.parse(await lastro('refill', id, '--json'))).toMatchObject({

@@ -83,7 +83,7 @@ describe('table output', () => {
     expect(text).toContain('a\\u001b]0;owned\\u0007\\u009b2J\\r\\nb\\u202ec');
   });
 
-  it('streams the rows beyond those used to measure column widths', async () => {
+  it('prints all rows, including those after the first rows that set the column widths', async () => {
     const page = Array.from({ length: 700 }, (_, n): SqlValue[] => [n, 'x']);
     expect((await written(writeTable, page, page, page)).split('\n')).toHaveLength(2_103);
   });

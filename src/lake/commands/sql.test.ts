@@ -30,7 +30,7 @@ describe('lastro sql --output', () => {
     expect((await readdir(folder)).filter((name) => name !== 'home')).toEqual(['x.csv']);
   });
 
-  it("can replace the query's own input", async () => {
+  it('can overwrite the file that the query reads', async () => {
     const file = join(folder, 'x.csv');
     await writeFile(file, 'n\n1\n2\n');
     await sql('--output', file, `SELECT n * 10 AS n FROM '${file}'`);
@@ -135,7 +135,7 @@ describe('lastro sql over files', () => {
     ).toEqual([['São Paulo']]);
   });
 
-  it('names the option that resolves an ambiguous column', async () => {
+  it('suggests --date-order or --decimal for a column whose dates or numbers are ambiguous', async () => {
     const file = join(folder, 'x.tsv');
     await writeFile(file, 'dia\tvalor\n01/02/2026\t25.000\n');
     await expect(sql(`FROM '${file}'`)).rejects.toThrow(

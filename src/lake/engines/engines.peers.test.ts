@@ -30,7 +30,7 @@ engineSuite(
   'SELECT count(*) AS n FROM UNNEST(sequence(1, 10000)) a (x), UNNEST(sequence(1, 10000)) b (y), UNNEST(sequence(1, 10000)) c (z) WHERE x * y * z % 7 = 3',
 );
 
-it('Trino sends every kind of value as the client expects', async () => {
+it("the client converts Trino's special floats, times, binary, nested and high-precision values correctly", async () => {
   const engine = await open();
   const sql =
     "SELECT nan() x, -infinity() i, TIMESTAMP '2026-01-31 10:00:00.5 America/Sao_Paulo' tz, TIME '10:00:00.5' tm, X'6869' bin, ARRAY[1, NULL] a, MAP(ARRAY['k'], ARRAY[9007199254740993]) m, CAST(ROW(1, 'x') AS ROW(a bigint, b varchar)) r, JSON '{\"a\":1}' j, NULL nu, DECIMAL '123456789012345678901234567890.12' d, MAP(ARRAY[1], ARRAY['v']) mi";
@@ -54,7 +54,7 @@ it('Trino sends every kind of value as the client expects', async () => {
   await engine.close();
 });
 
-it('Trino reads what this lake evolved: renamed, widened and added columns', async () => {
+it('Trino reads a lake table correctly after its columns are renamed, widened and added', async () => {
   await lake.create('desk.evolved', {
     columns: [
       { name: 'a', type: 'int' },

@@ -68,7 +68,7 @@ const ask = async (sql: string) => {
   return { rows: batches.flatMap(({ rows }) => rows), audited: reads.flatMap(({ columns }) => columns) };
 };
 
-describe('the copies of a masked table', () => {
+describe('tables derived from a table with masked columns', () => {
   const cpf = '52998224725';
   beforeAll(() =>
     pipelines.run(
@@ -91,7 +91,7 @@ describe('the copies of a masked table', () => {
     expect((await ask('SELECT cpf.trim() FROM silver.a')).audited).toEqual(['cpf']);
   });
 
-  it("reading a model's copy of an unmasked personal column is audited", async () => {
+  it('reading an unmasked personal column through a SQL model that copies it is audited', async () => {
     expect(await ask('SELECT avalista FROM gold.chained')).toEqual({
       rows: [[other]],
       audited: ['avalista'],
@@ -115,7 +115,7 @@ describe('the copies of a masked table', () => {
     expect(record).not.toHaveProperty('avalista');
   });
 
-  it('an erasure lists a model that has only a hash of the CPF for rebuilding, even when repeated', async () => {
+  it('every erasure, even a repeated one, reports that a SQL model with only a hash of the CPF needs a rebuild', async () => {
     for (const _ of [1, 2]) {
       const stale = (await erase(cpf)).remaining.flatMap(({ table, ground }) =>
         ground === 'rebuild' ? [table] : [],
@@ -138,7 +138,7 @@ describe('erasing from a pipeline', () => {
     expect(await pipelines.rows('silver.b', 'DISTINCT cpf')).toEqual([{ cpf: other }]);
   });
 
-  it("an erasure removes row versions that predate a contract's end once the retention period is over", async () => {
+  it("an erasure removes row versions from before a contract ended, once the contract's retention period is over", async () => {
     const cpf = '39053344705';
     let fim: string | null = null;
     const pipeline = pipelineOf('c', () => [{ id: 1, cpf, fim }, ...others], {
@@ -178,7 +178,7 @@ describe('erasing from a loaded table', () => {
     expect(grounds.sort()).toEqual(['retention', 'undeclared']);
   });
 
-  it('an erasure lists an undeclared table that contains the person only in an earlier snapshot', async () => {
+  it("an erasure reports a table without erasure settings that has the person's data only in an earlier snapshot", async () => {
     const cpf = '39053345000';
     await loadLines(['id,cpf', `1,${cpf}`], { table: 't.b' });
     await loadLines(['id,cpf', `2,${other}`], { table: 't.b', replace: true });

@@ -126,7 +126,7 @@ it('an erasure removes row versions without a CPF, and keeps those of other peop
   expect(await fixture.rows('silver.contas', 'nome')).toEqual([{ nome: 'Bento' }, { nome: 'Caio' }]);
 });
 
-it("an erasure removes a person's child requests and their record in the parent response", async () => {
+it('an erasure removes a person from a parent API response and from the per-person requests made from it', async () => {
   const cpf = '11144477735';
   responses.set('/pessoas', { itens: [{ doc: cpf, nome: 'Bia' }, { doc: other }] });
   responses
@@ -148,7 +148,7 @@ it("an erasure removes a person's child requests and their record in the parent 
   expect(await fixture.rows('silver.cartoes', 'nome')).toEqual([{ nome: 'Davi' }]);
 });
 
-it('a response whose envelope contains the CPF is still readable after an erasure', async () => {
+it('an API response with the CPF outside its record list is still readable after an erasure', async () => {
   const cpf = '16899535009';
   responses.set('/extrato', {
     cpf,
@@ -164,7 +164,7 @@ it('a response whose envelope contains the CPF is still readable after an erasur
   expect(await fixture.rows('silver.extrato', 'cpf')).toEqual([{ cpf: other }]);
 });
 
-it('an erasure reports bronze and silver if the CPF is in an ignored field, and reports a dropped table during its recovery window', async () => {
+it('an erasure reports the bronze and silver tables if the pipeline ignores the CPF field, and reports a dropped table while its files are kept', async () => {
   const cpf = '39053344705';
   responses.set('/visitas', [{ id: 1, cpf, nome: 'Eva' }]);
   const silver = { columns: { id: columns.id, nome: columns.nome }, ignore: ['cpf'], key: ['id'] };

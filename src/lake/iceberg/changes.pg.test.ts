@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('table changes', () => {
-  it('replaces small files with one, and rejects a replacement of removed files or with another row count', async () => {
+  it('replaces small files with one, and rejects a replacement if the files are already removed or the row count differs', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     for (let at = 0; at < 4; at++) await desk.write(name, `(SELECT ${at}::BIGINT AS id)`);
     const basis = await loadTable(desk.lake, name);
@@ -71,7 +71,7 @@ describe('table changes', () => {
     expect(await count(desk, name)).toEqual({ n: 1, sum: 100 });
   });
 
-  it('reads earlier snapshots, rolls back, and reverts a commit in the middle', async () => {
+  it('reads earlier snapshots, rolls back, and reverts one commit while keeping later ones', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const first = await desk.write(name, '(SELECT 1::BIGINT AS id)', { commitId: 'one' });
     await desk.write(name, '(SELECT 2::BIGINT AS id)', { commitId: 'two' });

@@ -140,7 +140,7 @@ describe('PyIceberg on the same catalog', () => {
     expect(((await py('history', name)) as string[]).length).toBe(1);
   });
 
-  it('lets PyIceberg read a branch with its own columns, and commit without losing it', async () => {
+  it('lets PyIceberg read a branch that has its own columns, and keeps the branch when PyIceberg commits to main', async () => {
     const name = 'peers.branched';
     await createTable(desk.lake, name, { columns: [...definition.columns] });
     await desk.write(name, relation(0, 5));

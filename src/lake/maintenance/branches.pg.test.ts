@@ -150,7 +150,7 @@ describe('branches', () => {
     ]);
   });
 
-  it('rolls a new branch back with its transaction', async () => {
+  it('discards a new branch if the transaction that created it rolls back', async () => {
     const name = await newTable();
     const made = transaction(desk.database.pool, async (tx) => {
       await createBranch(desk.lake, name, 'ensaio', { tx });

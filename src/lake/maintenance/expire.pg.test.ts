@@ -43,7 +43,7 @@ const deps = async () => ({
 const later = (hours: number) => ({ ...desk.lake, clock: () => new Date(Date.now() + hours * 3_600_000) });
 
 describe('expiring snapshots', () => {
-  it("removes another engine's statistics of an expired snapshot, and their file", async () => {
+  it('removes the statistics entry and file that another engine wrote for an expired snapshot', async () => {
     const name = await newTable();
     const analyse = async (): Promise<string> => {
       const { snapshotId, table } = await desk.write(name, "(SELECT 1::BIGINT AS id, 'A' AS area)");
@@ -149,7 +149,7 @@ describe('removing orphans', () => {
     expect(await ids(name, first)).toEqual([0, 1, 2, 3]);
   });
 
-  it('keeps the files of a commit that happens during the listing', async () => {
+  it("keeps the files of a commit that happens while the table's folder is being listed", async () => {
     const name = await newTable();
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, "(SELECT 1::BIGINT AS id, 'A' AS area)");

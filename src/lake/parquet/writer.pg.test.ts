@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => fixture.close());
 
-it('sorts and partitions wide rows that are larger than its memory', async () => {
+it("sorts and partitions wide rows whose total size exceeds DuckDB's memory limit", async () => {
   const table = await createTable(fixture.lake, 'wide.rows', {
     columns: [
       { name: 'id', type: 'long' },
@@ -44,7 +44,7 @@ it('sorts and partitions wide rows that are larger than its memory', async () =>
   }
 });
 
-it("derives a job's limits from the machine, unless they are set", () => {
+it("derives a job's resource limits from the machine, unless they are configured", () => {
   const unset = { LAKE_MEMORY: undefined, LAKE_THREADS: undefined, LAKE_SPILL: undefined };
   const [small, large] = [
     { memoryBytes: 1e9, cores: 8, freeDiskBytes: 2e10 },

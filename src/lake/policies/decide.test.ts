@@ -44,25 +44,31 @@ describe('the readers of a table', () => {
     ['silver.*', 'lake', 'undeclared', 'lake'],
     ['silver.*', 'lake', 'admin', 'admin'],
     ['silver.*', 'lake', 'areas:CRD01', crd01],
-  ] as const)('an entry %s for %s over the declaration %s gives %j', (entry, readers, declared, expected) => {
-    const policy = policyOf('silver.a', { [entry]: { readers } }, { 'silver.a': table(declared) });
-    expect(policy.readers).toEqual(expected);
-  });
+  ] as const)(
+    'a policy entry %s with readers %s, for a table that declares the readers %s, gives %j',
+    (entry, readers, declared, expected) => {
+      const policy = policyOf('silver.a', { [entry]: { readers } }, { 'silver.a': table(declared) });
+      expect(policy.readers).toEqual(expected);
+    },
+  );
 });
 
 it.each([
   ['hidden', 'masked', 'hidden'],
   ['masked', 'clear', 'masked'],
   ['masked', 'hidden', 'hidden'],
-] as const)('a column that is declared %s and listed as %s is %s', (declared, shown, expected) => {
-  const facts = table('lake', { [personalProperty]: JSON.stringify({ CPF: declared }) });
-  const policy = policyOf(
-    'silver.a',
-    { 'silver.a': { personal: { cpf: { shown } } } },
-    { 'silver.a': facts },
-  );
-  expect(protectionOf(policy, 'cpf')).toBe(expected);
-});
+] as const)(
+  "a column that is %s in the table's definition and %s in the policy file is %s",
+  (declared, shown, expected) => {
+    const facts = table('lake', { [personalProperty]: JSON.stringify({ CPF: declared }) });
+    const policy = policyOf(
+      'silver.a',
+      { 'silver.a': { personal: { cpf: { shown } } } },
+      { 'silver.a': facts },
+    );
+    expect(protectionOf(policy, 'cpf')).toBe(expected);
+  },
+);
 
 describe('a history, quarantine or bronze table', () => {
   const history = (entries: Entries, properties = {}) =>
@@ -71,23 +77,23 @@ describe('a history, quarantine or bronze table', () => {
       'silver.a_historico': table('lake', properties),
     });
 
-  it('is restricted with its table, unless its own entry opens it', () => {
+  it('is admin-only if its silver table is, unless its own policy entry allows more readers', () => {
     const closed = { 'silver.a': { readers: 'admin' } } as const;
     expect(history(closed).readers).toBe('admin');
     expect(history({ ...closed, 'silver.a_historico': { readers: 'lake' } }).readers).toBe('lake');
   });
 
-  it('is closed with its table even if it declares areas', () => {
+  it('is admin-only if its silver table is, even if it declares areas as its readers', () => {
     const tables = { 'silver.a': table('admin'), 'silver.a_historico': table('areas:CRD01') };
     expect(policyOf('silver.a_historico', {}, tables).readers).toBe('admin');
   });
 
-  it('is not opened by a namespace entry to areas that cannot read its table', () => {
+  it('is not made readable by a namespace-wide policy entry to areas that cannot read its silver table', () => {
     const tables = { 'silver.a': table('areas:CRD01'), 'bronze.a': table('undeclared') };
     expect(policyOf('bronze.a', { 'bronze.*': { readers: 'lake' } }, tables).readers).toEqual(crd01);
   });
 
-  it("is closed if its entry filters rows by another column than its table's", () => {
+  it('is admin-only if its policy entry filters rows by a different column than its silver table does', () => {
     const filtered = { 'silver.a': { area: 'area', ...masksCpf } };
     const policy = history({ ...filtered, 'silver.a_historico': { area: 'filial' } });
     expect([policy.readers, protectionOf(policy, 'cpf')]).toEqual(['admin', 'masked']);
@@ -97,7 +103,7 @@ describe('a history, quarantine or bronze table', () => {
     });
   });
 
-  it("allows its table's purposes, unless its own entry lists some", () => {
+  it('allows the same access purposes as its silver table, unless its own policy entry lists some', () => {
     const source = { 'silver.a': { ...masksCpf, purposes: ['fraude', 'auditoria'] } };
     expect(history(source).purposes).toEqual(['fraude', 'auditoria']);
     expect(history({ ...source, 'silver.a_historico': { purposes: ['fraude'] } }).purposes).toEqual([
@@ -105,12 +111,12 @@ describe('a history, quarantine or bronze table', () => {
     ]);
   });
 
-  it('inherits nothing if another writer merely gave its table such a name', () => {
+  it('inherits no restrictions if it belongs to an unrelated writer and only its name matches', () => {
     expect(history({ 'silver.a': { readers: 'admin' } }, { [ownerProperty]: 'load' }).readers).toBe('lake');
   });
 });
 
-describe('a model whose source has changed since it was built', () => {
+describe('a SQL model whose source table has changed since the model was built', () => {
   /**
    * Returns the readers of a SQL model, and the protection of its column `x`, which copies the source column
    * `origin`.
@@ -135,7 +141,7 @@ describe('a model whose source has changed since it was built', () => {
     expect(copyOf('silver.a:filial', masked, tables)).toEqual(['lake', undefined]);
   });
 
-  it('is closed if a source that declared personal columns is dropped, and stays open otherwise', () => {
+  it('becomes admin-only if a dropped source table declared personal columns, and stays readable otherwise', () => {
     expect(copyOf('silver.a:cpf', {}, {}, ['silver.a'])).toEqual(['admin', 'hidden']);
     expect(copyOf('silver.a:cpf', {}, {})).toEqual(['lake', undefined]);
   });

@@ -60,7 +60,7 @@ it('masks the former name of a personal column, and hides a dropped column', asy
   });
 });
 
-it('hides a name that was a masked column in one snapshot and a dropped column in another', async () => {
+it('hides a column name that refers to a masked column in one snapshot and to a since-dropped column in another', async () => {
   const envelopes = {
     name: { namespace: 'gold', name: 'envelopes' },
     schema: schema('area_id', 'requisitante_id'),

@@ -134,7 +134,7 @@ describe('a model over a masked and filtered table', () => {
     expect((await reviewPolicies(fixture.lake, builtIn)).closed.includes(table)).toBe(rows === 'refused');
   });
 
-  it('a declassified model is readable, and the declassification is audited once', async () => {
+  it("a model declared exempt from its sources' protection (declassified) is readable, and the exemption is audited once", async () => {
     const declassify = 'Só o total';
     for (const _ of [1, 2]) await build('gold.total', `SELECT count(*) AS id ${from}`, { declassify });
     expect(await ask('FROM gold.total')).toEqual([[2]]);
@@ -152,7 +152,7 @@ describe('a model over a masked and filtered table', () => {
     expect(await ask(`SELECT x FROM gold.mudou AT (VERSION => ${first})`)).toEqual([[masked]]);
   });
 
-  it('a model built by an earlier release is restricted', async () => {
+  it('a model that an earlier release built without recording its lineage is restricted', async () => {
     await create('gold.antigo', ['id', 'area_id', 'cpf'], people, { owner: 'pipelines', readers: 'lake' });
     const modelSources = new Map([['gold.antigo', ['gold.envelopes']]]);
     expect(await ask('FROM gold.antigo', { ...builtIn, modelSources })).toBe('refused');
@@ -176,7 +176,7 @@ describe('a policy file', () => {
     }
   });
 
-  it('an administrator can read and list tables only within their own areas', async () => {
+  it('an administrator of one area can neither read nor list admin-only tables or those of other areas', async () => {
     const admin = token('CRD02', 'admin');
     expect(await ask('FROM silver.soarea', builtIn, admin)).toBe('refused');
     expect(await ask('FROM silver.fechada', builtIn, admin)).toBe('refused');
@@ -227,13 +227,13 @@ describe('a policy file', () => {
     expect(await ask('FROM silver.listas', policies)).toEqual([[['***.982.247-**', null], null, null]]);
   });
 
-  it('a table that lacks the column of its row filter is refused to a token of one area', async () => {
+  it('a token limited to one area cannot query a table that lacks the column that its row filter names', async () => {
     const policies = await policiesOf({ 'silver.metas': { about: '', area: 'area' } });
     await expect(ask('FROM silver.metas', policies)).rejects.toThrow('to have the column area');
     expect(await ask('FROM silver.metas', policies, token('*'))).toHaveLength(1);
   });
 
-  it('a file with a misspelt member is refused', async () => {
+  it('a policy file with a misspelt key is rejected', async () => {
     const misspelt = policiesOf({ 'silver.metas': { about: '', personel: { meta: 'hidden' } } });
     await expect(misspelt).rejects.toThrow('personel');
   });

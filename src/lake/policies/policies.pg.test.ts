@@ -183,7 +183,7 @@ describe('access to personal columns', () => {
   const wanted = { table: 'gold.envelopes', purpose: 'fraude', reason: 'Caso 4711' };
   const deps = () => ({ db: database.pool, clock: () => now, policies, lake: async () => test.lake });
 
-  it('limits granted access to its holder, until it expires', async () => {
+  it('unmasks personal columns only for the user who was granted access, and only until the grant expires', async () => {
     const until = '2026-12-20T00:00:00.000Z';
     const { id } = await requestAccess(deps(), reader(), { ...wanted, until });
     const see = async () => (await ask('SELECT requisitante_id FROM gold.envelopes')).rows;
@@ -199,7 +199,7 @@ describe('access to personal columns', () => {
     expect(await listAccess(deps(), reader({ subject: 'jose' }).principal)).toEqual([]);
   });
 
-  it('rejects other purposes, excessive durations and a second decision', async () => {
+  it('rejects a purpose that the table does not allow, an excessive duration, and a second decision on a request', async () => {
     const request = (change: object) =>
       requestAccess(deps(), reader(), { ...wanted, until: '2026-12-30T00:00:00.000Z', ...change });
     await expect(request({ purpose: 'marketing' })).rejects.toThrow('See violations');

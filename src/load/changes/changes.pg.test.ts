@@ -41,7 +41,7 @@ describe('column type widening', () => {
     ]);
   });
 
-  it('a later load types an empty column, widens integers to decimals and widens dates to timestamps', async () => {
+  it('a later load sets the type of an empty column, widens integers to decimals and widens dates to timestamps', async () => {
     const first = await put('w.grown', 'id;juros;quando;pago;em\n1;0;15/03/2026;;NULL\n');
     const second = await put(
       'w.grown',

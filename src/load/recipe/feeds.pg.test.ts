@@ -68,7 +68,7 @@ describe('totals at the end of a file', () => {
     },
   );
 
-  it('a load stops at an unlabelled total that disagrees, but accepts a small row without a key', async () => {
+  it('a load stops at an unlabelled total that disagrees with the rows, but loads an unlabelled row with a small amount as data', async () => {
     const text = `${rows};35,00\n`;
     await expect(rowsOf(text)).rejects.toThrow(/states 35.00.*add up to 30.00/);
     await expect(rowsOf(text, '--skip-totals')).rejects.toThrow('DISAGREES');
@@ -120,7 +120,7 @@ describe('later loads into an existing table', () => {
     expect([rows, addedColumns]).toEqual([0, []]);
   });
 
-  it('the recipe forgets a convention once the loads that used it are rolled back, oldest first', async () => {
+  it('the recipe drops a date order after the loads that used it are rolled back, oldest first', async () => {
     await put('f.order', 'id,d\n1,2026-01-01\n');
     const wrong = [
       await put('f.order', 'id,d\n2,03/04/2026\n', '--date-order', 'mdy'),
@@ -155,7 +155,7 @@ describe('later loads into an existing table', () => {
 describe('a mean without a total', () => {
   const rows = 'nome;valor\nA;10,00\nB;20,00\n';
 
-  it('is a question if it is that of the rows above, and takes either answer', async () => {
+  it('a load stops at a row that equals the mean of the rows above, until --skip-totals or --keep-totals is given', async () => {
     const text = `${rows}Média;15,00\nMáximo;20,00\n`;
     await expect(rowsOf(text)).rejects.toThrow(/line 4 .* the mean .*--skip-totals.*--keep-totals/);
     expect(await rowsOf(text, '--skip-totals')).toBe(2);
@@ -165,7 +165,7 @@ describe('a mean without a total', () => {
 });
 
 describe('a column of percentages', () => {
-  it('asks about a file without the sign', async () => {
+  it('a load stops at a file without % signs if earlier files had them', async () => {
     await put('f.rates', 'id;taxa\n1;12,5%\n');
     await put('f.rates', 'id;taxa\n2;0\n');
     const text = 'id;taxa\n3;0,135\n';
@@ -174,7 +174,7 @@ describe('a column of percentages', () => {
     expect(await t.rows('SELECT sum(taxa) FROM f.rates')).toEqual([['0.260']]);
   });
 
-  it('asks about a file with the sign after files without it, and the advised option loads it', async () => {
+  it('a load stops at a file with % signs if earlier files had none, and the suggested --type loads it', async () => {
     await put('f.shares', 'id;taxa\n1;0,12\n');
     const text = 'id;taxa\n2;12,5%\n';
     await expect(put('f.shares', text)).rejects.toThrow(/has a % sign.*--type 'taxa=decimal\(38,3\)'/);
@@ -184,12 +184,12 @@ describe('a column of percentages', () => {
     await expect(put('f.shares', 'id;taxa\n4;12,5\n')).rejects.toThrow('has no % sign');
   });
 
-  it('accepts the sign after a file of zeros, which fit both scales', async () => {
+  it('a load accepts % signs after a file of zeros, since zero is the same as a fraction and as a percentage', async () => {
     await put('f.zeros', 'id;taxa\n1;0\n');
     expect((await put('f.zeros', 'id;taxa\n2;12,5%\n')).rows).toBe(1);
   });
 
-  it('checks a column whose type an earlier load stated', async () => {
+  it("a load stops at new % signs even if an earlier load set the column's type with --type", async () => {
     const type = ['--type', 'taxa=decimal(9,4)'];
     await put('f.typed', 'id;taxa\n1;12,5\n', ...type);
     const text = 'id;taxa\n2;12,5%\n';
@@ -200,7 +200,7 @@ describe('a column of percentages', () => {
   it.each([
     ['12,5', '12,5%'],
     ['12,5%', '12,5'],
-  ])('asks about %s and %s in two files of the first load', async (...values) => {
+  ])("a table's first load stops if one file has %s and another has %s", async (...values) => {
     const files = await Promise.all(values.map((value) => t.file(`${count++}.txt`, `id;taxa\n1;${value}\n`)));
     await expect(t.lastro(['load', ...files, '--table', 'f.both'])).rejects.toThrow(/% sign.*'taxa=double'/);
   });
@@ -222,7 +222,7 @@ describe('lastro table rollback', () => {
     ]);
   });
 
-  it('forgets what a later load taught the recipe', async () => {
+  it('removes the conventions that a later load added to the recipe', async () => {
     const first = await put('f.taught', 'id,dia\n1,2026-03-01\n');
     await put('f.taught', 'id,dia\n2,03/04/2026\n', '--date-order', 'mdy');
     await back('f.taught', first);

@@ -152,7 +152,7 @@ describe('file formats and locations', () => {
 });
 
 describe('PostgreSQL sources', () => {
-  it('loads a table with its types, and a query by key', async () => {
+  it("loads a table with its column types, and upserts a query's result by key", async () => {
     const { pool, url } = t.database;
     await pool.query(`CREATE TABLE "Contratos" (id int, "Razão" text, valor numeric(12,2), taxa numeric, dia date, em timestamptz, ok bool, doc jsonb, bin bytea);
       INSERT INTO "Contratos" VALUES (1, E'a,"b"\\n', 10.5, 0.123456789012, '2026-03-05', '2026-03-05 10:00-03', true, '{"a":1}', '\\x00ff'),

@@ -21,7 +21,7 @@ const parquet = async (table: string, query: string, ...args: string[]) => {
 const texts = (table: string) => t.rows(`SELECT COLUMNS(*)::VARCHAR FROM ${table} ORDER BY ALL`);
 
 describe('Parquet in a daily feed', () => {
-  it('reads text by the recipe, asks if it is ambiguous, and quarantines what does not fit', async () => {
+  it('parses text columns with the recipe, stops at an ambiguous value, and quarantines values that do not fit', async () => {
     await csv('p.text', 'id;valor;venc\n1;1.250,50;25/03/2026\n');
     const ambiguous = `SELECT 2 AS id, '1.260' AS valor, 20260403 AS venc`;
     await expect(parquet('p.text', ambiguous)).rejects.toThrow(/parquet: "1.260".*--decimal comma/);
@@ -36,14 +36,14 @@ describe('Parquet in a daily feed', () => {
     ]);
   });
 
-  it('does not drop the offset of a time', async () => {
+  it('requires --time-zone to load a time with a UTC offset into a column of local times', async () => {
     await csv('p.times', 'id;hora\n1;25/03/2026 10:00\n');
     await expect(parquet('p.times', `SELECT 2 AS id, '2026-03-01T10:00:00-03:00' AS hora`)).rejects.toThrow(
       '--time-zone',
     );
   });
 
-  it('lets a column of nulls take its first real type', async () => {
+  it('an all-null column takes its type from the first file that has values for it', async () => {
     await parquet('p.nulls', 'SELECT 1 AS id, NULL AS obs, NULL::DOUBLE AS dia');
     await csv('p.nulls', 'id;obs;dia\n2;pago;25/03/2026\n');
     expect(await texts('p.nulls')).toEqual([
@@ -52,7 +52,7 @@ describe('Parquet in a daily feed', () => {
     ]);
   });
 
-  it('matches text keys that it has as numbers', async () => {
+  it("numeric keys in a Parquet file match the table's text keys", async () => {
     await csv('p.keys', 'contrato;cpf;n\nA1;012.345.678-90;1\n123;012.345.678-90;1\n');
     const row = 'SELECT 123::DOUBLE AS contrato, 1234567890 AS cpf, 2 AS n';
     expect((await parquet('p.keys', row, '--key', 'contrato,cpf')).updated).toBe(1);
@@ -64,7 +64,7 @@ describe('Parquet in a daily feed', () => {
     expect(await texts('p.people')).toEqual([['01234567890', '2']]);
   });
 
-  it('widens a decimal for a double, and a float for an amount', async () => {
+  it('widens a decimal column to fit a double, and a float column to fit a large amount', async () => {
     await parquet('p.wider', 'SELECT 1.50::DECIMAL(9, 2) AS a, 1.5::FLOAT AS b');
     await parquet('p.wider', 'SELECT 10.125::DOUBLE AS a, 2.5::FLOAT AS b');
     await csv('p.wider', 'a;b\n3;1234567,89\n');

@@ -55,7 +55,7 @@ it('sets the readers when every file is already loaded, except in a dry run', as
 it.each([
   ['admin', 'lake'],
   ['lake', 'admin'],
-])('keeps the readers %s when a load for %s is rejected', async (before, requested) => {
+])('a table keeps its readers (%s) if a load with --readers %s is rejected', async (before, requested) => {
   const table = `r.rejected_${before}`;
   await t.load(first, table, '--readers', before);
   const bad = await t.file('bad.csv', 'id,n\n2,x\n');
@@ -71,14 +71,17 @@ it.each([
   ['overlapping', 'areas:A,B', 'areas:B,C', 'areas:B'],
   ['disjoint', 'areas:A', 'areas:B', 'admin'],
   ['undeclared', undefined, 'areas:A', 'admin'],
-])('commits rows only for readers that are both old and new: %s', async (name, before, requested, during) => {
-  const table = `r.${name}`;
-  await t.load(first, table, ...(before ? ['--readers', before] : []));
-  expect(await readersDuringCommit(table, '--readers', requested)).toBe(during);
-  expect(await readersOf(table)).toBe(requested);
-});
+])(
+  "during a load's commit, only readers in both the old and the new list have access: %s",
+  async (name, before, requested, during) => {
+    const table = `r.${name}`;
+    await t.load(first, table, ...(before ? ['--readers', before] : []));
+    expect(await readersDuringCommit(table, '--readers', requested)).toBe(during);
+    expect(await readersOf(table)).toBe(requested);
+  },
+);
 
-it('opens a new table only after its first commit, so that no later load inherits from a killed one', async () => {
+it("sets a new table's readers only after its first commit, so that a killed load leaves no readers behind", async () => {
   expect(await readersDuringCommit('r.created', '--readers', 'lake')).toBe('undeclared');
   expect(await readersOf('r.created')).toBe('lake');
 });

@@ -92,7 +92,7 @@ describe('who signs under rules that need an approval', () => {
     expect(await whoSigns(company(1, people, rules))).toBe(expected);
   });
 
-  it('names only the approvals of the rules that apply, in words if the record has them', async () => {
+  it('lists only the approvals that applicable rules require, by their description if the company record has one', async () => {
     const rules = [
       { ...signers({ diretor: 2 }), needs: ['conselho', 'ata'] },
       { ...alone, needs: ['assembleia'], until: '2020-01-01' },
@@ -102,33 +102,33 @@ describe('who signs under rules that need an approval', () => {
   });
 });
 
-describe('who fills a seat', () => {
+describe("who counts towards a rule's required signers", () => {
   it('`all` includes a role whose preposition differs in gender or number', async () => {
     const people = [...of('diretor da filial', 'A'), ...of('diretora das filiais', 'B')];
     expect(await whoSigns(company(1, people, [signers({ 'diretor da filial': 'all' })]))).toBe('quorum AB');
   });
 
-  it('a mandatory person is an alternative to the majority of the capital', async () => {
+  it('a mandatory signer can sign in place of the majority of the capital', async () => {
     const people = [...of('sócio', 'A', { weight: 60 }), ...of('sócio', 'B', { weight: 40 })];
     const rule = signers({ sócio: { weight: 'majority' } }, { mandatory: [cpf('B')] });
     expect(await whoSigns(company(1, people, [rule]))).toBe('quorum A B');
   });
 
-  it('a mandatory company signs through its own record', async () => {
+  it('a company that is a mandatory signer signs through the representatives in its own mandate', async () => {
     const holding = company(2, of('diretor', 'HI'), [signers({ diretor: 2 })]);
     expect(await whoSigns(company(1, firms(2), [signers({ mandatory: [cnpjNumber(2)] })]), [holding])).toBe(
       'quorum HI',
     );
   });
 
-  it("a mandatory person's office in a holding does not revive a grant that was never in force", async () => {
+  it('a mandatory signer whose grant was never in force cannot sign, even as a director of a holding company', async () => {
     const never = of('diretor', 'A', { from: '2026-02-01', revokedAt: '2026-01-01T00:00:00Z' });
     const holding = company(2, of('diretor', 'A'), [signers({ diretor: 1 })]);
     const own = company(1, [...never, ...firms(2)], [signers({ mandatory: [cpf('A')] })]);
     expect(await whoSigns(own, [holding])).toBe('nobody');
   });
 
-  it('a company that represents two holdings signs for either, but one person does not fill both seats', async () => {
+  it('a company that represents two holding companies signs for either, but one person does not count as both', async () => {
     const others = [
       company(2, firms(4), [partner]),
       company(3, firms(4), [partner]),
@@ -139,20 +139,20 @@ describe('who fills a seat', () => {
   });
 });
 
-describe('a company with more holdings than are followed', () => {
+describe('a company with more holding companies than the lookup limit', () => {
   const numbers = Array.from({ length: 21 }, (_, index) => 10 + index);
   const vacant = numbers.map((n) => company(n, [], []));
   const last = numbers.at(-1) as number;
   const ruleFor = (n: number) => ({ ...signers({ diretor: 1 }), for: cnpjNumber(n) });
 
-  it('leaves the holding beyond the limit to a reviewer', async () => {
+  it('requires a review if the quorum depends on a holding company beyond the limit', async () => {
     const holding = company(last, of('diretor', 'H'), [signers({ diretor: 1 })]);
     expect(await whoSigns(company(1, firms(...numbers), [partner]), [...vacant, holding])).toBe(
       'needs_review',
     );
   });
 
-  it('does not let a closed company sign for a holding beyond the limit that another record names', async () => {
+  it('a closed company cannot sign for a holding company that is beyond the limit but named in another record', async () => {
     const others = [
       ...vacant,
       company(10, firms(last), [ruleFor(last)]),

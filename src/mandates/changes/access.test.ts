@@ -20,7 +20,7 @@ const approver = (area: string): Principal => ({
   ],
 });
 
-it('any role in an area bars its holder from approving a change that loosens it', () => {
+it('a person with any role in a bank department (area) cannot approve a change that loosens its restrictions', () => {
   expect(() => requireOutsider(approver('JUR01'), ['JUR01'])).toThrow('loosens the area JUR01');
   expect(() => requireOutsider(approver('CRD01'), ['JUR01'])).not.toThrow();
 });
@@ -30,8 +30,11 @@ it.each([
   ['100.00', undefined, true],
   ['100.00', '100.01', false],
   [undefined, '100.00', false],
-])("changing an area's minimum amount from %s to %s loosens it: %s", (before, after, loosens) => {
-  const catalog = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
-  const area = (minAmount?: string) => parametersOf({ id: 'JUR01', name: 'Jurídico', minAmount }, catalog);
-  expect(changedParameters(area(before), area(after))).toMatchObject([{ name: 'minAmount', loosens }]);
-});
+])(
+  "changing an area's minimum amount from %s to %s counts as loosening a restriction: %s",
+  (before, after, loosens) => {
+    const catalog = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
+    const area = (minAmount?: string) => parametersOf({ id: 'JUR01', name: 'Jurídico', minAmount }, catalog);
+    expect(changedParameters(area(before), area(after))).toMatchObject([{ name: 'minAmount', loosens }]);
+  },
+);

@@ -91,7 +91,7 @@ describe('a change over HTTP', () => {
     ]);
   });
 
-  it('shows a gain that starts later, one behind an approval, and lint findings', async () => {
+  it('the preview shows signing power that starts later or needs an approval, and lint findings', async () => {
     await stored(2);
     const later = { ...caio, from: inDays(400) };
     const next = company(2, {
@@ -306,7 +306,7 @@ describe('erasure and retention', () => {
     });
   });
 
-  it('removes superseded versions, closed companies and unused documents after the period', async () => {
+  it('removes superseded versions, closed companies and unused documents after the retention period', async () => {
     const cnpj = await stored(32);
     const upload = async (text: string) =>
       (

@@ -58,7 +58,7 @@ describe('the first record of a company', () => {
     expect(change.records[0]).toMatchObject({ comparedWith: 'nothing', loses: [], findings: [] });
   });
 
-  it('reports a first record as not compared if the partner is down, and as unused if orders do not read it', async () => {
+  it('a dry run reports that a first record could not be compared if the partner system is down, or that orders will not read it', async () => {
     const dryRun = async (env: object) =>
       (
         await runCommand(registerMandates, ['mandates', 'apply', '-', '--dry-run'], {
@@ -71,7 +71,7 @@ describe('the first record of a company', () => {
     expect(await dryRun({})).toContain('will not read this record');
   });
 
-  it("lists a pending change when its author's access is withdrawn", async () => {
+  it('`access withdraw` lists the pending changes that the person proposed', async () => {
     const { id } = await propose(
       { companies: [{ ...newcomer, cnpj: cnpjNumber(2) }] },
       await person('caio', 'CRD02'),
@@ -83,7 +83,7 @@ describe('the first record of a company', () => {
 });
 
 describe('a change of an area', () => {
-  it('lists the partner parameters that an area change drops, and requires an outside approver', async () => {
+  it("lists the partner system's parameters that an area change drops, and requires an approver from another area", async () => {
     const change = await propose(
       { areas: [{ id: 'CRD02', name: 'Outro nome' }] },
       await person('ana', 'CRD02'),
@@ -176,7 +176,7 @@ describe('the preview of a first record', () => {
     expect(await preview('companies', record, serving({}, { groups: [] }))).toMatchObject({ isWhole: false });
   });
 
-  it("requires an outside approver if an area's partners are down", async () => {
+  it("requires an approver from another area if the partner systems with the area's parameters are down", async () => {
     const area = { id: 'NOVA1', name: 'Nova' };
     expect(await preview('areas', area, { domains: down, parameters: down })).toMatchObject({
       comparedWith: 'unavailable',
@@ -189,19 +189,22 @@ describe('the preview of a first record', () => {
     [{ deceased: true }, ['deceased'], ['Outra']],
     [{ capacity: 'represented' }, ['capacity'], ['Outra']],
     [{ maritalStatus: 'married', spouse: cpfNumber(12) }, ['married', 'separateProperty', 'spouse'], []],
-  ])("shows that a person's record replaces the partner's %j", async (theirs, changed, represents) => {
-    const own = { cpf: cpfNumber(11), name: 'Olga Reis' };
-    await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(11), people: [{ ...nuno, ...own }] }] });
-    const contact = {
-      document: own.cpf,
-      name: own.name,
-      email: null,
-      phone: null,
-      alive: !('deceased' in theirs),
-    };
-    const civilRecords = async () =>
-      responseOf('people', [civilRecordOf(contact, { ...own, ...theirs })], now);
-    const found = await preview('people', own, { civilRecords });
-    expect([found.parameters.map(({ name }) => name), found.represents]).toEqual([changed, represents]);
-  });
+  ])(
+    "shows that a person's stored record replaces the partner system's civil data %j",
+    async (theirs, changed, represents) => {
+      const own = { cpf: cpfNumber(11), name: 'Olga Reis' };
+      await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(11), people: [{ ...nuno, ...own }] }] });
+      const contact = {
+        document: own.cpf,
+        name: own.name,
+        email: null,
+        phone: null,
+        alive: !('deceased' in theirs),
+      };
+      const civilRecords = async () =>
+        responseOf('people', [civilRecordOf(contact, { ...own, ...theirs })], now);
+      const found = await preview('people', own, { civilRecords });
+      expect([found.parameters.map(({ name }) => name), found.represents]).toEqual([changed, represents]);
+    },
+  );
 });

@@ -159,7 +159,7 @@ describe("a client's documents", () => {
   });
 });
 
-describe('a kept answer', () => {
+describe('a review answer that is stored for reuse', () => {
   const cnpj = cnpjNumber(4);
   const keptFor = async (areas: string[] | null, isClient = false) =>
     (await readCompanyView({ db: desk.db, clock: () => new Date() }, cnpj, { viewer: { isClient, areas } }))
@@ -185,7 +185,7 @@ describe('a kept answer', () => {
     ['staff who may not read orders', [], false, false],
     ['the client', null, true, false],
   ])(
-    "is on the company's page only for those who see its area's reviews: %s",
+    "appears on the company's page only for those who may see its area's reviews: %s",
     async (_, areas, isClient, sees) => {
       const answer = { outcome: 'holds', power: 'sign_credit_contract', until, maxCents: 10_000_000 };
       expect(await keptFor(areas, isClient)).toMatchObject(sees ? [answer] : []);

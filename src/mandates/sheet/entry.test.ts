@@ -34,7 +34,7 @@ it('a row clears afterTerm only if it moves the last day earlier', () => {
   expect(entryOf(row({ until: stored.until }), staying, isNamed)).toEqual(staying);
 });
 
-it("a reservation cell does not replace an entry's reservations if it has several", () => {
+it("a cell with a free-text restriction does not replace an entry's stored restrictions if there are several", () => {
   const entry = entryOf(row({ reservations: ['b'] }), { ...stored, reservations: ['a', 'b'] }, isNamed);
   expect(entry.reservations).toEqual(['a', 'b']);
 });

@@ -64,7 +64,7 @@ it.each<[string, string, Buffer | Promise<Buffer>, object?]>([
     'too-large',
     csv(titles, ...Array.from({ length: 101 }, (_, n) => cells.with(0, cnpjNumber(n)))),
   ],
-])('offers no records for %s', async (_, field, bytes, query) => {
+])('returns an error and no records for %s', async (_, field, bytes, query) => {
   const { records, errors } = await respond(bytes, query);
   expect([records, errors[0]?.field]).toEqual([{}, field]);
 });
@@ -73,12 +73,12 @@ it.each([
   [undefined, [ana, bia]],
   ['false', [ana, bia]],
   ['true', [ana]],
-])('with replace=%s, keeps the right people', async (replace, people) => {
+])('removes people who have no row only if replace is true (replace=%s)', async (replace, people) => {
   expect((await respond(csv(titles, cells), { replace })).people).toEqual(people);
 });
 
 it.each(['diretor', 'diretora'])(
-  'respells a role only to the spelling that a rule names: %s',
+  "changes a role's stored spelling only if a rule uses the new spelling (the rule uses %s)",
   async (role) => {
     const rules = [{ power: '*', signers: [{ [role]: 1 }] }];
     expect((await respond(csv(titles, cells.with(3, 'diretora')), {}, { rules })).people?.[0]?.role).toBe(

@@ -25,7 +25,7 @@ it.each([
     new PartnerUnavailable('people', 'timeout', ''),
   ],
   ['the lookup fails for another reason', ['a'], new Error('unexpected')],
-])('gives no answer if %s', async (_, documents, error) => {
+])("rethrows the partner system's error if %s", async (_, documents, error) => {
   await expect(
     completedPeople(asked(documents, person('a', null)), () => Promise.reject(error)),
   ).rejects.toBe(error);

@@ -89,7 +89,7 @@ it.each<[object[], string]>([
   [[{ amount: null }], 'Sem valor'],
   [[{ channels: ['mobile'] }, {}], 'nos demais canais'],
   [[{ products: ['giro'] }, {}], 'nos demais produtos'],
-])('a statement qualifies the signers of %j', (rows, words) => {
+])("a statement's table of signers describes in words the rows %j", (rows, words) => {
   expect(statement({}, { rows }).table('Quem assina')).toContain(words);
 });
 
@@ -103,7 +103,7 @@ it.each([
   [{ active: false }, {}, 'ninguém assina'],
   [{}, { isWhole: false }, 'está incompleta'],
   [{}, { isErased: true }, 'foram apagados'],
-])('a statement warns of %j %j', (more, options, words) => {
+])('a statement includes a warning for company fields %j and options %j', (more, options, words) => {
   expect(statement(more, options).notes).toContain(words);
   expect(statement({}).notes).not.toContain(words);
 });

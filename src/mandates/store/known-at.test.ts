@@ -153,7 +153,7 @@ it.each([
   ['2026-12-31', '2027-12-31', '2026-12-31'],
   ['2026-12-31', undefined, '2026-12-31'],
 ])(
-  'a removed instrument until %s that returns until %s leaves its holder in office until %s',
+  'an instrument that ends on %s, if removed and added again with the end %s, keeps its holder in office until %s',
   (before, after, until) => {
     const company = { cnpj: '11222333000181', name: 'A' };
     const granting = (last?: string): Company => ({

@@ -79,7 +79,7 @@ describe('a supporting document', () => {
     expect(inspectDocument(Buffer.alloc(maxDocumentBytes + 1, '%PDF-'), 'a.pdf')).toHaveProperty('problem');
   });
 
-  it('a change is not stored if its document is a folder, is no PDF or image, or changes meanwhile', async () => {
+  it('a mandate change is not stored if its document is a folder, is not a PDF or image, or is modified after the preview', async () => {
     const withDocument = (document: string, more = {}) =>
       apply('companies', company(1), { document, ...more });
     await expect(withDocument(folder)).rejects.toThrow('expected a file');
@@ -98,7 +98,7 @@ describe('a supporting document', () => {
   });
 });
 
-it('before the first version, an undated refusal is assumed to have held, and an undated approval is not', async () => {
+it("for a date before a company's first stored version, an undated refusal applies and an undated approval does not", async () => {
   const approvals = [{ fact: 'conselho' }, { fact: 'assembleia', holds: false }];
   const cnpj = await stored(3, { rules: [{ ...rule, needs: ['conselho', 'assembleia'] }], approvals });
   expect((await readCompanyAsKnown(db, cnpj, new Date('2020-01-01')))?.content.approvals).toEqual([
@@ -121,7 +121,7 @@ describe('confirming records after a restore', () => {
   const isUnconfirmed = async () =>
     (await readPowersAsKnown(db, { company: cnpj, power: 'open_account', at: new Date() }))?.isUnconfirmed;
 
-  it('confirms nothing if one key is wrong, and otherwise only the named records, or all', async () => {
+  it('confirms nothing if any given key is not an unconfirmed record, and otherwise confirms the named records or all', async () => {
     await stored(5);
     await stored(4, { people: [{ cnpj: holding, name: 'Empresa 5', role: 'diretor' }] });
     await lose('companies', holding);
@@ -136,7 +136,7 @@ describe('confirming records after a restore', () => {
     expect(await confirm('all')).toEqual([]);
   });
 
-  it('no statement is issued for a head office or branch whose whole record was lost', async () => {
+  it('no statement of powers is issued for a head office or branch whose whole record was lost in a restore', async () => {
     await lose('companies', cnpjNumber(6));
     for (const branch of [1, 2])
       await expect(statementOf(cnpjNumber(6, branch))).rejects.toThrow('No mandate is stored');
@@ -159,12 +159,15 @@ describe('erasing a person', () => {
     ['stays in office', 10, { afterTerm: 'stays' }, ['in_office']],
     ['may still be in office', 11, { afterTerm: 'unconfirmed' }, ['in_office']],
     ['stayed until a past day', 12, { afterTerm: 'stays', afterTermUntil: '2021-01-01' }, []],
-  ])('keeps a former director only while in office: one who %s', async (_, n, term, grounds) => {
-    await stored(n, { people: [director(n, { ...left, ...term })] });
-    expect((await erase(n)).kept.map(({ ground }) => ground)).toEqual(grounds);
-  });
+  ])(
+    'keeps a director whose term has ended only while they remain in office: a director who %s',
+    async (_, n, term, grounds) => {
+      await stored(n, { people: [director(n, { ...left, ...term })] });
+      expect((await erase(n)).kept.map(({ ground }) => ground)).toEqual(grounds);
+    },
+  );
 
-  it("keeps a former director's document that a rule cites too", async () => {
+  it("keeps a former director's document if a signing rule also cites it", async () => {
     const document = 'shared.pdf';
     await writeFile(join(folder, document), pdfOf('shared'));
     const cnpj = await stored(17, {
@@ -225,7 +228,7 @@ it('an import does not overwrite a revocation that is stored while the file is r
   expect((await readRecord(db, 'companies', cnpj))?.content.people).toEqual(people);
 });
 
-it('the work list reports the quorum as unknown if an analysis fails, and tries again', async () => {
+it("the work list reports a company's quorum as unknown if its analysis fails, and keeps the company queued for a retry", async () => {
   const until = new Date(Date.now() + 10 * 86_400_000).toISOString().slice(0, 10);
   const cnpj = await stored(23, {
     people: [director(23, { until })],
@@ -246,7 +249,7 @@ it('the work list reports the quorum as unknown if an analysis fails, and tries 
   expect((await db.query('SELECT cnpj FROM mandate_analyses')).rows).toEqual([{ cnpj }]);
 });
 
-it('retention removes nothing while any area has a legal hold', async () => {
+it('data retention removes nothing while any bank department (area) has a legal hold', async () => {
   await stored(30);
   await stored(30, { name: 'Outro nome' });
   const clock = () => new Date(Date.now() + 10 * 86_400_000);

@@ -34,11 +34,14 @@ it.each<[string, object[], boolean]>([
     [approval, refusal].map((one) => ({ ...one, upTo: '1.00', powers: ['open_account'], contract: 'C1' })),
     false,
   ],
-])('whether a fact is on record with %s', async (_, approvals, isOnRecord) => {
-  expect((await overview({ approvals })).facts).toEqual([{ id: 'conselho', text: 'conselho', isOnRecord }]);
-});
+])(
+  'the company overview reports whether a required approval is in force, given %s',
+  async (_, approvals, isOnRecord) => {
+    expect((await overview({ approvals })).facts).toEqual([{ id: 'conselho', text: 'conselho', isOnRecord }]);
+  },
+);
 
-it('the end of an approval is a lapse, but no loss of quorum', async () => {
+it('an expiring approval is listed as a lapse, but not as a loss of signing quorum', async () => {
   const approvals = [{ ...approval, until: '2026-06-30' }];
   expect((await overview({ approvals, people: [{ ...ana, until: '2026-06-30' }] })).lapses).toMatchObject([
     { kind: 'term', losesQuorum: true },
@@ -54,7 +57,7 @@ it.each([
   ['stays', 'extended'],
   ['unconfirmed', 'unconfirmed'],
   [undefined, 'expired'],
-])('a past term with afterTerm %s is %s', (afterTerm, state) => {
+])('an ended term of office with afterTerm %s has the state %s', (afterTerm, state) => {
   const people = [{ ...ana, until: '2026-06-14', afterTerm }];
   expect(statesOf(company({ people }), now).people).toMatchObject([{ state }]);
 });
@@ -67,6 +70,11 @@ it.each<[Partial<Person>, string, boolean]>([
   [{ born: '2008-02-29' }, '2026-03-01T02:59:59Z', true],
   [{ born: '2008-02-29' }, '2026-03-01T03:00:00Z', false],
   [{ born: '1970-01-01', capacity: 'assisted' }, '2026-06-15T03:00:00Z', true],
-])('the grants of a person with %j are uncertain at %s: %s', (record, at, isUncertain) => {
-  expect(doubtOf({ cpf: ana.cpf, name: ana.name, ...record }, new Date(at)) !== undefined).toBe(isUncertain);
-});
+])(
+  'decides whether the signing powers of a person with %j are in doubt at %s: %s',
+  (record, at, isUncertain) => {
+    expect(doubtOf({ cpf: ana.cpf, name: ana.name, ...record }, new Date(at)) !== undefined).toBe(
+      isUncertain,
+    );
+  },
+);

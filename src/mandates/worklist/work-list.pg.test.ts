@@ -85,7 +85,7 @@ describe('the work list', () => {
     });
   });
 
-  it('lists lapses, and quorums lost through holdings and sub-delegations', async () => {
+  it('lists expiring powers, and signing quorums lost when a term in a holding company or a sub-delegation ends', async () => {
     expect(await lines('days=60')).toEqual([
       ['Holding', 'Mandato de Ana Prado (diretor)', true],
       ['=Folgada', 'Mandato de Bia Lins (diretor)', false],
@@ -185,13 +185,13 @@ describe('the work list', () => {
     await desk.db.query('DELETE FROM unconfirmed_mandates');
   });
 
-  it('renewing a term in a holding clears the quorum loss of the company that it represents', async () => {
+  it('renewing a term of office in a holding company clears the quorum loss of the company that the holding represents', async () => {
     await desk.apply({ companies: [holding(inDays(900))] });
     await analyse();
     expect(await losers(30)).toEqual([]);
   });
 
-  it("lists pending changes, and a client's document until a version cites it", async () => {
+  it("lists pending changes, and lists a client's uploaded document until a mandate version cites it", async () => {
     const cnpj = cnpjNumber(1);
     const { token } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpj, scope: 'mandates:write' });
     const sent = await desk.upload<{ sha256: string }>(
@@ -211,7 +211,7 @@ describe('the work list', () => {
     expect((await get('list=waiting')).body.items.map(({ kind }) => kind)).toEqual(['change']);
   });
 
-  it('lists a kept answer only to readers of its area', async () => {
+  it('lists a reusable review answer only for users of its bank department (area)', async () => {
     const cnpj = cnpjNumber(6);
     await desk.apply({ companies: [company(6, 'Revisada', [person(8, 'Ugo Paz')])] });
     const { orderKey } = await desk.orderFor(cnpj);

@@ -88,7 +88,7 @@ describe('a database with ordinary features', () => {
 
   afterAll(() => fixture.close());
 
-  it("stores expressions in the stand-in as SQL Server's catalog spells them", async () => {
+  it("the simulated SQL Server stores expressions as the real server's catalog spells them", async () => {
     const definitions = await fixture.server.pool.query(
       'SELECT definition FROM sys.check_constraints UNION ALL SELECT definition FROM sys.default_constraints UNION ALL SELECT filter_definition FROM sys.indexes',
     );
@@ -138,7 +138,7 @@ describe('a database with ordinary features', () => {
     expect(assessment).toMatchObject({ rehearsal: { expressions: 11 }, maxLobKb: 1 });
   });
 
-  it('lists in the certificate what was left behind and what was not proven', () => {
+  it('the certificate lists the objects that were not migrated and what the comparison did not prove', () => {
     const unmoved = assessment.inventory
       .filter(({ status }) => status !== 'moved')
       .map(({ kind, name }) => `${kind} ${name}`);
@@ -181,7 +181,7 @@ describe('a database with ordinary features', () => {
     expect(certificate.constraints.notValidated).toEqual(['p.taxa.ck_taxa']);
   });
 
-  it('keeps sequences, offsets in views, unpadded values and wide tables', async () => {
+  it('preserves sequences, time zone offsets in views, unpadded strings and tables with hundreds of columns', async () => {
     expect(certificate.sequences).toEqual([
       { source: 'dbo.SeqProposta', target: 'p.seqproposta', next: '5002' },
     ]);
@@ -198,7 +198,7 @@ describe('a database with ordinary features', () => {
     });
   });
 
-  it('copies again despite an old check violation, a new table and a manually written view', async () => {
+  it('repeats the copy despite old rows that violate a check, a new source table and a manually written view', async () => {
     await fixture.server.run(
       'UPDATE dbo.Taxa SET Valor = 16 WHERE Id = 2; CREATE TABLE dbo.tmp_x (Id int NULL)',
     );
@@ -280,7 +280,7 @@ it('refuses a login that cannot see everything, in every command', () =>
     },
   ));
 
-it('counts rows whose foreign key differs from the parent by trailing blanks, and run reports the conflicting key', () =>
+it('assess counts foreign key values that match the parent row only without trailing blanks, and run reports the conflicting key', () =>
   withMigration(
     `CREATE TABLE dbo.Filial (Sigla varchar(6) PRIMARY KEY);
      CREATE TABLE dbo.Venda (Id int PRIMARY KEY, Filial varchar(6) NOT NULL CONSTRAINT FK_Venda REFERENCES dbo.Filial (Sigla));

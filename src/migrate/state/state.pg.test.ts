@@ -17,7 +17,7 @@ const colleagueOf = async ({ env, plan, target }: CutoverFixture) => {
 };
 
 describe('a cutover', () => {
-  it('a cutover to a second target is refused until the first has been returned to the source', () =>
+  it('a cutover to a second target is refused until the applications have moved from the first target back to the source', () =>
     withCutover(source, async ({ migrate, plan, cutover, hooks }) => {
       await cutover();
       const production = await anotherDatabase();
@@ -49,7 +49,7 @@ describe('a cutover', () => {
       expect(await ids(target)).toEqual([1, 2, 3]);
     }));
 
-  it('a cutover made by version 0.3 is adopted by its own installation and refused to any other', () =>
+  it('a cutover made by version 0.3 can be rolled back by the installation that ran it, and is refused to any other', () =>
     withCutover(source, async (fixture) => {
       const { target, migrate, plan, cutover } = fixture;
       await cutover();
@@ -84,7 +84,7 @@ describe('a rollback', () => {
       await target.pool.query("SELECT 'azul'::p.cor");
     }));
 
-  it('a rollback identifies its tables by OID or marker, and drops nothing if one was replaced', () =>
+  it('a rollback identifies its tables by OID or by the marker in their comment, and drops nothing if one was replaced', () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       await target.pool.query(
         'ALTER TABLE p.conta RENAME TO copia; CREATE TABLE p.conta (LIKE p.copia INCLUDING ALL)',

@@ -22,7 +22,7 @@ CREATE VIEW dbo.vAntiga AS SELECT Codigo, Texto FROM dbo.Antiga
 const snapshots = 'ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON';
 
 describe('the equality proof', () => {
-  it('resets the proof on adopt, and the next run repairs the adopted rows', () =>
+  it('adopt marks the tables as not proven, and the next run repairs the adopted rows', () =>
     withCutover(tracked, async ({ migrate, plan, env, target, cutover }) => {
       const folder = join(env.LASTRO_HOME ?? '', 'dms');
       await mkdir(join(folder, 'dbo/Cobranca'), { recursive: true });

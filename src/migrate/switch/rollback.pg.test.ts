@@ -55,7 +55,7 @@ describe('tables that the migration did not create', () => {
       for (const command of ['run', 'run']) await migrate(command, plan);
     }));
 
-  it('does not own tables created after a failed adopt or a rolled-back copy', () =>
+  it('refuses to drop tables that another tool created after a failed adopt or a rolled-back copy', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await expect(migrate('adopt', plan)).rejects.toThrow('The target has no table p.conta, p.vazia');
       await migrate('run', plan);
@@ -64,7 +64,7 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt');
     }));
 
-  it('keeps a foreign table that was added to the plan after the copy', () =>
+  it('keeps a table that the migration did not create, even if it was added to the plan after the copy', () =>
     withPlan(async ({ migrate, plan, target, review }) => {
       await migrate('run', plan);
       await target.pool.query('CREATE TABLE p.outra (id int)');
@@ -192,7 +192,7 @@ it('does not thaw the source for an interrupted rehearsal once another target is
     expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
   }));
 
-it("accepts a return to a source that rounded the target's times, but not if a target table is missing", () =>
+it('rollback --returned accepts times that the source has rounded, but fails if a target table is missing', () =>
   withCutover(
     `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);
     CREATE TABLE dbo.Log (Em datetime NULL, Versao rowversion)`,

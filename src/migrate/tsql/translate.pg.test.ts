@@ -234,7 +234,7 @@ it('raises an error for expressions that fail in SQL Server', async () => {
   await expect(evaluate('LEFT(x, -1)', 'varchar(3) = abc')).rejects.toThrow('negative');
 });
 
-it("reads the clock in the source's time zone, regardless of the session's", async () => {
+it("reads the current time in SQL Server's time zone, regardless of the PostgreSQL session's time zone", async () => {
   expect(await evaluate('DATEDIFF(hour, getdate(), getutcdate())')).toBe('3');
   expect(await evaluate('DATEPART(tz, sysdatetimeoffset())')).toBe('-180');
 });

@@ -17,7 +17,7 @@ test('explains a refusal with the variables that cost the most points first', ()
   );
 });
 
-test('approves a deterministic tenth of small refused applications for exploration, and no large ones', () => {
+test('approves a deterministic tenth of the low-amount applications below the cut-off for exploration, and no high-amount ones', () => {
   const explored = Array.from({ length: 2_000 }, (_, at) => decideFor(`p-${at}`)).filter(
     ({ isExplored }) => isExplored,
   );

@@ -114,11 +114,14 @@ test('a declared policy for unknown values gives the same score over HTTP and in
   }
 });
 
-test.each([250_000, 9_999, 3_000.55, 0])('an income of %d is ordinary', async (renda) => {
-  expect(await apply({ renda })).toMatchObject({ referred: false, unknown: [] });
-});
+test.each([250_000, 9_999, 3_000.55, 0])(
+  'an income of %d is neither reported as unknown nor referred to a person',
+  async (renda) => {
+    expect(await apply({ renda })).toMatchObject({ referred: false, unknown: [] });
+  },
+);
 
-test('unseen kinds of number and empty manual bins follow the policy, over HTTP and in a batch alike', async () => {
+test('an unseen sign or "no record" code, or a value in an empty manual bin, follows the unknown-value policy over HTTP and in a batch', async () => {
   const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
   const { variables } = declaration;
   await desk.define({
@@ -159,13 +162,13 @@ test('unseen kinds of number and empty manual bins follow the policy, over HTTP 
   }
 });
 
-test('an imported model gets the usual value in place of an unknown one', async () => {
+test("an imported model gets a variable's typical value in place of an unknown one", async () => {
   const { card } = await loadArtefact(desk.db, 'x', 1);
   const person = { atrasos: -1, renda: 250_000, vinculo: 'estagio', restricao: null };
   expect(withUsualValues({ usual }, card, person)).toEqual({ ...usual, renda: 250_000 });
 });
 
-test('a percentage without its sign does not become a cut-off in points', async () => {
+test('a percentage written without the percent sign is not accepted as a cut-off in points', async () => {
   const cutOff = (text) => desk.model('cut-off', 'faixas', text, '--reason', 'x');
   await expect(cutOff('12')).rejects.toThrow('would approve everybody. For a default probability, write 12%');
   const { status } = await desk.call('POST', '/v1/models/faixas/cut-off', {
@@ -183,7 +186,7 @@ test('a percentage without its sign does not become a cut-off in points', async 
   });
 });
 
-test('a stored version scores an unseen kind of number as before, and names it', async () => {
+test('a version with no unknown-value policy scores an unseen number by its bin, and reports it as unknown', async () => {
   const bin = (range, points, good = 9) => ({ ...range, points, good, bad: good, woe: points });
   const missing = bin({ missing: true }, 0, 0);
   const characteristics = Object.entries({

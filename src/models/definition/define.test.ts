@@ -6,7 +6,7 @@ import { defineModel, modelKit } from './define.ts';
 const { checked: _, ...model } = giro(modelKit);
 const variable = { kind: 'number', reason: 'x', source: 'x' } as const;
 
-test('rejects, by name, variables that are barred by law or by the definition, or that are also groups', () => {
+test('rejects and names each variable that is barred by law or by the definition, or that is also listed in `groups`', () => {
   const declared = () =>
     defineModel({
       ...model,

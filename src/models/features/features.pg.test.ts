@@ -217,7 +217,7 @@ test('a champion is monitored and compared using its original features after the
   await expect(desk.model('train', 'mudado', '--as-of', '2999-01-01')).rejects.toThrow('is in the future');
 });
 
-test("a protected attribute's numeric codes stay separate groups, even if most applicants have the highest code", async () => {
+test('each numeric code of a protected attribute stays a separate group, even if most applicants have the highest code', async () => {
   await trainingRows({
     ...model,
     applications: model.applications.replace('cpf,', 'cpf, CASE WHEN id % 10 = 0 THEN 1 ELSE 2 END AS sexo,'),
@@ -229,7 +229,7 @@ test("a protected attribute's numeric codes stay separate groups, even if most a
   ]);
 });
 
-test('variant spellings of a group form one segment, and a cut-off that is unfair to it triggers a warning', async () => {
+test("variant spellings of a group's value form one segment, and a cut-off that is unfair to that segment triggers a warning", async () => {
   const grupo = `CASE WHEN NOT mau THEN 'Sul' WHEN id % 2 = 0 THEN 'Norte' ELSE 'norte ' END AS regiao`;
   const applications = model.applications.replace('cpf,', `cpf, ${grupo},`);
   await desk.define({ ...model, name: 'grupos', applications, groups: ['regiao'] });

@@ -119,7 +119,7 @@ describe('the variables of a version', () => {
   });
 });
 
-test('a proposed model keeps the columns that let the gate detect that no refused applicants were explored', async () => {
+test('a proposed model keeps the approval column, so the gate objects that no applicant below the cut-off was approved for exploration', async () => {
   const rows = applicants(3_000).map((each, at) => ({
     proposta_id: at,
     aprovada: !each.restricao,
@@ -197,7 +197,7 @@ describe('versions of one model', () => {
     );
   });
 
-  test('training shows the default probability of an unchanged cut-off after defaults rise, and a cut-off set as a probability carries over to the next champion', async () => {
+  test('training shows that an unchanged cut-off means a higher default probability after defaults rise, and a cut-off set as a probability carries over to the next champion', async () => {
     await desk.load('c.ano', dated(applicants(6_000, { seed: 3, shift: 1 }), 12));
     const [now, before] = [
       ...(await train(all, { from: 500 }, '2025-06-30')).matchAll(
@@ -273,7 +273,7 @@ describe('changing the champion', () => {
     expect([await rollback(), await rollback()]).toEqual([3, 2]);
   });
 
-  test('the former champion’s measurements are not shown as the new one’s', async () => {
+  test('the former champion’s monitoring results are not shown for the new champion', async () => {
     await promote(2);
     await desk.db.query(`INSERT INTO model_reports VALUES ('volta', 2, now(), '{"alerts": []}')`);
     const as = await desk.token('CRD01', 'models:read');

@@ -81,7 +81,7 @@ test('reports no actual figures for a month while any outcome is immature', () =
   expect(figures.expected?.defaultRate).toBeCloseTo((200 * 0.5 + 701 * 0.1) / 901, 6);
 });
 
-test('warns after one deviating month and asks for retraining after two in a row', () => {
+test('warns after one month whose default rate deviates from the prediction, and asks for retraining after two in a row', () => {
   const once = alertsOf([month('2025-12-01', usual), month('2026-01-01', worse)], []);
   expect(names(once)).toEqual(['default_rate warning']);
   expect(retrainReason(once, days)).toBeNull();

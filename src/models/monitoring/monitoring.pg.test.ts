@@ -116,7 +116,7 @@ describe('live decisions', () => {
       )
     ).map((row) => ({ ...row }));
 
-  test('fails the check if applications have stopped reaching the lake', async () => {
+  test('`monitor --check` fails if applications have stopped reaching the lake', async () => {
     expect(await alertsOf('vivo')).toEqual(['lake volume propostas critical']);
     await expect(desk.model('monitor', 'vivo', '--check')).rejects.toThrow(
       'Nenhuma proposta no lake depois de 12/2025',
@@ -164,19 +164,22 @@ describe('live decisions', () => {
     ['stop', (day) => (day >= 5 ? 10 : 0), 'decisions volume decisoes critical'],
     ['fall to a fifth', (day) => (day >= 7 ? 20 : 4), 'decisions volume decisoes warning'],
     ['are steady', () => 10, undefined],
-  ])('rates the volume correctly if decisions %s', async (_name, perDay, expected) => {
-    await forget();
-    const times = Array.from({ length: 36 }, (_, day) =>
-      new Array(perDay(day)).fill(new Date(Date.now() - (day + 0.5) * 86_400_000)),
-    ).flat();
-    await desk.db.query(
-      `INSERT INTO decisoes_credito (decisao_id, modelo, versao, area_id, proposta_id, data_decisao, pontuacao, probabilidade, decisao,
+  ])(
+    'raises a volume alert only if the number of decisions drops: decisions %s',
+    async (_name, perDay, expected) => {
+      await forget();
+      const times = Array.from({ length: 36 }, (_, day) =>
+        new Array(perDay(day)).fill(new Date(Date.now() - (day + 0.5) * 86_400_000)),
+      ).flat();
+      await desk.db.query(
+        `INSERT INTO decisoes_credito (decisao_id, modelo, versao, area_id, proposta_id, data_decisao, pontuacao, probabilidade, decisao,
          explorada, propensao, variaveis, cliente_id, requisicao)
        SELECT id, 'vivo', 1, 'CRD01', id, at, 560, 0.1, 'aprovada', false, 1, '{}', 'c', 'r' FROM unnest($1::text[], $2::timestamptz[]) AS t (id, at)`,
-      [times.map((at) => newId('dec', at)), times],
-    );
-    expect((await live()).find((alert) => alert.includes('volume'))).toBe(expected);
-  });
+        [times.map((at) => newId('dec', at)), times],
+      );
+      expect((await live()).find((alert) => alert.includes('volume'))).toBe(expected);
+    },
+  );
 
   test('applies and audits a changed cut-off, while earlier decisions keep their own', async () => {
     const person = { nota: 680, setor: 'servicos', vencido: null };

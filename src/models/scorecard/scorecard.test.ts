@@ -44,7 +44,7 @@ test('computes a finite, symmetric PSI if a band is empty in one period', () => 
   expect(divergence([900, 100], [90, 10])).toBeCloseTo(0, 6);
 });
 
-test('gives a lost column a very high PSI, and scores missing values with the missing bin', async () => {
+test('gives a very high PSI to a variable that becomes mostly missing, and scores missing values with the missing bin', async () => {
   expect(divergence([500, 500, 0], [25, 25, 950])).toBeCloseTo(10.0143, 6);
   const { card } = await learned(
     `SELECT CASE WHEN i % 4 = 0 THEN NULL ELSE i % 50 END::DOUBLE AS x,
@@ -76,7 +76,7 @@ test('raises the PSI limit for a small sample, so that chance does not trigger a
   expect(divergenceLimit(10, 100_000, 100)).toBeCloseTo(0.217, 3);
 });
 
-test('splits two values, gives a dominant value its own bin, and excludes a constant variable', async () => {
+test('bins a two-valued variable by value, gives a dominant value its own bin, and excludes a constant variable', async () => {
   const two = await learned(
     `SELECT CASE WHEN i < 20 THEN 10 ELSE 20 END::DOUBLE AS x,
        CASE WHEN i < 20 THEN i % 2 = 0 ELSE i % 10 = 0 END AS bad FROM range(60) r(i)`,

@@ -6,7 +6,7 @@ import { compareScores } from '../scorecard/compare.ts';
 import { fitScorecard } from '../scorecard/fit-scorecard.ts';
 import { scoreSql } from '../scorecard/score-sql.ts';
 
-test('rejects a scorecard that beats the champion only among the applicants that it approved', async () => {
+test('the gate rejects a scorecard that beats the champion only among the applicants whom the champion approved', async () => {
   const session = await openDuckDb();
   try {
     const { connection } = session;

@@ -224,7 +224,7 @@ test.each([
     '1bb2ee7d2b057810e78c178de7afee4715bd37d6a56886c411d95bc647e6b492',
   ],
 ])(
-  'algorithm %i trains %s to the same bytes as its release',
+  'algorithm %i trains %s to the same bytes as the release that introduced the algorithm',
   async (algorithm, name, variables, released) => {
     const env = { LASTRO_HOME: desk.home };
     const context = {
@@ -250,7 +250,7 @@ test('binds named ONNX inputs by name and unnamed ones by position, and rejects 
   expect(() => bindInputs(['nota', 'atraso'], ['dias', 'nota'])).toThrow('match only in part');
 });
 
-describe('model new', () => {
+describe('the `lastro model new` command', () => {
   const runAsGenerated = async (name, ...options) => {
     const created = await desk.model('new', name, ...options);
     const { objections, evaluation } = await desk.model('train', name);

@@ -25,7 +25,7 @@ const inputsOf = async ({ orderKey }: OrderView): Promise<QuorumInput[]> => {
 };
 
 describe('the people of an order', () => {
-  it('keeps a person blocked by a reservation as a representative, but not enabled', async () => {
+  it('lists a person blocked by a restriction on their powers (reservation) as a representative, but not as enabled', async () => {
     const order = await desk.decide(orderOf('some_reserved'));
     const { cpf } = demo('some_reserved');
     const people = new Map(order.parties[0]?.people.map((person) => [person.document, person]));
@@ -49,7 +49,7 @@ describe('the people of an order', () => {
     ]);
   });
 
-  it('marks a person without channel access as disabled but not reserved', async () => {
+  it('marks a person without channel access as not `enabled`, without setting `reserved`', async () => {
     const order = await desk.decide(orderOf('majority'));
     const readOnly = order.parties[0]?.people.find(
       ({ document }) => document === demo('majority').cpf('cinco'),
@@ -61,7 +61,7 @@ describe('the people of an order', () => {
     });
   });
 
-  it('passes every representative to the engine, because it counts registered members', async () => {
+  it('passes every representative to the quorum engine, because majority rules count all registered members', async () => {
     const order = await desk.decide(orderOf('majority'));
     const [input] = await inputsOf(order);
     expect(input?.people).toHaveLength(5);
@@ -152,7 +152,7 @@ describe('the evidence', () => {
     for (const { hash_sha256 } of rows) expect(named).toContain(`sha256:${hash_sha256}`);
   });
 
-  it("stores the powers response with its reservations in the partner's own format", async () => {
+  it("stores the powers partner's response, including restrictions on representatives, in the partner's own format", async () => {
     const order = await desk.decide(orderOf('suspended'));
     const { rows } = await desk.db.query<{ corpo: string }>(
       `SELECT corpo FROM evidencias WHERE envelope_id = $1 AND parceiro = 'powers'`,

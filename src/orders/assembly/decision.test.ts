@@ -104,7 +104,7 @@ const record = (document: string, change: Partial<CivilRecord> = {}): CivilRecor
 const seventeen = { birthdays: { sixteenth: past, eighteenth: future } };
 
 describe('a company', () => {
-  it('waits for the partner if the engine rejects its powers', async () => {
+  it("waits for the powers partner if the quorum engine rejects the company's signing powers as invalid", async () => {
     expect(await company(directors({ person: 'somebody else' }))).toMatchObject({
       verdict: 'undetermined',
       wait: { reason: 'waiting_partner', partner: 'powers' },
@@ -117,11 +117,14 @@ describe('a company', () => {
     ['is 17 and emancipated', { ...seventeen, emancipated: true }, 'quorum'],
     ['needs assistance', { capacity: 'assisted' }, 'undetermined'],
     ['has no capacity on record', { capacity: null }, 'quorum'],
-  ])('with a director whose civil record says that she %s', async (_, change, verdict) => {
-    expect((await company({}, { records: [record('ana', change)] })).verdict).toBe(verdict);
-  });
+  ])(
+    "gets the verdict that its director's legal capacity implies, if her civil record says that she %s",
+    async (_, change, verdict) => {
+      expect((await company({}, { records: [record('ana', change)] })).verdict).toBe(verdict);
+    },
+  );
 
-  it('has no quorum if the platform requires access and the registry does not list its director', async () => {
+  it("has no quorum if the platform requires account access and the operator registry does not list the company's director", async () => {
     const terms = { requiresRegistry: true };
     const operator = { active: true, accountAccess: true };
     expect((await company({}, { terms }, [{ document: 'ana', ...operator }])).verdict).toBe('quorum');
@@ -135,7 +138,7 @@ describe('a company', () => {
     [1, 'quorum'],
     [2, 'undetermined'],
   ])(
-    'that does not name its requester, with another alternative for %i, is decided as %s',
+    'whose order names no requester, where one alternative excludes the requester and another needs %i director(s), is decided as %s',
     async (min, verdict) => {
       const other = { id: 'other', requires: [{ group: 'diretor', min }] };
       expect(
@@ -157,7 +160,7 @@ describe('a company', () => {
     },
   );
 
-  it('is not asked to sign if a term ends between the decision and its notification', async () => {
+  it("is not asked to sign if its director's term of office ends between the decision and the notification", async () => {
     const decision = await company(directors({ person: 'ana', to: future }), { records: [record('ana')] });
     const order = { areaId: 'CRD01', terms: { notifyParticipants: true } } as OpenOrder;
     // Without a partner or a database, an attempt to send would throw.
@@ -174,31 +177,34 @@ describe("a reviewer's answer", () => {
   it.each([
     ['stated', {}],
     ['open', { amountCents: null, openAmount: true }],
-  ])('lifts or confirms a reservation if the amount is %s', async (_, request) => {
-    const doubt = { kind: 'other', text: 'Depende do conselho.' } as const;
-    const answer = {
-      kind: 'reservation',
-      party: 0,
-      person: 'ana',
-      reservation: 0,
-      about: hashOf(doubt),
-    } as const;
-    const inRole = directors({ person: 'ana', reservations: [doubt] });
-    for (const [powers, given] of [
-      [anaWith(doubt), answer],
-      [inRole, { ...answer, group: 'diretor' }],
-    ] as const) {
-      expect(await verdictOf(powers, { ...given, outcome: 'does_not_apply' }, request)).toBe('quorum');
-      expect(await verdictOf(powers, { ...given, outcome: 'applies' }, request)).toBe('no_quorum');
-    }
-  });
+  ])(
+    "lifts or confirms a free-text restriction on a signer if the order's amount is %s",
+    async (_, request) => {
+      const doubt = { kind: 'other', text: 'Depende do conselho.' } as const;
+      const answer = {
+        kind: 'reservation',
+        party: 0,
+        person: 'ana',
+        reservation: 0,
+        about: hashOf(doubt),
+      } as const;
+      const inRole = directors({ person: 'ana', reservations: [doubt] });
+      for (const [powers, given] of [
+        [anaWith(doubt), answer],
+        [inRole, { ...answer, group: 'diretor' }],
+      ] as const) {
+        expect(await verdictOf(powers, { ...given, outcome: 'does_not_apply' }, request)).toBe('quorum');
+        expect(await verdictOf(powers, { ...given, outcome: 'applies' }, request)).toBe('no_quorum');
+      }
+    },
+  );
 
   it.each([
     ['renewed', past, 'quorum'],
     ['ended', past, 'no_quorum'],
     ['renewed', '2019-01-01T03:00:00Z', 'undetermined'],
   ] as const)(
-    'that a term was %s, about the term that ended at %s, gives %s',
+    'that a term of office was %s, referring to the term that ended at %s, gives the verdict %s',
     async (outcome, to, verdict) => {
       const member = { person: 'ana', to: past, extension: { status: 'unconfirmed' } } as const;
       const about = aboutTerm('diretor', { ...member, to });
@@ -207,7 +213,7 @@ describe("a reviewer's answer", () => {
     },
   );
 
-  it('settles a fact only while it has the same wording', async () => {
+  it("settles a fact that a rule depends on only while the fact's text is unchanged", async () => {
     const fact = { id: 'ata', holds: null };
     const rules = [rule({ ...director, needs: ['ata'] })];
     const answer = { kind: 'fact', party: 0, fact: 'ata', outcome: 'holds', about: aboutFact(fact) } as const;
@@ -220,17 +226,20 @@ describe("a reviewer's answer", () => {
   it.each([
     ['ana', 'quorum'],
     ['a person who has left', 'undetermined'],
-  ])('that reads a clause as requiring %s gives %s', async (person, verdict) => {
-    const clause: Rule = { id: 'clause', version: 1, power: 'sign', coverage: 'unknown' };
-    const alternatives = [{ id: 'a', mandatory: [person] }];
-    const answer = { kind: 'rule', party: 0, rule: 'clause', outcome: 'applies' } as const;
-    expect(await verdictOf({ rules: [clause] }, { ...answer, alternatives, about: aboutRule(clause) })).toBe(
-      verdict,
-    );
-  });
+  ])(
+    'that interprets a clause as requiring the signature of %s gives the verdict %s',
+    async (person, verdict) => {
+      const clause: Rule = { id: 'clause', version: 1, power: 'sign', coverage: 'unknown' };
+      const alternatives = [{ id: 'a', mandatory: [person] }];
+      const answer = { kind: 'rule', party: 0, rule: 'clause', outcome: 'applies' } as const;
+      expect(
+        await verdictOf({ rules: [clause] }, { ...answer, alternatives, about: aboutRule(clause) }),
+      ).toBe(verdict);
+    },
+  );
 });
 
-it('an approval does not override a fact that the source has refused', async () => {
+it("a stored approval does not override a fact that the company's powers record states is false", async () => {
   const terms = { powers: null, maxCents: null, contractId: null, areaId: null, from: null, to: null };
   const approvals = [{ ...terms, id: 'approval', document: null, fact: 'ata', holds: true }];
   const verdictOf = async (holds: boolean | null) =>
@@ -244,7 +253,7 @@ it('an approval does not override a fact that the source has refused', async () 
   expect([await verdictOf(null), await verdictOf(false)]).toEqual(['quorum', 'no_quorum']);
 });
 
-describe('a guarantor whose relative a reviewer has answered for', () => {
+describe("a guarantor after a reviewer's answer about her spouse or legal assistant", () => {
   const guarantor = (records: CivilRecord[], settlement: BoundResolution) =>
     decideFor(
       {
@@ -273,18 +282,21 @@ describe('a guarantor whose relative a reviewer has answered for', () => {
     ['her assistant is not listed', { ...seventeen, assistants: ['bia'] }, 'unlisted', ['ana', 'bia']],
     ['the source now says that she is single', {}, 'maritalStatus', ['ana']],
     ['the source now names another spouse', marriedTo('caio'), 'unlisted', []],
-  ])('is asked with the right people if %s', async (_, change, doubt, signers) => {
-    const { verdict, parties } = await guarantor([record('ana', change)], namesBia(doubt));
-    expect(verdict).toBe(signers.length > 0 ? 'quorum' : 'undetermined');
-    expect(parties[0]?.participants.flatMap(({ id, signer }) => (signer ? [id] : []))).toEqual(signers);
-  });
+  ])(
+    'gets the verdict and signers that match her current civil record if %s',
+    async (_, change, doubt, signers) => {
+      const { verdict, parties } = await guarantor([record('ana', change)], namesBia(doubt));
+      expect(verdict).toBe(signers.length > 0 ? 'quorum' : 'undetermined');
+      expect(parties[0]?.participants.flatMap(({ id, signer }) => (signer ? [id] : []))).toEqual(signers);
+    },
+  );
 
-  it("still waits if the source's own record says that the named spouse cannot sign", async () => {
+  it('stays undetermined if the civil record of the spouse named by the reviewer says that the spouse cannot sign', async () => {
     const records = [record('ana', { marriage: null }), record('bia', { capacity: 'represented' })];
     expect((await guarantor(records, namesBia('maritalStatus'))).verdict).toBe('undetermined');
   });
 
-  it('has no quorum if the spouse cannot be asked', async () => {
+  it('has no quorum if the reviewer confirms that the spouse cannot be asked to sign', async () => {
     const answer = {
       kind: 'reservation',
       party: 0,

@@ -43,13 +43,13 @@ describe('a missing amount with declared rules of version 1', () => {
     decide(withMissingAmountOpen({ ...input, rules }, orderWith({ consultsPowers: false }), guarantor))
       .verdict;
 
-  it('does not let a missing amount bypass a ceiling, and keeps version 1 counting', () => {
+  it('does not let a missing amount bypass a maximum amount, and still counts a mandatory signer towards their group', () => {
     expect(verdictUnder([{ ...rule, band: { maxCents: 100 } }])).toBe('no_quorum');
     expect(verdictUnder([{ ...rule, band: { minCents: 100 } }])).toBe('quorum');
   });
 });
 
-it("an unknown guarantor power sends the guarantor to review, even if a rule forbids the borrower's act", () => {
+it("a guarantor goes to review if the configured power to give guarantees is unknown, even if a rule forbids the borrower's act", () => {
   const forbidding: Rule = { id: 'f', version: 1, coverage: 'complete', power, effect: 'forbid' };
   const order = orderWith({ lacksGuarantorPower: true });
   for (const rules of [[], [rule], [rule, forbidding]])

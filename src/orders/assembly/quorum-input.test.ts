@@ -61,7 +61,7 @@ it.each([
   expect(verdictOf(inputOf([contactOf(alive)]))).toBe(verdict);
 });
 
-it('applies a death confirmed by a reviewer if the people system does not respond in time', () => {
+it('applies a death confirmed by a reviewer if the register of people does not respond in time', () => {
   const [reservation] = inputOf([contactOf(false)]).people[0]?.reservations ?? [];
   const about = createHash('sha256').update(canonicalJson(reservation)).digest('hex');
   const settled = { kind: 'reservation', party: 0, person: 'self', reservation: 0, about } as const;

@@ -130,7 +130,7 @@ describe('signer selection', () => {
     expect((await asked(input, null)).size).toBe(20);
   });
 
-  it('asks only the chosen signers if they are enough, and nobody otherwise', async () => {
+  it('asks only the chosen signers if they form a valid combination, and nobody if they do not', async () => {
     const chosen = ['p17', 'p18', 'p19'];
     expect([...(await asked(threeOf(20), chosen))]).toEqual(chosen);
     expect((await asked(threeOf(20), chosen.slice(1))).size).toBe(0);

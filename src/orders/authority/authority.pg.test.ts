@@ -65,8 +65,8 @@ const companyWith = async (anaEntry: object, record: object = {}): Promise<strin
   return cnpj;
 };
 
-describe('a company that was entered after the signatures', () => {
-  it('one director has authority up to the ceiling, and above it the result names the missing signers', async () => {
+describe('a company whose mandate was stored after the signatures were made', () => {
+  it('one director has authority up to the amount limit, and for a larger amount the result names the missing signers', async () => {
     expect(await ask(aurora, 50_000, [by(helena)])).toMatchObject({
       authority: 'sufficient',
       authorityText: expect.stringContaining('on an assumption'),
@@ -110,7 +110,7 @@ describe('the time of a signature', () => {
     ['has ended since', { until: '2025-12-31' }, 'sufficient'],
     ['began later', { from: '2025-07-01' }, 'insufficient'],
   ])(
-    'authority is decided with a timestamp, but undetermined with a claimed time, if the term %s',
+    "authority is decided with a trusted timestamp, but undetermined with only a claimed signing time, if the signer's term of office %s",
     async (_, term, proven) => {
       const company = await companyWith(term);
       expect((await ask(company, 100, [by(ana, stamped)])).authority).toBe(proven);

@@ -40,7 +40,7 @@ const verdictFor = async (as: string, cnpj: string, amountCents: number) => {
   return (await desk.until(orderKey, ({ verdict }) => verdict !== null, { as })).verdict;
 };
 
-it('does not apply a raised ceiling to the order of the person who approved it', async () => {
+it("does not apply the raised amount limit of a stored review answer to an order placed by the limit's approver", async () => {
   const { cnpj } = await desk.company(directors, [{ ...alone, needs: ['conselho'] }]);
   const reviewed = await desk.orderFor(cnpj, { amountCents: 100 });
   await review(reviewed, first, board('holds'), { keep: { ...keep, upToCents: 900_000 } });
@@ -53,7 +53,7 @@ it('does not apply a raised ceiling to the order of the person who approved it',
   expect(await verdictFor(await desk.own(), cnpj, 900_000)).toBe('quorum');
 });
 
-it('stops using a kept answer that a newer one contradicts, except for signed orders', async () => {
+it('stops using a stored review answer that a newer answer contradicts, except for signed orders', async () => {
   const { cnpj } = await desk.company(directors, [{ ...alone, needs: ['conselho'] }]);
   const order = (amountCents: number) => desk.orderFor(cnpj, { amountCents });
   const [approved, refused] = [await order(1_000), await order(500)];
@@ -69,7 +69,7 @@ it('stops using a kept answer that a newer one contradicts, except for signed or
   expect((await order(900)).verdict).toBe('undetermined');
 });
 
-it("keeps a reviewer's reading of a clause until its wording or its roles change", async () => {
+it("reuses a reviewer's interpretation of a clause until the clause's text or the roles that the interpretation names change", async () => {
   const clause = { power: '*', review: true, text: 'Cláusula 9' };
   const company = await desk.company([...directors, representative('C', 'gerente')], [alone, clause]);
   const order = await desk.orderFor(company.cnpj);
@@ -117,7 +117,7 @@ it("requires the signature of a guarantor's spouse again once a wrongly recorded
   expect(combinationsOf(await desk.read(order), 1)).toEqual(['G + H']);
 });
 
-it('reopens an order on hold when another order releases the limit it needs', async () => {
+it('reopens an order on hold when another order releases the period limit that the held order needs', async () => {
   const limited = (upTo: string) => [representative('A', 'diretor', { limits: [{ per: 'year', upTo }] })];
   const company = await desk.company(limited('250000.00'), [alone]);
   const [kept, withdrawn] = [await desk.orderFor(company.cnpj), await desk.orderFor(company.cnpj)];
@@ -128,7 +128,7 @@ it('reopens an order on hold when another order releases the limit it needs', as
   expect((await desk.read(kept)).presentation.signable).toBe(true);
 });
 
-it('previews who gains access, and what changes in a built-in platform', async () => {
+it('a mandate change preview shows who gains platform access, and which settings of a built-in platform change', async () => {
   const company = await desk.company([representative('A', 'diretor', { access: false })], [alone]);
   const records = {
     platforms: [{ key: 'bankline', name: 'Bankline Empresas', requiresAccess: false }],

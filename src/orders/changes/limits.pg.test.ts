@@ -63,7 +63,7 @@ describe('period limit usage', () => {
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('a signature is checked against the usage of later orders if its own order never reserved the limit', async () => {
+  it('a signature is checked against the period limit usage of later orders if its own order never reserved that limit', async () => {
     const company = await desk.company([a, limitedB], anyOne);
     const onlyA = { signers: [cpfOfLetter('A')] };
     const [first, second] = [await place(company, onlyA), await place(company)];
@@ -86,7 +86,7 @@ describe('period limit usage', () => {
     expect((await desk.sign(second, 'B')).signingState).toBe('awaiting_signatures');
   });
 
-  it("keeps charging a delegator whose sub-delegate's signature is reported after their removal", async () => {
+  it("keeps charging a delegator's period limit if the sub-delegate's signature is reported after the sub-delegate was removed", async () => {
     const attorney = representative('P', 'procurador', limit());
     const delegate = representative('S', 'procurador', {
       delegatedBy: { cpf: attorney.cpf, role: 'procurador' },
@@ -112,7 +112,7 @@ describe('period limit usage', () => {
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('a signature does not count if the company has limits and the order never asked the signer', async () => {
+  it('a signature does not count if the company has period limits and the order never asked that person to sign', async () => {
     const company = await desk.company([limitedA, b], anyOne);
     const order = await desk.sign(await place(company, { signers: [cpfOfLetter('B')] }), 'A');
     expect(order.signing).toMatchObject({
@@ -121,7 +121,7 @@ describe('period limit usage', () => {
     });
   });
 
-  it('a signature counts, and is charged, once a backdated entry makes the order ask its signer', async () => {
+  it('a signature counts, and is charged to the period limit, once a backdated appointment makes that person a signer of the order', async () => {
     const company = await desk.company([limitedB], anyOne);
     const order = await desk.sign(await place(company), 'A');
     await desk.store({ ...company, people: [{ ...limitedA, from: '2024-01-01' }, limitedB] });
@@ -136,7 +136,7 @@ describe('period limit usage', () => {
     ['sign_guarantee', 'after'],
     ['either power', 'after'],
   ])(
-    'a holding that both borrows and guarantees is charged once, for a limit on %s entered %s the order',
+    'charges a period limit once if a holding company both signs for the borrower and guarantees, for a limit on %s entered %s the order',
     async (power, when) => {
       const limited = { ...a, ...limit(power === 'either power' ? {} : { powers: [power] }) };
       const holding = await desk.company([when === 'before' ? limited : a], anyOne);
@@ -153,18 +153,18 @@ describe('period limit usage', () => {
   );
 });
 
-describe('an order on hold for a limit that it never reserved', () => {
+describe('an order on hold for an exhausted period limit that the order never reserved', () => {
   it.each([
     ['no_quorum', []],
     ['needs_review', [{ ...b, reservations: ['Só com anuência dos sócios'] }]],
-  ])('reopens the order from %s when the limit is released', async (reason, others) => {
+  ])('reopens an order held for %s when the period limit is released', async (reason, others) => {
     const { first, second } = await withSecondOverLimit(others);
     expect(await holdOf(second)).toBe(reason);
     await withdraw(first);
     expect(await holdOf(second)).toBeNull();
   });
 
-  it('reopens the order when someone else signs the order that used the limit', async () => {
+  it("reopens a held order when the order that used up a person's period limit is signed by someone else", async () => {
     const company = await desk.company([limitedA, b], anyOne);
     const [first, second] = [await place(company), await place(company)];
     const signedAt = new Date();

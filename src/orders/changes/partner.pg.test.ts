@@ -72,7 +72,7 @@ const announce = async ({ requester }: OrderView): Promise<void> => {
 const expires = async ({ orderKey }: OrderView): Promise<boolean> =>
   (await expireOverdue({ ...desk.deps, clock: () => new Date(Date.now() + 6 * 86_400_000) }, orderKey)) > 0;
 
-it("a partner's change event decides the order again, and a later signature does not count", async () => {
+it("an order is decided again after a partner's change event, and a later signature by the removed attorney does not count", async () => {
   const order = await place();
   serve(order, Q);
   await announce(order);
@@ -81,7 +81,7 @@ it("a partner's change event decides the order again, and a later signature does
   expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
 });
 
-it('a change that does not concern the signer needs no review', async () => {
+it("a change in the partner's data that does not concern the signer needs no review", async () => {
   const order = await place();
   serve(order, P);
   expect((await desk.sign(order, 'P')).signingState).toBe('signed');
@@ -97,35 +97,38 @@ it('rejects a signature made after the last day of the term, even without a chan
 it.each([
   ['holds', { signingState: 'signed' }],
   ['does_not_hold', { signingState: 'awaiting_signatures', presentation: { signable: true } }],
-])('a reviewer says whether a signer who has disappeared had the power: %s', async (outcome, expected) => {
-  const order = await place();
-  serve(order, Q);
-  const after = await desk.sign(order, 'P');
-  expect([reasonsOf(after), after.hold, await expires(order)]).toEqual([
-    ['unconfirmed'],
-    'needs_review',
-    false,
-  ]);
-  const as = await desk.token('*', 'orders:review orders:read');
-  const asked = await desk.call<{ questions: { fact: string; text: string }[] }>(
-    'GET',
-    `/v1/orders/${order.orderKey}/review`,
-    { as },
-  );
-  expect(asked.body.questions).toMatchObject([
-    { kind: 'fact', text: expect.stringMatching(/^P tinha poderes/) },
-  ]);
-  const settlements = [{ kind: 'fact', party: 0, fact: asked.body.questions[0]?.fact, outcome }];
-  await desk.post(
-    order,
-    'review',
-    { reason: 'Conferi a data da revogação.', evidence: 'Certidão', settlements },
-    as,
-  );
-  expect(await desk.until(order.orderKey, ({ hold }) => hold === null, { as })).toMatchObject(expected);
-});
+])(
+  'a reviewer decides whether a signer whom the partner no longer lists had the power to sign: %s',
+  async (outcome, expected) => {
+    const order = await place();
+    serve(order, Q);
+    const after = await desk.sign(order, 'P');
+    expect([reasonsOf(after), after.hold, await expires(order)]).toEqual([
+      ['unconfirmed'],
+      'needs_review',
+      false,
+    ]);
+    const as = await desk.token('*', 'orders:review orders:read');
+    const asked = await desk.call<{ questions: { fact: string; text: string }[] }>(
+      'GET',
+      `/v1/orders/${order.orderKey}/review`,
+      { as },
+    );
+    expect(asked.body.questions).toMatchObject([
+      { kind: 'fact', text: expect.stringMatching(/^P tinha poderes/) },
+    ]);
+    const settlements = [{ kind: 'fact', party: 0, fact: asked.body.questions[0]?.fact, outcome }];
+    await desk.post(
+      order,
+      'review',
+      { reason: 'Conferi a data da revogação.', evidence: 'Certidão', settlements },
+      as,
+    );
+    expect(await desk.until(order.orderKey, ({ hold }) => hold === null, { as })).toMatchObject(expected);
+  },
+);
 
-it('a signed order is flagged only by a date that contradicts it', async () => {
+it("a signed order is flagged as contradicted only if the partner reports that the signer's term ended before the signature", async () => {
   const order = await desk.sign(await place(), 'P');
   serve(order, Q);
   await announce(order);

@@ -68,7 +68,7 @@ describe('signatures made after a mandate change', () => {
     expect([after.signingState, reasonsOf(after)]).toEqual(['awaiting_signatures', ['no_power']]);
   });
 
-  it("does not count a signature for a subsidiary's branch after the term ended in the holding", async () => {
+  it("does not count a signature for a subsidiary's branch after the signer's term ended in the holding company", async () => {
     const holding = await usual();
     const child = await desk.company(
       [{ cnpj: holding.cnpj, name: 'H', role: 'sócia' }],
@@ -113,7 +113,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(after)).toEqual(['no_power']);
   });
 
-  it('does not count a later signature that is reported after a `revalidate`', async () => {
+  it("does not count a signature made after its signer's removal, even if it is reported after a `revalidate`", async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [A, B] });
@@ -122,7 +122,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(await desk.sign(order, 'P', signedAt))).toEqual(['no_power']);
   });
 
-  it('does not count a later signature if the new decision needs a review, which then reopens the order', async () => {
+  it("holds an order whose new decision needs a review, rejects a revoked signer's signature, and reopens the order after the review", async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({
@@ -156,7 +156,7 @@ describe('signatures made after a mandate change', () => {
 });
 
 describe('open orders after a mandate change', () => {
-  it('an approved change updates the page, PDF, public check and reminders of an open order listed in its preview', async () => {
+  it("an approved mandate change updates the page, PDF, public verification and reminders of an open order listed in the change's preview", async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj, { contractId: 'CCB-7' });
     await notified(desk, order.orderKey, 'signature_requested', 3);
@@ -220,7 +220,7 @@ describe('open orders after a mandate change', () => {
     expect(await desk.read(order)).toMatchObject({ signingState: 'signed', hold: null, verdict: 'quorum' });
   });
 
-  it('does not complete an order because a rule was relaxed after a signature', async () => {
+  it('does not complete an order just because a rule was relaxed after a signature was made', async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -263,7 +263,7 @@ describe('open orders after a mandate change', () => {
     await desk.until(orderKey, (order) => order.verdict === 'quorum', { as: await desk.own() });
   });
 
-  it('an open order is rechecked when the stored answer that decided it is revoked', async () => {
+  it('an open order is rechecked when the stored review answer on which its decision relied is revoked', async () => {
     const { cnpj } = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }]);
     const as = await desk.token('*', 'orders:review orders:read');
     const settlements = [{ kind: 'fact', party: 0, fact: 'conselho', outcome: 'holds' }];
@@ -312,7 +312,7 @@ describe('a signature made before a change', () => {
     expect((await desk.sign(order, 'P', signedAt)).signingState).toBe(state);
   });
 
-  it('a signed order stays signed, and is flagged while a dated entry contradicts it', async () => {
+  it("a signed order stays signed, and is flagged as contradicted while the mandate shows that the signer's term had already ended", async () => {
     const company = await attorneyOnly();
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'P');
     expect(order.signingState).toBe('signed');
@@ -335,7 +335,7 @@ describe('a signature made before a change', () => {
     ]);
   });
 
-  it('does not contradict an earlier signature when its signer is erased', async () => {
+  it("does not flag a signed order as contradicted when its signer's personal data is erased from the mandate", async () => {
     const company = await desk.company([A, p('E', 'diretor')], [rule({ diretor: 1 })]);
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'E');
     await desk.store({ ...company, people: [A] });
@@ -346,7 +346,7 @@ describe('a signature made before a change', () => {
   });
 });
 
-it('the presentation and the PDF say when the order only declared its signers', async () => {
+it('the order summary and the PDF state that the signers were declared in the order and their powers were not checked', async () => {
   const { cnpj } = await usual();
   const declared = declaredOrder({ ana: {} }, 1, {
     areaId: 'JUR01',

@@ -120,7 +120,7 @@ describe('offline verification with only the public keys', () => {
     expect((await verifyDocument(jwks, await reissued(order, desk.home, change))).status).toBe('different');
   });
 
-  it('other pages around genuine attachments do not verify, nor does a PDF without a manifest', async () => {
+  it('a PDF with genuine attachments does not verify if another installation signed it or its manifest is missing', async () => {
     const { jwks } = desk.parts.keys;
     expect(await verifyDocument(jwks, await reissued(order, elsewhere, (file) => file))).toMatchObject({
       code: 'wrong_signer',
@@ -135,7 +135,7 @@ describe('offline verification with only the public keys', () => {
   });
 });
 
-it('binds a review into the certificate, and names its reservation, reviewer and document in the PDF', async () => {
+it("includes a review's hash in the certificate, and shows the reviewed restriction, the reviewer and the supporting document in the PDF", async () => {
   const { orderKey, parties } = await desk.until(
     (await desk.place(orderOf('other_reservation'))).orderKey,
     isWaiting,
@@ -200,7 +200,7 @@ describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
   });
 });
 
-describe('the public check', () => {
+describe('the public verification page', () => {
   it('confirms a document without showing company or people', async () => {
     const page = await check(order, 'text/html');
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
@@ -219,7 +219,7 @@ describe('the public check', () => {
     );
   });
 
-  it('shows in the public check and the PDF that a superseded or withdrawn order cannot be signed', async () => {
+  it('the public verification page and the PDF show that a superseded or withdrawn order cannot be signed', async () => {
     const first = await desk.decide(orderOf('alone'));
     const { body: second } = await desk.call('POST', `/v1/orders/${first.orderKey}/revalidate`);
     expect((await check(first)).body).toMatchObject({ superseded: true, signable: false });

@@ -47,8 +47,8 @@ const citedBy = ({ parties }: OrderView) =>
     citations.map(({ subject, source }) => `${subject}: ${source}`),
   );
 
-describe('the grounds of an order', () => {
-  it("an order's grounds cite the instrument, clause, version and approver used in the decision, even after a later change", async () => {
+describe("the legal basis (grounds) of an order's decision", () => {
+  it('an order cites the legal instrument, clause, mandate version and approver used in its decision, even after a later mandate change', async () => {
     const holding = await desk.company(
       [p('H', 'diretor', { instrument: 'e', clause: 'Art. 12' })],
       [rule({ diretor: 1 })],
@@ -127,7 +127,7 @@ describe('the grounds of an order', () => {
   });
 });
 
-describe('a revoked instrument', () => {
+describe('a revoked legal instrument', () => {
   const attorney = (letter: string, more: object = {}) =>
     desk.company(
       [p('A', 'diretor'), p(letter, 'procurador', { instrument: 'p' })],
@@ -141,7 +141,7 @@ describe('a revoked instrument', () => {
     instruments: record.instruments?.map((one) => ({ ...one, revokedAt: at.toISOString() })),
   });
 
-  it("an instrument's revocation is shown to the approver, updates open orders, and ends the power at its exact instant", async () => {
+  it("a legal instrument's revocation is shown to the approver, updates open orders, and ends the signing power at the exact time of revocation", async () => {
     const company = await attorney('P');
     const [early, late] = [await desk.orderFor(company.cnpj), await desk.orderFor(company.cnpj)];
     await sleep(5);
@@ -162,7 +162,7 @@ describe('a revoked instrument', () => {
     ]);
   });
 
-  it('an instrument can cite only an uploaded file, and is erased together with its only holder', async () => {
+  it('a legal instrument can cite only an uploaded file, and is erased together with the only person it empowers', async () => {
     const plain = await attorney('E');
     const filed = (sha256: string) => ({
       ...plain,

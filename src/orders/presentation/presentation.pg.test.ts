@@ -28,7 +28,7 @@ const rows = (order: OrderView, party = 0): string[] =>
   ) ?? [];
 
 describe('order presentation', () => {
-  it('names the parents of a minor, and a curator', async () => {
+  it('names the parents who sign with a minor, and the court-appointed curator who signs with an adult', async () => {
     const minor = await ofCase('person of 16 with both parents');
     expect(minor.presentation.headline).toBe('Clara Prado assina assistida por Regina Prado e Sérgio Prado');
     expect(rows(minor)).toEqual([
@@ -41,7 +41,7 @@ describe('order presentation', () => {
     expect(presentation.details[0]).toContain('curatela');
   });
 
-  it('names the spouse of a fiador, and not of an avalista', async () => {
+  it('names the spouse of a guarantor who gives a fiança (surety), but not of one who gives an aval', async () => {
     const fianca = await ofCase('married guarantor who gives a fiança');
     expect(fianca.presentation.details).toContain(
       'Fiador: Márcio Salles assina com a outorga conjugal de Paula Salles.',
@@ -51,7 +51,7 @@ describe('order presentation', () => {
     expect(aval.presentation.details).toEqual(['Avalista: Márcio Salles assina isoladamente.']);
   });
 
-  it('shows a term that ended as an impediment', async () => {
+  it('shows an expired term of office as the reason why a person cannot sign', async () => {
     const order = await desk.decide(orderOf('expired_membership'));
     expect(order.presentation).toMatchObject({
       headline: 'Falta 1 assinatura do grupo Procuradores',
@@ -63,13 +63,13 @@ describe('order presentation', () => {
     expect(rows(order)[0]).toBe('Marcela Dias: blocked, Procuração vencida em 31/12/2022');
   });
 
-  it('gives the reason of a barred pair', async () => {
+  it('explains that two people are barred from signing together', async () => {
     const order = await desk.decide(orderOf('not_together'));
     expect(order.presentation.headline).toBe('Camila e Carlos não podem assinar juntos');
     expect(rows(order)[0]).toBe('Camila Figueiredo: blocked, Não pode assinar junto com Carlos Figueiredo');
   });
 
-  it('gives the last valid day, not the first invalid one', async () => {
+  it('shows the last day on which a decision is valid, not the first day on which it is invalid', async () => {
     const { presentation, orderKey } = await desk.decide(orderOf('valid_mandate'));
     expect(presentation.lastValidDay).toBe('2099-12-31');
     expect(presentation.details).toContain('A decisão vale até 31/12/2099.');
@@ -151,7 +151,7 @@ describe('signers in the presentation, PDF and notifications', () => {
     },
   );
 
-  it("names exactly the decision's combinations for random version 2 cases", {
+  it("names exactly the decision's signer combinations for random orders that use quorum contract version 2", {
     timeout: 900_000,
   }, async () => {
     const random = newRandom(30);

@@ -13,7 +13,7 @@ afterAll(() => desk.close());
 const standards = async (area: string, as: string) =>
   desk.call<AreaStandards & { type: string }>('GET', `/v1/areas/${area}/standards`, { as });
 
-describe('the areas of a token', () => {
+describe('the bank departments (areas) that a token may use', () => {
   it("lists a token's area with its name once an order has used it", async () => {
     const as = await desk.token('CRD02', 'orders:read orders:write');
     expect((await desk.call<Areas>('GET', '/v1/areas', { as })).body).toEqual({
@@ -34,8 +34,8 @@ describe('the areas of a token', () => {
   });
 });
 
-describe("an area's standards", () => {
-  it('returns only the keys that the area allows, with their names', async () => {
+describe("an area's rules for orders (standards)", () => {
+  it('returns only the platforms, signature methods and powers that the area allows, with their names', async () => {
     const { status, body } = await standards('CAM01', await desk.token('CAM01', 'orders:read'));
     expect(status).toBe(200);
     expect(body).toMatchObject({
@@ -75,7 +75,7 @@ describe("an area's standards", () => {
 });
 
 describe('data for reviewers', () => {
-  it("shows each doubt with its text, and the order's evidence", async () => {
+  it("shows each open review question with its text, and the order's evidence", async () => {
     const reservation = await desk.until(
       (await desk.place(orderOf('other_reservation'))).orderKey,
       isWaiting,
@@ -92,7 +92,7 @@ describe('data for reviewers', () => {
     expect(new Date(rule.evidence[0]?.receivedAt ?? '').getTime()).toBeGreaterThan(0);
   });
 
-  it('shows no doubts for a decided order', async () => {
+  it('shows no review questions for a decided order', async () => {
     const decided = await desk.decide(orderOf('joint'));
     expect(decided.parties[0]?.doubts).toEqual([]);
   });

@@ -45,13 +45,13 @@ const request: PartialRequest = {
   signing: [signing],
 };
 
-describe("an area's standards", () => {
+describe("an area's rules for orders (standards)", () => {
   const refusals = (change: PartialRequest, parameters: Partial<AreaParameters> = {}): string[] =>
     checkStandards({ ...request, ...change }, { ...area, ...parameters }, domains).map(
       ({ pointer }) => pointer,
     );
 
-  it('accept an open amount, and a person who declares no signers', () => {
+  it('accept an open amount, and a natural-person requester with no declared signers', () => {
     expect(refusals({ openAmount: true })).toEqual([]);
     const own = { power: 'sign', requester: person };
     expect(checkStandards(own, { ...area, requesterTypes: ['person'] }, domains)).toEqual([]);

@@ -53,7 +53,7 @@ const until = dayInBrazil(new Date(Date.now() + 30 * 86_400_000));
 const ofSandbox = (document: string, change: object = {}) =>
   orderOf('joint', { requester: { type: 'company', document }, ...change });
 
-describe("a partner's reservation that needs the board", () => {
+describe('a signer restriction, reported by a partner, that requires board approval', () => {
   const needsBoard = (change: object = {}) => placed(ofSandbox('70000032000172', change));
   const lifted = async (order: OrderView) => {
     const [question] = (await questionsOf(order)).questions;
@@ -67,7 +67,7 @@ describe("a partner's reservation that needs the board", () => {
     };
   };
 
-  it('offers the earlier answer and its document for the next order', async () => {
+  it('shows the reviewer of the next order the earlier answer and its supporting document', async () => {
     const first = await needsBoard();
     const document = await attach(first, 'primeira');
     const settlement = await lifted(first);
@@ -96,7 +96,7 @@ describe("a partner's reservation that needs the board", () => {
     ).toBe(404);
   });
 
-  it('reuses a kept answer within its ceiling, area and term, until it is revoked', async () => {
+  it('reuses a stored review answer within its amount limit, area and validity period, until it is revoked', async () => {
     const first = await needsBoard();
     const document = await attach(first, 'segunda');
     expect(
@@ -137,14 +137,14 @@ describe('the two-person rule for stored answers', () => {
   };
   const holds = [{ kind: 'fact', party: 0, fact: 'ata', outcome: 'holds' }];
 
-  it('an answer can be kept for one contract only if the order names one', async () => {
+  it('a stored review answer can be limited to one contract only if the order has a contract id', async () => {
     const order = await placed(ofSandbox(await company(23), { contractId: undefined }));
     expect(
       (await answer(order, holds, { keep: { until, sameContract: true } })).body.violations,
     ).toMatchObject([{ pointer: '/keep/sameContract' }]);
   });
 
-  it('an answer kept from an order without an amount settles no order that has one', async () => {
+  it('a review answer stored for an order without an amount does not apply to orders with an amount', async () => {
     const cnpj = await company(24);
     const unpriced = { amountCents: null, power: 'open_account' };
     const order = await desk.orderFor(cnpj, unpriced);
@@ -153,7 +153,7 @@ describe('the two-person rule for stored answers', () => {
     expect((await desk.orderFor(cnpj, { ...unpriced, amountCents: 1 })).waiting?.reason).toBe('needs_review');
   });
 
-  it("a kept answer never settles its own reviewer's order or simulation", async () => {
+  it('a stored review answer never applies to an order or simulation made by its own reviewer', async () => {
     const request = ofSandbox(await company(20));
     await review(await placed(request), holds, { keep: { until } });
     expect((await placed(request)).verdict).toBe('quorum');
@@ -168,7 +168,7 @@ describe('the two-person rule for stored answers', () => {
     [900_000, 21],
     [null, 22],
   ])(
-    'applies a ceiling of %s above the reviewed amount only after a second person approves it',
+    "applies a stored answer's amount limit of %s, which exceeds the reviewed amount, only after a second person approves it",
     async (upToCents, n) => {
       const cnpj = await company(n);
       const orderOfCents = (amountCents: number) => placed(ofSandbox(cnpj, { amountCents }));
@@ -209,7 +209,7 @@ describe('the two-person rule for stored answers', () => {
   );
 });
 
-describe('each kind of doubt', () => {
+describe('each kind of review question', () => {
   const ana = { cpf: cpfNumber(1), name: 'Ana', role: 'Diretor' };
   const waitingFor = async (n: number, more: object): Promise<[OrderView, Questions['questions']]> => {
     await desk.apply({
@@ -233,7 +233,7 @@ describe('each kind of doubt', () => {
     ]);
   });
 
-  it("reuses a reviewer's reading of a stored rule until its wording changes", async () => {
+  it("reuses a reviewer's interpretation of a stored rule until the rule's text changes", async () => {
     const rules = [{ power: '*', review: true, text: 'Conforme o acordo de sócios.' }];
     const [order, questions] = await waitingFor(1, { rules });
     expect(questions).toMatchObject([
@@ -252,7 +252,7 @@ describe('each kind of doubt', () => {
   it.each([
     ['holds', 'quorum', 2],
     ['does_not_hold', 'no_quorum', 3],
-  ])('decides a fact reviewed as %s with the verdict %s', async (outcome, verdict, n) => {
+  ])('a fact reviewed as %s gives the order the verdict %s', async (outcome, verdict, n) => {
     const [order, questions] = await waitingFor(n, {
       rules: [{ power: '*', needs: ['ata'], signers: [{ diretor: 1 }] }],
       facts: { ata: 'ata da assembleia' },
@@ -271,7 +271,7 @@ describe('each kind of doubt', () => {
     ]);
   });
 
-  it('resolves an unconfirmed term and a reservation on one role', async () => {
+  it("a review resolves an unconfirmed term of office and a restriction on one of a person's roles", async () => {
     const people = [
       { ...ana, until: '2020-01-01', afterTerm: 'unconfirmed', reservations: ['Só com aval.'] },
       { ...ana, role: 'sócio' },
@@ -292,16 +292,19 @@ describe('each kind of doubt', () => {
   it.each([
     ['open', { openAmount: true }, 5],
     ['missing', {}, 6],
-  ])('a reservation that does not apply lets the person sign for an amount that is %s', async (_, act, n) => {
-    const limited = { cpf: cpfNumber(2), name: 'Bia', role: 'Diretor', upTo: '1.00' };
-    await waitingFor(n, { people: [{ ...ana, reservations: ['Só com aval.'] }, limited] });
-    const order = await desk.orderFor(cnpjNumber(n), { amountCents: null, ...act });
-    const [question] = (await questionsOf(order)).questions;
-    if (question?.kind !== 'reservation') throw new Error('expected a reservation');
-    const owner = { party: 0, person: question.person.id, group: question.group?.id };
-    const lifted = { kind: 'reservation', ...owner, reservation: 0, outcome: 'does_not_apply' };
-    expect(combinationsOf(await review(order, [lifted]))).toEqual(['Ana']);
-  });
+  ])(
+    'a signer restriction reviewed as not applicable lets the person sign for an amount that is %s',
+    async (_, act, n) => {
+      const limited = { cpf: cpfNumber(2), name: 'Bia', role: 'Diretor', upTo: '1.00' };
+      await waitingFor(n, { people: [{ ...ana, reservations: ['Só com aval.'] }, limited] });
+      const order = await desk.orderFor(cnpjNumber(n), { amountCents: null, ...act });
+      const [question] = (await questionsOf(order)).questions;
+      if (question?.kind !== 'reservation') throw new Error('expected a reservation');
+      const owner = { party: 0, person: question.person.id, group: question.group?.id };
+      const lifted = { kind: 'reservation', ...owner, reservation: 0, outcome: 'does_not_apply' };
+      expect(combinationsOf(await review(order, [lifted]))).toEqual(['Ana']);
+    },
+  );
 
   const guaranteedBy = async (n: number, more: object): Promise<[OrderView, object]> => {
     await desk.apply({
@@ -316,7 +319,7 @@ describe('each kind of doubt', () => {
   };
   const spouse = { kind: 'relative', name: 'Gabriela', email: 'gabriela@example.com' };
 
-  it('a spouse whom the source does not list needs a name and an address, and is asked to sign', async () => {
+  it("a guarantor's spouse who has no record in the people system needs a name and an e-mail address from the reviewer, and is asked to sign", async () => {
     const [order, doubt] = await guaranteedBy(10, { spouse: cpfNumber(11) });
     expect((await answer(order, [{ kind: 'reservation', ...doubt, outcome: 'does_not_apply' }])).status).toBe(
       422,
@@ -329,7 +332,7 @@ describe('each kind of doubt', () => {
     );
   });
 
-  it('a spouse whom the source does not name also needs a CPF, and is remembered', async () => {
+  it("a guarantor's unidentified spouse needs a CPF from the reviewer, and the answer is reused for the next order", async () => {
     const [order, doubt] = await guaranteedBy(12, {});
     expect((await answer(order, [{ ...spouse, ...doubt }])).body.violations).toMatchObject([
       { pointer: '/settlements/0/cpf' },

@@ -35,8 +35,8 @@ const settled = (outcome: 'applies' | 'does_not_apply') => {
   return bound;
 };
 
-describe('a settled reservation', () => {
-  it('turns a reservation that applies into a suspension, and one that does not into no limit', () => {
+describe('a reviewed free-text restriction on a signer (reservation)', () => {
+  it('turns a restriction that applies into a suspension, and one that does not apply into an unlimited amount', () => {
     expect(applyResolutions(seen, settled('applies')).people[0]?.reservations).toEqual([
       { kind: 'suspended', powers: ['sign'] },
     ]);
@@ -45,7 +45,7 @@ describe('a settled reservation', () => {
     ]);
   });
 
-  it("ignores the resolution if the partner has changed the reservation's text", () => {
+  it("ignores the reviewer's answer if the partner has since changed the restriction's text", () => {
     const now = inputWith('suspenso por decisão judicial');
     expect(applyResolutions(now, settled('does_not_apply'))).toEqual(now);
   });

@@ -57,14 +57,17 @@ describe('deciding after a review', () => {
   it.each([
     ['does_not_apply', { status: 'completed', verdict: 'quorum', failureReason: null }],
     ['applies', { status: 'failed', verdict: 'no_quorum', failureReason: 'all_reserved' }],
-  ])('decides the order after a free-text reservation is reviewed as %s', async (outcome, end) => {
-    const order = await waitingOrder('other_reservation');
-    const answer = await review(order, [
-      { kind: 'reservation', party: 0, person: personOf(order), reservation: 0, outcome },
-    ]);
-    expect(answer.status).toBe(202);
-    expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
-  });
+  ])(
+    'decides the order after a free-text restriction on a person is reviewed as %s',
+    async (outcome, end) => {
+      const order = await waitingOrder('other_reservation');
+      const answer = await review(order, [
+        { kind: 'reservation', party: 0, person: personOf(order), reservation: 0, outcome },
+      ]);
+      expect(answer.status).toBe(202);
+      expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
+    },
+  );
 
   const readText = [{ id: 'ata', requires: [{ group: 'A', min: 1 }] }];
   const asksForTwo = [{ id: 'ata', requires: [{ group: 'A', min: 2 }] }];
@@ -83,11 +86,14 @@ describe('deciding after a review', () => {
   it.each([
     ['applies', { failureReason: 'forbidden' }],
     ['does_not_apply', { verdict: 'quorum' }],
-  ])('decides the order after a free-text restriction is reviewed as %s', async (outcome, end) => {
-    const order = await waitingOrder('unread_restriction');
-    await review(order, [{ kind: 'rule', party: 0, rule: 'regra-2', outcome }]);
-    expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
-  });
+  ])(
+    'decides the order after a free-text rule that forbids the act is reviewed as %s',
+    async (outcome, end) => {
+      const order = await waitingOrder('unread_restriction');
+      await review(order, [{ kind: 'rule', party: 0, rule: 'regra-2', outcome }]);
+      expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
+    },
+  );
 
   it('records the reviewer, reason and evidence, with timeline and audit entries', async () => {
     const order = await waitingOrder('other_reservation');

@@ -177,7 +177,7 @@ describe('a signed PDF', () => {
     expect(body.signing?.signatures).toEqual([]);
   });
 
-  it('a signature needs a review if its signer lost the power after a claimed time, but not after a trusted timestamp', async () => {
+  it('if a signer has since lost the power, a signature with only a claimed time needs a review, but one with a trusted timestamp counts', async () => {
     const cnpj = await storeCompany(cnpjNumber(++companies));
     const [claimed, stamped] = [await newOrder(undefined, cnpj), await newOrder(undefined, cnpj)];
     // Wait a second, because signing times are in whole seconds and must be later than the orders' decisions.
@@ -221,7 +221,7 @@ describe('a signed PDF', () => {
 });
 
 describe('a signature that may have been given for another order', () => {
-  it('a PDF sent to two orders at once signs only the first, and the second after a person confirms it', async () => {
+  it('a PDF sent to two orders at once completes only one of them, and completes the other only after a person confirms it', async () => {
     const orders = [await newOrder(), await newOrder({ contract: named, amountCents: 900_000_000 })];
     const pdf = signedByBoth(contract);
     const tokens = [await desk.own(), await desk.own('orders:write orders:read')];
@@ -276,14 +276,14 @@ describe('a timestamp that was added later', () => {
   });
 });
 
-it('stores the verdict on a PDF with NUL and half a surrogate pair in a field name', async () => {
+it('stores the verification result of a PDF that has a NUL and an unpaired surrogate in a field name', async () => {
   const value = nextObject(contract);
   const field = `<< /Subtype /Widget /FT /Sig /T <FEFF00410000D800> /Rect [0 0 0 0] /V ${value} 0 R >>`;
   const { body } = await send(await newOrder(), signPdf(contract, ana, { objects: { [value + 2]: field } }));
   expect(body.signedDocument.standings).toEqual(['counts']);
 });
 
-describe('a check without an order', () => {
+describe('a signature check without an order', () => {
   const act = { company: cnpjNumber(0), power: 'sign_credit_contract', amount: '100.00' };
 
   it('the signature check route returns the authority, and rejects an unknown power or an incomplete act', async () => {

@@ -21,7 +21,7 @@ it.each<[string, Partial<Signer>, string, string]>([
   ],
   ['claimed five minutes after its receipt', {}, '09:55', 'unconfirmed'],
   ['claimed six minutes after its receipt', {}, '09:54', 'in_future'],
-])('the standing of a signature that was %s', (_, change, received, standing) => {
+])('gives the expected status to a signature that was %s', (_, change, received, standing) => {
   const signer = {
     status: 'valid',
     holder: 'person',

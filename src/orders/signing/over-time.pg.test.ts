@@ -135,102 +135,105 @@ const ignoreConflict = (error: unknown): void => {
 
 describe('random sequences of orders, withdrawals, signatures, reminders and outages', () => {
   const seeds = Array.from({ length: Number(process.env.LASTRO_TEST_SEEDS ?? 3) }, (_, index) => index + 1);
-  it.each(seeds)('nobody is asked beyond their limit or outside their term (seed %i)', async (seed) => {
-    const random = newRandom(seed);
-    const names = Object.keys(declaredPeople) as DeclaredPerson[];
-    const people = names.map((name) => ({
-      name,
-      from: onDay(random.pick([-9, -9, 5])),
-      to: onDay(8 + random.below(70)),
-      limit: random.pick([10_000, 20_000]),
-    }));
-    const members = Object.fromEntries(
-      people.map(({ name, from, to, limit }) => [
+  it.each(seeds)(
+    'nobody is asked to sign beyond their period limit or outside their term of office (seed %i)',
+    async (seed) => {
+      const random = newRandom(seed);
+      const names = Object.keys(declaredPeople) as DeclaredPerson[];
+      const people = names.map((name) => ({
         name,
-        {
-          from,
-          to,
-          reservations: [{ kind: 'period_limit', period: 'month', maxCents: limit, usedCents: 0 }],
-        },
-      ]),
-    );
-    const requester = { type: 'company', document: cnpjOf(`72${String(seed).padStart(6, '0')}0001`) };
-    const amounts = new Map<string, number>();
-    const lastAsked = new Map<string, string>();
-    let requests = 0;
-
-    // The test oracle. It uses only the terms of office, the amounts, the notifications sent, and which
-    // orders were withdrawn or expired.
-    const check = async (): Promise<void> => {
-      const { rows } = await timed.desk.db.query<{ key: string }>(
-        `SELECT envelope_id AS key FROM envelopes WHERE requisitante_id = $1 AND desfecho_assinatura IN ('retirada', 'expirada')`,
-        [requester.document],
+        from: onDay(random.pick([-9, -9, 5])),
+        to: onDay(8 + random.below(70)),
+        limit: random.pick([10_000, 20_000]),
+      }));
+      const members = Object.fromEntries(
+        people.map(({ name, from, to, limit }) => [
+          name,
+          {
+            from,
+            to,
+            reservations: [{ kind: 'period_limit', period: 'month', maxCents: limit, usedCents: 0 }],
+          },
+        ]),
       );
-      const released = new Set(rows.map(({ key }) => key));
-      const month = dayInBrazil(timed.state.now).slice(0, 7);
-      for (const { template, recipient, orderKey, at } of timed.state.sent.splice(0)) {
-        const person = people.find(({ name }) => name === recipient.name);
-        if (template !== 'signature_requested' || !person) continue;
-        requests += 1;
-        expect(
-          person.from <= at.toISOString() && at.toISOString() < person.to,
-          `${person.name} within the term`,
-        ).toBe(true);
-        expect(wasReleased.has(orderKey), 'asked to sign an order that had ended').toBe(false);
-        lastAsked.set(`${person.name} ${orderKey}`, month);
-      }
-      for (const { name, limit } of people) {
-        // An order that others completed no longer uses this person's limit.
-        const { rows: byOthers } = await timed.desk.db.query<{ key: string }>(
-          `SELECT envelope_id AS key FROM envelopes e WHERE requisitante_id = $1 AND desfecho_assinatura = 'assinada'
+      const requester = { type: 'company', document: cnpjOf(`72${String(seed).padStart(6, '0')}0001`) };
+      const amounts = new Map<string, number>();
+      const lastAsked = new Map<string, string>();
+      let requests = 0;
+
+      // The test oracle. It uses only the terms of office, the amounts, the notifications sent, and which
+      // orders were withdrawn or expired.
+      const check = async (): Promise<void> => {
+        const { rows } = await timed.desk.db.query<{ key: string }>(
+          `SELECT envelope_id AS key FROM envelopes WHERE requisitante_id = $1 AND desfecho_assinatura IN ('retirada', 'expirada')`,
+          [requester.document],
+        );
+        const released = new Set(rows.map(({ key }) => key));
+        const month = dayInBrazil(timed.state.now).slice(0, 7);
+        for (const { template, recipient, orderKey, at } of timed.state.sent.splice(0)) {
+          const person = people.find(({ name }) => name === recipient.name);
+          if (template !== 'signature_requested' || !person) continue;
+          requests += 1;
+          expect(
+            person.from <= at.toISOString() && at.toISOString() < person.to,
+            `${person.name} within the term`,
+          ).toBe(true);
+          expect(wasReleased.has(orderKey), 'asked to sign an order that had ended').toBe(false);
+          lastAsked.set(`${person.name} ${orderKey}`, month);
+        }
+        for (const { name, limit } of people) {
+          // An order that others completed no longer uses this person's limit.
+          const { rows: byOthers } = await timed.desk.db.query<{ key: string }>(
+            `SELECT envelope_id AS key FROM envelopes e WHERE requisitante_id = $1 AND desfecho_assinatura = 'assinada'
              AND NOT EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND documento = $2
                AND motivo_recusa IS NULL AND informada_em <= e.data_atualizacao AND assinada_em <= e.desfecho_em)`,
-          [requester.document, declaredPeople[name]],
-        );
-        const open = [...amounts].filter(
-          ([key]) =>
-            !released.has(key) &&
-            !byOthers.some((one) => one.key === key) &&
-            lastAsked.get(`${name} ${key}`) === month,
-        );
-        expect(
-          open.reduce((sum, [, cents]) => sum + cents, 0),
-          `asked of ${name} in ${month}`,
-        ).toBeLessThanOrEqual(limit);
-      }
-      wasReleased = released;
-    };
-    let wasReleased = new Set<string>();
-
-    const place = async (): Promise<void> => {
-      const amountCents = random.pick([3_000, 6_000, 9_000]);
-      const change = { requester, amountCents, areaId: random.pick(['CRD01', 'CRD02']) };
-      amounts.set(await timed.decide(declaredOrder(members, random.pick([1, 1, 2]), change)), amountCents);
-    };
-    const { deps, reader } = timed;
-    let days = 0;
-    const act = (): Promise<unknown> => {
-      if (amounts.size === 0 || random.chance(0.3)) return place();
-      const key = random.pick([...amounts.keys()].slice(-8));
-      return random.pick([
-        () => remind(deps, reader, key),
-        () => remind(deps, reader, key),
-        () => withdrawOrder(deps, reader, key, { cause: 'requested', reason: 'teste' }),
-        () => sign(key, { [random.pick(names)]: days }),
-        () => expireOverdue(deps),
-      ])();
-    };
-    for (let step = 0; step < 40; step++) {
-      days += random.pick([0, 0.02, 1, 6]);
-      goTo(days);
-      const isDown = random.chance(0.2);
-      timed.state.onNotify = async () => {
-        if (isDown) throw new Error('down');
+            [requester.document, declaredPeople[name]],
+          );
+          const open = [...amounts].filter(
+            ([key]) =>
+              !released.has(key) &&
+              !byOthers.some((one) => one.key === key) &&
+              lastAsked.get(`${name} ${key}`) === month,
+          );
+          expect(
+            open.reduce((sum, [, cents]) => sum + cents, 0),
+            `asked of ${name} in ${month}`,
+          ).toBeLessThanOrEqual(limit);
+        }
+        wasReleased = released;
       };
-      await Promise.all([act(), act(), act()].map((acting) => acting.catch(ignoreConflict)));
-      if (random.chance(0.6)) await timed.runJobs();
-      await check();
-    }
-    expect(requests).toBeGreaterThan(5);
-  });
+      let wasReleased = new Set<string>();
+
+      const place = async (): Promise<void> => {
+        const amountCents = random.pick([3_000, 6_000, 9_000]);
+        const change = { requester, amountCents, areaId: random.pick(['CRD01', 'CRD02']) };
+        amounts.set(await timed.decide(declaredOrder(members, random.pick([1, 1, 2]), change)), amountCents);
+      };
+      const { deps, reader } = timed;
+      let days = 0;
+      const act = (): Promise<unknown> => {
+        if (amounts.size === 0 || random.chance(0.3)) return place();
+        const key = random.pick([...amounts.keys()].slice(-8));
+        return random.pick([
+          () => remind(deps, reader, key),
+          () => remind(deps, reader, key),
+          () => withdrawOrder(deps, reader, key, { cause: 'requested', reason: 'teste' }),
+          () => sign(key, { [random.pick(names)]: days }),
+          () => expireOverdue(deps),
+        ])();
+      };
+      for (let step = 0; step < 40; step++) {
+        days += random.pick([0, 0.02, 1, 6]);
+        goTo(days);
+        const isDown = random.chance(0.2);
+        timed.state.onNotify = async () => {
+          if (isDown) throw new Error('down');
+        };
+        await Promise.all([act(), act(), act()].map((acting) => acting.catch(ignoreConflict)));
+        if (random.chance(0.6)) await timed.runJobs();
+        await check();
+      }
+      expect(requests).toBeGreaterThan(5);
+    },
+  );
 });

@@ -34,8 +34,8 @@ const sign = (path: string, paper: string) =>
 
 const inDays = (days: number) => (): Date => new Date(Date.now() + days * 86_400_000);
 
-describe('signed papers', () => {
-  it('keeps the paper with the signatures that cite it, and stores a repeated upload once', async () => {
+describe('scans of signed paper documents', () => {
+  it('links a scanned document to the signatures that cite it, and stores a repeated upload once', async () => {
     const { path, sha256 } = await withPaper('kept');
     await desk.upload(`${path}/papers?name=again.pdf`, as, pdfOf('kept'));
     const { body: order } = await sign(path, sha256);
@@ -46,14 +46,14 @@ describe('signed papers', () => {
     expect((await desk.call('GET', `${path}/papers/${sha256}`, { as })).text).toBe(String(pdfOf('kept')));
   });
 
-  it('accepts a paper for an order that is already signed', async () => {
+  it('accepts a scanned document for an order that is already signed', async () => {
     const { path, sha256 } = await withPaper('first');
     await sign(path, sha256);
     const { body } = await desk.upload(`${path}/papers?name=aditivo.pdf`, as, pdfOf('second'));
     expect(body).toMatchObject({ name: 'aditivo.pdf' });
   });
 
-  it("the paper routes reject another order's paper, another area, a read-only token, an invalid file and an ended order", async () => {
+  it("the scanned document routes reject another order's document, another area, a read-only token, an invalid file and an ended order", async () => {
     const { path, sha256 } = await withPaper('own');
     const other = await withPaper('other');
     expect((await sign(path, other.sha256)).text).toContain(
@@ -72,7 +72,7 @@ describe('signed papers', () => {
   });
 
   it.each(['evidence', 'orders'] as const)(
-    'deletes the file when retention removes the %s',
+    'deletes the scanned file when the retention job runs in %s mode',
     async (retention) => {
       const { db, parts } = desk;
       const { store } = parts.store;

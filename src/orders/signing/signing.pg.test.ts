@@ -72,7 +72,7 @@ describe('withdrawal', () => {
     });
   });
 
-  it('refuses to send reminders for an order that has released its limit', async () => {
+  it('refuses to send reminders for a withdrawn order whose period limit usage was released', async () => {
     const keys: string[] = [];
     for (let count = 0; count < 3; count++) {
       const { orderKey, verdict } = await desk.decide(orderOf('monthly_limit', { amountCents: 9_000_000 }));
@@ -182,7 +182,7 @@ describe('signatures', () => {
 });
 
 describe('a signing deadline', () => {
-  it('expires only the orders of an area that sets one', async () => {
+  it('expires an order only if its area sets a signing deadline', async () => {
     const as = await desk.token('CRD02', 'orders:read orders:write');
     const open = await desk.decide(orderOf('alone'));
     const { orderKey, signing, decidedAt } = await desk.decide(
@@ -210,7 +210,7 @@ describe('a signing deadline', () => {
 });
 
 describe('a reminder', () => {
-  it('allows reminding the company right after a refusal that was sent only to the area', async () => {
+  it('allows reminding the company right after a refusal notice that went only to the bank department (area)', async () => {
     const { orderKey, remindable } = await desk.decide(orderOf('expired_membership'));
     expect(remindable).toBe(true);
     await notified(desk, orderKey, 'order_refused', 1);
@@ -231,7 +231,7 @@ describe('a reminder', () => {
 });
 
 describe('revalidate', () => {
-  it('keeps the earlier decision, and changes nothing while a partner is down', async () => {
+  it("keeps the superseded decision in the order's history, and changes nothing while a partner is down", async () => {
     const before = await desk.decide(orderOf('valid_mandate'));
     const { body: after } = await post(before.orderKey, 'revalidate');
     expect(after.certificate).not.toBe(before.certificate);

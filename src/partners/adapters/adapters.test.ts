@@ -101,7 +101,7 @@ describe('an adapter', () => {
   });
 });
 
-it("counts a partner's consecutive rejections in a metric", async () => {
+it('counts in a metric the consecutive requests that a partner rejects', async () => {
   await using gateway = await startGateway();
   const metrics = new Registry();
   const partners = partnersOf(
@@ -148,7 +148,7 @@ describe('the conformance suite', () => {
   });
 });
 
-it('every scaffold loads and conforms; a broken or duplicate file stops the start', async () => {
+it('every generated adapter template loads and passes the conformance suite, and a broken or duplicate adapter file prevents startup', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-adapters-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const create = (operation: string) =>

@@ -26,7 +26,7 @@ beforeAll(async () => {
 });
 afterAll(() => opened.disposeAsync());
 
-it('orders keep flowing across token expiries, with every page as evidence', async () => {
+it('orders are still decided after access tokens expire, and every page of a paginated response is stored as evidence', async () => {
   let orderKey = '';
   await eventually('a third token', async () => {
     const order = await desk.decide(exampleOrder);
@@ -41,7 +41,7 @@ it('orders keep flowing across token expiries, with every page as evidence', asy
   expect(rows[0].row).toContain('officers?cursor=2');
 });
 
-it('"not found" fails the order, and a fact of contract version 2 sends it to review', async () => {
+it('an order fails if the partner does not know the company, and waits for a review if a rule depends on an unknown fact', async () => {
   const requester = { type: 'company', document: '11222333000181' };
   expect(await desk.decide({ ...exampleOrder, requester })).toMatchObject({
     failureReason: 'no_representatives',

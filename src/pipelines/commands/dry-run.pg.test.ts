@@ -90,7 +90,7 @@ describe('pipeline run --dry-run', () => {
     expect(stdout).toContain('stale gold tables will be refreshed');
   });
 
-  it('omits the changes of the other layer with --layer', async () => {
+  it('previews only the changes of the layer selected with --layer', async () => {
     await call('run', 'rates', '--layer', 'gold');
     await edit('avg(taxa)', 'avg(taxa * 2)');
     const gold = { goldChanged: ['rates_mensal'], changes: [{ table: 'gold.rates_mensal' }] };
@@ -102,7 +102,7 @@ describe('pipeline run --dry-run', () => {
     expect(await preview('--layer', 'gold')).toMatchObject({ rebuild: [], changes: [] });
   });
 
-  it('rejects an unknown layer, as the run does', async () => {
+  it('rejects an unknown layer, as a real run does', async () => {
     await expect(preview('--layer', 'bronze')).rejects.toThrow('--layer: expected silver or gold');
   });
 });

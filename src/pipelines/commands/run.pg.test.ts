@@ -130,7 +130,7 @@ describe('lastro pipeline', () => {
     });
   });
 
-  it('rolls back silver and its watermark, reports the holes, and reloads them with --refill', async () => {
+  it('rolls back silver and its watermark, reports the undone windows as missing, and reloads them with --refill', async () => {
     const [status] = await json<{ lastRuns: { runId: string }[] }[]>('status', 'rates');
     const runs = await listRuns(database.pool, { kinds: ['pipeline'], subject: 'rates' });
     const first = runs.findLast(({ source }) => source === 'daily')?.runId;

@@ -149,12 +149,12 @@ it.each([undefined, 'common'] as const)('reads a rate with a decimal comma (rule
   expect(await typed('id\ttaxa\n1\t1,250\n', silver, { decimal: ',' })).toEqual(['1.2500']);
 });
 
-it('reads 5.077 as a rate without the common rules, even if one value has a decimal comma', async () => {
+it('reads 5.077 with a decimal point when silver.rules is unset, even if one value in the column has a decimal comma', async () => {
   const lines = Array.from({ length: 20 }, (_, id) => `${id};5.077\n`).join('');
   expect(await typed(`id;taxa\n${lines}20;5,1\n`, { columns: rate })).toEqual(Array(20).fill('5.0770'));
 });
 
-it('applies the column names, document padding and rejections of lastro load under the common rules', async () => {
+it('normalises column names, zero-pads CPFs and rejects invalid values like lastro load when silver.rules is common', async () => {
   const columns = { cpf: { type: 'string' }, c_2a_via: { type: 'decimal(18,2)' } } as const;
   const text = 'Id;CPF;2a Via\n1;1234567890;1,50\n2;1234567890;1.5\n';
   expect(await typed(text, { columns, rules: 'common' }, { decimal: ',' })).toEqual(['01234567890', '1.50']);
@@ -173,7 +173,7 @@ it.each([undefined, 'common'] as const)(
 );
 
 it.each([undefined, 'common'] as const)(
-  'requires a declared decimal mark for a cell that is also stored as text (rules: %s)',
+  'requires a declared decimal mark if a numeric column and a text column read the same cell (rules: %s)',
   async (rules) => {
     const text = 'id;valor\n1;1.250\n2;12,50\n';
     const [bruto, valor] = [{ type: 'string', from: 'valor' }, { type: 'decimal(18,2)' }] as const;
@@ -185,7 +185,7 @@ it.each([undefined, 'common'] as const)(
   },
 );
 
-it('names empty and duplicate headers like lastro load under the common rules', async () => {
+it('names empty and duplicate headers like lastro load when silver.rules is common', async () => {
   const columns = {
     column_1: { type: 'long' },
     valor: { type: 'double' },
@@ -207,7 +207,7 @@ it('matches the deletion marker field case-insensitively', async () => {
   expect(await typed('ID;NOME;OP\n1;Ana;I\n2;Bia;D\n', silver)).toEqual(['Ana']);
 });
 
-it('does not store a failed formula as text under the common rules', async () => {
+it('does not store a spreadsheet formula error as text when silver.rules is common', async () => {
   const bytes = await workbookOf([
     ['id', 'nome'],
     [1, 'Ana'],

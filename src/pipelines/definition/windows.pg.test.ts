@@ -105,7 +105,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.catchup_dia', 'count(*) AS n')).toEqual([{ n: '6' }]);
   });
 
-  it('keeps a deliberate hole until it is refilled, and fills an unplanned gap automatically', async () => {
+  it('leaves a deliberately skipped window unloaded until a run with refill, and loads an unplanned gap automatically', async () => {
     const pipeline = make('holes');
     fixture.setClock('2024-01-03T02:00:00Z');
     const [hole] = (
@@ -151,7 +151,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.both_a_dia')).toEqual(await fixture.rows('gold.both_b_dia'));
   });
 
-  it('leaves silver and the ledger unchanged after a failed backfill, and merges a successful one', async () => {
+  it('leaves silver and the window states unchanged after a failed backfill, and merges a successful backfill', async () => {
     const pipeline = make('again');
     fixture.setClock('2024-01-04T02:00:00Z');
     await fixture.run(pipeline);
@@ -211,7 +211,7 @@ describe('windows', () => {
     ]);
   });
 
-  it('turns a window into a hole once killed runs have used up its attempts, and still loads later windows', async () => {
+  it('abandons a window (state hole) once killed runs have used up its attempts, and still loads later windows', async () => {
     const pipeline = make('morta');
     const windows = [{ from: new Date('2024-01-01'), to: new Date('2024-01-02') }];
     await transaction(database.pool, (tx) =>

@@ -73,7 +73,7 @@ describe('a server that caps pages at 100 records', () => {
     expect(await run(make(pages))).toMatchObject({ report: { records: 250, added: 250 } });
   });
 
-  it('a list with capped pages fails on an error after a short page, and on a full page that repeats', async () => {
+  it('a list with capped pages fails if a short page is followed by an HTTP error, or if a full page is repeated', async () => {
     api = ({ url }) => (at(url) > 1 ? jsonResponse({}, 400) : jsonResponse({ data: page(1) }));
     expect(await run(make(pages))).toMatchObject(failure('declare emptyOn'));
     api = () => jsonResponse({ data: ids(200) });
@@ -81,14 +81,17 @@ describe('a server that caps pages at 100 records', () => {
   });
 });
 
-it.each([80, 1])('a full list loses no row when the server lowers its page size to %i', async (lowered) => {
-  let cap = 100;
-  api = ({ url }) => jsonResponse({ data: ids(150).slice(at(url), at(url) + cap) });
-  const pipeline = make({ path: '/?at={offset}', pagination: { kind: 'offset', size: 100 } });
-  await run(pipeline);
-  cap = lowered;
-  expect(await run(pipeline, 3)).toMatchObject({ report: { records: 150, removed: 0 } });
-});
+it.each([80, 1])(
+  'a full snapshot loses no row when the server lowers its page size to %i',
+  async (lowered) => {
+    let cap = 100;
+    api = ({ url }) => jsonResponse({ data: ids(150).slice(at(url), at(url) + cap) });
+    const pipeline = make({ path: '/?at={offset}', pagination: { kind: 'offset', size: 100 } });
+    await run(pipeline);
+    cap = lowered;
+    expect(await run(pipeline, 3)).toMatchObject({ report: { records: 150, removed: 0 } });
+  },
+);
 
 it('an empty page ends offset pagination, unless the previous page has changed', async () => {
   const source = { path: '/?at={offset}', pagination: { kind: 'offset', size: 200 } } as const;
@@ -106,12 +109,12 @@ it('an empty page ends offset pagination, unless the previous page has changed',
   expect(await fixture.rows(`silver.${pipeline.name}`, 'max(id) AS id')).toEqual([{ id: '101' }]);
 });
 
-it('a full list without pagination fails if the API says that it has more', async () => {
+it('a full snapshot without declared pagination fails if the API reports more pages', async () => {
   api = () => jsonResponse({ has_more: true, data: ids(100) });
   expect(await run(make({}))).toMatchObject(failure('declare its pagination'));
 });
 
-describe('a cursor', () => {
+describe('cursor pagination', () => {
   const afterId: TestApi = ({ url }) =>
     jsonResponse({ more: at(url) < 150, count: 250, data: ids(250).slice(at(url), at(url) + 100) });
   const by = (pagination: object) =>
@@ -134,10 +137,13 @@ describe('a cursor', () => {
     [{ total: 'count' }, 'its total is 250'],
     [{ hasMore: 'more' }, 'says that it has more'],
     [{ at: 'data.-1.id', hasMore: 'mroe' }, 'expected true or false at "mroe"'],
-  ])('cursor pagination declared with %j fails if its path matches nothing', async (declared, message) => {
-    api = afterId;
-    expect(await run(by(declared))).toMatchObject(failure(message));
-  });
+  ])(
+    'cursor pagination declared with %j fails if the response has no cursor at the declared path',
+    async (declared, message) => {
+      api = afterId;
+      expect(await run(by(declared))).toMatchObject(failure(message));
+    },
+  );
 
   it('no rows are removed if the API renames its cursor field', async () => {
     const named =
@@ -159,7 +165,7 @@ describe('a cursor', () => {
   );
 });
 
-describe('child requests', () => {
+describe('requests made for each record of a parent list', () => {
   const source = {
     path: '/orders/{slice.order}/items',
     parent: { path: '/orders?at={offset}', pagination: { kind: 'offset', size: 2 }, slice: { order: 'id' } },
@@ -188,7 +194,7 @@ describe('child requests', () => {
   );
 });
 
-it('an incremental source requires {since}, time windows and an existing field', async () => {
+it('an incremental source requires the {since} placeholder, time windows and a change-time field that exists in the records', async () => {
   const source = { path: '/?since={since}', incremental: { field: 'updatedAt' } };
   const daily = { windows: [{ every: 'day', from: '2024-01-01' }] } as const;
   expect(() => make({ ...source, path: '/' }, daily)).toThrow('require each other');
@@ -238,7 +244,7 @@ describe('a list served in pages of 10 rows', () => {
     },
   );
 
-  it('pagination fails if the row order keeps changing, but accepts a key that is consistently repeated', async () => {
+  it('pagination fails if the row order keeps changing, but accepts a duplicate key that appears in every read', async () => {
     let calls = 0;
     api = served(() => {
       const shift = (calls++) ** 2 % 25;
@@ -257,7 +263,7 @@ describe('a list served in pages of 10 rows', () => {
     expect(await run(make(numbered({ total: 'total' })))).toMatchObject({ report: { added: 25 } });
   });
 
-  it('the rows of a vanished last page are removed even if the other pages are unchanged', async () => {
+  it('rows are removed from silver when the last page of a list disappears, even if the other pages are unchanged', async () => {
     let count = 13;
     api = served(
       () => ids(count),
@@ -277,7 +283,7 @@ describe('a list served in pages of 10 rows', () => {
     expect(await run(make(linked()))).toMatchObject({ report: { added: 25 } });
   });
 
-  it('a response with a next link fails without declared pagination, unless its kind is none', async () => {
+  it('a response with a next link fails if no pagination is declared, and loads if pagination is declared as none', async () => {
     api = served(() => ids(25));
     expect(await run(make({ path: '/v1/rows' }))).toMatchObject(failure('the Link header names a next page'));
     expect(await run(make({ path: '/v1/rows', pagination: { kind: 'none' } }))).toMatchObject({
@@ -304,7 +310,7 @@ it('an incremental source fails if pages are left unread, and sends {since} in w
   expect(asked.at(-1)).toBe('2024-01-01T09:59:00Z');
 });
 
-it('a column name in silver.ignore is rejected with an error that names its field', async () => {
+it('silver.ignore rejects the name of a silver column, and the error names the source field to list instead', async () => {
   api = () => jsonResponse({ data: [{ id: 1, 'CPF Cliente': 'x' }] });
   const silver = { rules: 'common', columns: { id: { type: 'long' } }, key: ['id'] } as const;
   const pipeline = make({}, { silver: { ...silver, ignore: ['cpf_cliente'] } });
@@ -369,7 +375,7 @@ describe('a list whose further pages cannot be requested', () => {
     },
   );
 
-  it('a definition is rejected if its pagination gives a placeholder no value', () => {
+  it('a definition is rejected if its request has a placeholder that its kind of pagination does not fill', () => {
     expect(() => make({ path: '/?at={page}', pagination: { kind: 'offset', size: 5 } })).toThrow(
       "{page} requires kind: 'page'",
     );

@@ -130,7 +130,7 @@ it('reuses an OAuth token until it is rejected, and stores neither token nor sec
   expect(bronze).not.toMatch(/Bearer|cret|t1/);
 });
 
-it('dates backfilled full lists by their windows in the history table', async () => {
+it('gives the rows of backfilled full snapshots the dates of their windows in the history table', async () => {
   const prices: Record<string, number> = {
     '2024-01-01': 1,
     '2024-01-02': 1,

@@ -75,7 +75,7 @@ it.each([
   ['shifted', [2, 3, 4, 5], false],
   ['unchanged', [1, 2, 3, 4], true],
 ])(
-  'a run resumes a list with the same total only if the list is unchanged (%s)',
+  'a run resumes an interrupted list only if its rows are unchanged, even when its total is the same (%s)',
   async (name, list, resumed) => {
     const pipeline = make(name, { pagination: counted });
     answer = ({ page }) => (page === '1' ? pageOf([1, 2, 3, 4], page) : undefined);

@@ -85,7 +85,7 @@ it('a sum that an earlier release stored as a double stays a double until it wou
   expect(await fixture.rows('gold.old', 'total')).toEqual([{ total: '9007199254740993' }]);
 });
 
-it("a rebuild can type a new field and change a key's type, and can be rolled back", async () => {
+it('a rebuild can give an undeclared field a type and change the type of a key, and can be rolled back', async () => {
   const { windows } = await take(make('fees'), 1, [{ id: 1, c: 1, fee: '2.50' }]);
   await take(make('fees'), 2, [{ id: 1, c: 1, fee: '3.50' }]);
   const idsOf = async () =>
@@ -109,7 +109,7 @@ it("a rebuild can type a new field and change a key's type, and can be rolled ba
   expect(await fixture.rows('silver.fees', 'id + 1 AS id, fee')).toEqual([{ id: '2', fee: '2.50' }]);
 });
 
-it('an undeclared column reverts to text, and an ignored field is left out of silver and its quarantine', async () => {
+it('a column removed from the declaration reverts to text, and an ignored field is left out of silver and its quarantine', async () => {
   const valor = { type: 'decimal(18,2)' } as const;
   const person = { id: 1, cpf: '90000030163', valor: '2.50' };
   await take(make('people', [], { columns: { id: long, cpf: { type: 'string' }, valor } }), 1, [person]);
@@ -158,7 +158,7 @@ it('a test added to a gold model runs immediately, without new data', async () =
 });
 
 it.each(['kept', 'expired'])(
-  'the first run after a week can be rolled back when the previous snapshot is %s',
+  'a run that follows a week without runs can be rolled back when the previous table snapshot is %s',
   async (state) => {
     const pipeline = make(`weekly_${state}`);
     const table = `silver.${pipeline.name}`;

@@ -161,7 +161,7 @@ const event = (name: string, more: Partial<Parameters<typeof runEvent>[0]> = {})
 };
 
 describe('OpenLineage events', () => {
-  it('produces events that conform to the specification for every step', () => {
+  it('produces events that conform to the specification for every step of a pipeline', () => {
     const validate = new Ajv2020({ strict: false, allErrors: true }).compile(runEventSchema);
     for (const { name, layer } of datasets) {
       if (layer === 'source') continue;
@@ -175,7 +175,7 @@ describe('OpenLineage events', () => {
     }
   });
 
-  it('includes the lake, the source host and the transformation of each column in an event', () => {
+  it('includes the lake location, the source host and the transformation of each column in an event', () => {
     const { inputs, outputs, job, run } = event('gold.mensal');
     expect(job).toMatchObject({ namespace: 'lastro', name: 'series.gold.mensal' });
     expect(run.runId).toBe(runUuid('run_1 gold.mensal'));
@@ -210,7 +210,7 @@ describe('runEvents', () => {
       ({ eventType, eventTime, job }) => `${eventType} ${job.name} ${eventTime.slice(17, 19)}`,
     );
 
-  it('emits a start and an end event for every step that did work', () => {
+  it('emits a start and an end event for every pipeline step that processed data', () => {
     const done = { ...window, state: 'done' as const, report: { added: 3, seconds: 4 } };
     const gold = [
       { gold: 'mensal', state: 'done' as const, rows: 1 },
@@ -227,7 +227,7 @@ describe('runEvents', () => {
     expect(told({})).toEqual([]);
   });
 
-  it('emits masked failure events, and no bronze events for a rebuild', () => {
+  it('emits failure events with personal data masked, and no bronze events for a rebuild', () => {
     const failed = { ...window, state: 'failed' as const, report: {}, error: 'status 500' };
     expect(told({ windows: [failed] }).filter((text) => text.startsWith('FAIL'))).toHaveLength(2);
     const personal = event('silver.series', { error: 'GET /contas/529.982.247-25: status 500' });

@@ -115,7 +115,7 @@ describe('sqlLineage', () => {
     ]);
   });
 
-  it('attributes an unknown name to the only table with unknown columns, and reports unresolved names', async () => {
+  it('attributes an unknown column name to the only table whose columns are unknown, and reports names that it cannot resolve', async () => {
     expect(await columns('SELECT x, t.a FROM s.t t, s.outra o')).toEqual({
       x: 's.outra.x IDENTITY',
       a: 's.t.a IDENTITY',

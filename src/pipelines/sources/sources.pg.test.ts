@@ -172,7 +172,7 @@ describe('Banco Central, SGS', () => {
 });
 
 describe('Banco Central, PTAX', () => {
-  it('dates a quote by its request, keeps the later of two quotes, and stores none for a weekend', async () => {
+  it('dates a quote by the day requested, keeps the later of two quotes for one day, and stores none for a weekend', async () => {
     const ptax = { ...from(bcbPtax, '2025-04-22'), gold: [] };
     await open(ptax);
     const done = await run(ptax, '2025-04-28T05:00:00Z');

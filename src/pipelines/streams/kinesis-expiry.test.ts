@@ -28,7 +28,7 @@ const resume = async (from: ReadonlyMap<string, string>, hoursLater = 0) => {
   return { lost, positions: new Map(reached.map(([name, { next }]) => [name, next])) };
 };
 
-it('reports a loss once for a shard that expired half read, and none for one that was fully read', async () => {
+it('reports lost events once for a shard that expired half read, and never for one that was fully read', async () => {
   const expired = `${createdAt}/shardId-000000000099`;
   const first = await resume(new Map([[expired, '1:1']]));
   expect(first.lost).toBe(1n);
@@ -36,7 +36,7 @@ it('reports a loss once for a shard that expired half read, and none for one tha
   expect((await resume(new Map([[expired, '2:end']]))).lost).toBe(0n);
 });
 
-it('reports a shard that was last read before the retention period', async () => {
+it('reports lost events for a shard whose last read is older than the retention period', async () => {
   const { positions } = await resume(new Map());
   expect((await resume(positions, 20)).lost).toBe(0n);
   expect((await resume(positions, 30)).lost).toBe(1n);

@@ -144,7 +144,7 @@ it('records the inserts, updates and deletes of a full snapshot, and rejects one
   expect(await fixture.rows('silver.inteiro', 'id')).toHaveLength(3);
 });
 
-it('rejects a full list with an empty slice, even if the other slices are complete', async () => {
+it('rejects a full list if one of its per-currency requests returns no rows, even if the others are complete', async () => {
   const rates: Record<string, number[]> = { usd: [1, 2, 3, 4], eur: [5, 6] };
   const sliced = await pipelineFixture(database.pool, {
     api: ({ url }) => jsonResponse((rates[url.slice(-3)] ?? []).map((id) => ({ id, valor: 1 }))),

@@ -45,7 +45,7 @@ const compact = async (name: string, options: Parameters<typeof compactTable>[2]
   return await compactTable({ lake: fixture.lake, session, files }, name, options);
 };
 
-it('keeps a large file for scattered changes, with one delete file that one compaction removes', async () => {
+it('records scattered changes to a large data file in one delete file, which a compaction then removes', async () => {
   const table = changingTable(fixture, 'espalhada');
   await table.take(load(large));
   const [first] = await filesOf('silver.espalhada');
@@ -132,7 +132,7 @@ it('applies partitioning declared later to new files at once, and to old files o
   await table.expectRight();
 });
 
-it('rebuilds history once for a backfill of many old lists', async () => {
+it("rebuilds silver's history only once when many past full lists are backfilled", async () => {
   const read = async ({ from }: { from: Date }) => {
     const rows = [
       { id: 1, v: 'fixed' },

@@ -75,7 +75,7 @@ it.each([
   ['.', 'mdy'],
   [',', 'dmy'],
 ] as const)(
-  'load, a pipeline and csvFile accept and reject the same records (%s, %s)',
+  'lastro load, a pipeline and csvFile accept and reject the same records (%s, %s)',
   async (decimal, dateOrder) => {
     const records = fc
       .sample(fc.tuple(...cellsOf(decimal)), { seed: 47, numRuns: 600 })
@@ -129,7 +129,7 @@ it.each([
   },
 );
 
-it('csvFile resolves the conventions that it detects, and leaves other cells as they were written', async () => {
+it('csvFile reads amounts and dates with the decimal comma and day-first order that it detects', async () => {
   await writeFile(
     join(fixture.folder, 'records.csv'),
     'id;valor;dia\n1;1.234,50;25/03/2026\n2;1.000;05/03/2026\n',
@@ -142,7 +142,7 @@ it('csvFile resolves the conventions that it detects, and leaves other cells as 
   ]);
 });
 
-it('a definition without the common rules keeps its names, row hashes and rejections', async () => {
+it('a pipeline without rules: common gives the same column names, row hashes and rejections as release 0.3.0', async () => {
   const columns = {
     id: { type: 'int' },
     em: { type: 'timestamptz' },
@@ -166,7 +166,7 @@ it('a definition without the common rules keeps its names, row hashes and reject
   ]);
 });
 
-it('a typed file becomes a data file without its superseded, deleted or quarantined rows', async () => {
+it("a batch's Parquet file is added to silver without its superseded, deleted or quarantined rows", async () => {
   const silver = {
     columns: { id: { type: 'int' }, v: { type: 'int' } },
     key: ['id'],

@@ -7,7 +7,7 @@ describe('truncate records', () => {
   it('moves all earlier rows to the history on a truncate, in both a merge and a rebuild', () =>
     truncatesAgree(1));
 
-  it('requires silver.newest to order rows around a truncate', () => {
+  it('rejects a pipeline that declares truncate records without silver.newest to order them', () => {
     const { silver, ...rest } = newTruncated();
     const { newest: _, ...without } = silver;
     expect(() => definePipeline({ ...rest, silver: without })).toThrow('silver.deletes.all');

@@ -214,14 +214,14 @@ const mistyped = (list: readonly Case[]): string[] => {
   return fc.sample(edited, { seed: 47, numRuns: 150 });
 };
 
-describe.each(cases)('the rule %j', (column, list) => {
+describe.each(cases)('the column parsing rule %j', (column, list) => {
   const settings = [
     [],
     ...commonLeniencies.map((leniency) => [leniency]),
     commonLeniencies,
   ] as readonly (readonly Leniency[])[];
 
-  it('the JavaScript and SQL parsers agree with no leniency, with each one, and with all', async () => {
+  it('the JavaScript and SQL parsers agree in strict mode, with each lenient option alone, and with all of them', async () => {
     for (const accept of settings) {
       const results = await bothForms(
         { ...column, accept },
@@ -236,7 +236,7 @@ describe.each(cases)('the rule %j', (column, list) => {
     }
   });
 
-  it('the SQL parser never gives a mistyped value a different result from the JavaScript parser', async () => {
+  it('the SQL parser gives randomly edited text the same value as the JavaScript parser, or leaves it unparsed', async () => {
     const texts = mistyped(list);
     for (const accept of [[], commonLeniencies]) {
       const results = await bothForms({ ...column, accept }, texts);
@@ -263,7 +263,7 @@ it.each(cases.filter(([{ type, format }]) => type !== 'string' && !format))(
   },
 );
 
-it("a value that the source typed as a number is read with a decimal point, whatever the column's mark", () => {
+it('a value that is a number in the source is read with a decimal point, even in a decimal-comma column', () => {
   for (const accept of [[], commonLeniencies])
     expect(ruleReader({ type: 'decimal(9,2)', decimal: ',', accept })('1.05e1', true)).toBe('10.50');
 });

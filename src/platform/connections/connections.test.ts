@@ -145,7 +145,7 @@ describe('HTTP responses', () => {
   it.each([
     ['too_large', gzipSync(Buffer.alloc(2 * 1024 ** 2))],
     ['bad_encoding', gzipSync('[1,2,3]').subarray(0, 14)],
-  ])('rejects a compressed response as %s', async (kind, bytes) => {
+  ])('rejects an oversized or truncated gzip response with the error kind %s', async (kind, bytes) => {
     await using gateway = await encoded('gzip', bytes);
     await expect(get({}, gateway.url)).rejects.toMatchObject({ kind });
   });
@@ -158,7 +158,7 @@ describe('HTTP responses', () => {
   });
 });
 
-it('allowedNetworks applies to addresses and to names', async () => {
+it('allowedNetworks blocks a host outside the listed networks, whether given by IP address or by name', async () => {
   await using gateway = await startGateway();
   for (const url of [gateway.url, gateway.url.replace('127.0.0.1', 'localhost')])
     await expect(get({ allowedNetworks: ['10.0.0.0/8'] }, url)).rejects.toThrow(
@@ -176,7 +176,7 @@ it.each([
   ['https://a.example/hooks/..%2fadmin', false],
   ['https://a.example:8443/hooks', false],
   ['http://a.example/hooks', false],
-])('%s is below https://a.example/hooks/: %s', (address, expected) => {
+])('isBelow for %s and the base https://a.example/hooks/ returns %s', (address, expected) => {
   expect(isBelow('https://a.example/hooks/', new URL(address))).toBe(expected);
 });
 
@@ -185,7 +185,7 @@ describe('webhooks', () => {
   const message = { id: 'msg_1', orderKey: 'ord_1', body: '{}', at: new Date() };
   const sendersOf = (config) => openSenders(config, { webhookSecret: shared, clock: () => new Date() });
 
-  it("a listed private receiver gets its own signing secrets, and a partner's connection is never used", async () => {
+  it("a configured private-network receiver gets webhooks signed with its own secrets, and webhooks never use a partner's connection", async () => {
     await using gateway = await startGateway();
     const senders = sendersOf(
       configOf({
@@ -224,7 +224,7 @@ it('ServiceNow keeps working after its token expires', async () => {
   expect([gateway.seen.length, gateway.issued()]).toEqual([2, 2]);
 });
 
-it('SMTP authenticates with OAuth over a private authority, and renews a refused token', async () => {
+it('SMTP authenticates with OAuth to a server certified by a private CA, and renews a refused token', async () => {
   await using gateway = await startGateway();
   const users: string[] = [];
   const server = new SMTPServer({

@@ -34,7 +34,7 @@ it('replaces the target of a symbolic link and keeps its permissions', async () 
   expect((await stat(file)).mode & 0o777).toBe(0o640);
 });
 
-it('does not replace a file if asked not to', async () => {
+it('fails with EEXIST and keeps the existing file if replace is false', async () => {
   await expect(writeOutputFile(file, 'new', { replace: false })).rejects.toMatchObject({ code: 'EEXIST' });
   await writeOutputFile(join(folder, 'other.csv'), 'new', { replace: false });
   expect(await readFile(file, 'utf8')).toBe('old');

@@ -51,7 +51,7 @@ const refusal = async (authorization: string | undefined, using = authenticate):
 };
 
 describe('bearer token authentication', () => {
-  it('extracts the client, subject, scopes and areas from a token', async () => {
+  it('extracts the client, subject, scopes and bank departments (areas) from a token', async () => {
     const principal = await authenticate(`Bearer ${await sign({ ...claims, sub: 'maria' })}`);
     expect(principal).toEqual({
       clientId: 'area-CRD01',
@@ -68,10 +68,13 @@ describe('bearer token authentication', () => {
     ['areas as one text', { ...claims, areas: 'CRD01 CRD02' }, ['CRD01', 'CRD02']],
     ['areas of another type', { ...claims, areas: [7, 'CRD01', null] }, ['CRD01']],
     ['no areas', { client_id: 'x' }, []],
-  ])('a token with %s grants only the areas that it names', async (_, payload, areas) => {
-    const principal = await authenticate(`Bearer ${await sign(payload)}`);
-    expect([...principal.areas]).toEqual(areas);
-  });
+  ])(
+    'a token with %s grants access only to the bank departments (areas) that it names',
+    async (_, payload, areas) => {
+      const principal = await authenticate(`Bearer ${await sign(payload)}`);
+      expect([...principal.areas]).toEqual(areas);
+    },
+  );
 
   it('reads the bank clients that a token may act for from its clients claim', async () => {
     const principal = await authenticate(
@@ -176,7 +179,7 @@ describe('bearer token authentication', () => {
   });
 });
 
-describe('scopes and areas', () => {
+describe('scopes and bank departments (areas)', () => {
   const principal = (scopes: string[], areas: string[]) => ({
     clientId: 'c',
     subject: 'c',
@@ -185,7 +188,7 @@ describe('scopes and areas', () => {
     clients: new Set<string>(),
   });
 
-  it('requires the token to name the scope or area, except that admin grants all scopes and * all areas', () => {
+  it('requires the token to name the scope or bank department, except that admin grants all scopes and * all departments', () => {
     expect(() => requireScope(principal(['orders:read'], []), 'orders:read')).not.toThrow();
     expect(() => requireScope(principal(['admin'], []), 'orders:review')).not.toThrow();
     expect(() => requireScope(principal(['orders:readx'], []), 'orders:read')).toThrow(Problem);
@@ -241,7 +244,7 @@ describe("the issuer's keys", () => {
     expect(await remote(token)).toMatchObject({ clientId: 'area-CRD01' });
   });
 
-  it('rejects a withdrawn key within a minute, and uses cached keys for ten minutes while the issuer is down', async () => {
+  it('rejects tokens within a minute after the issuer removes their signing key, and uses cached keys for ten minutes while the issuer is down', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
     const tokens = await Promise.all(
       ['a', 'b', 'c'].map(async (sub) => `Bearer ${await sign({ ...claims, sub }, { expires: '1h' })}`),

@@ -69,10 +69,13 @@ describe('error responses', () => {
     it.each([
       ['a body that says it is compressed', { 'content-encoding': 'gzip' }, 415, 'unsupported-media-type'],
       ['a body that declares the identity encoding', { 'content-encoding': 'identity' }, 200, undefined],
-    ])('checks the Content-Encoding of %s', async (_, headers, status, type) => {
-      const answer = await post('{"name":"x"}', headers);
-      expect([answer.status, answer.body.type]).toEqual([status, type && `/problems/${type}`]);
-    });
+    ])(
+      'accepts only the identity Content-Encoding, and responds 415 to any other: %s',
+      async (_, headers, status, type) => {
+        const answer = await post('{"name":"x"}', headers);
+        expect([answer.status, answer.body.type]).toEqual([status, type && `/problems/${type}`]);
+      },
+    );
 
     /** Sends raw bytes and returns everything received until the server closes the connection. */
     const send = (bytes: string): Promise<string> =>
@@ -161,7 +164,7 @@ describe('error responses', () => {
     expect(text).not.toContain('Ana');
   });
 
-  it('documents every problem type at its address', async () => {
+  it('serves the title and status of every problem type at /problems/<type>', async () => {
     for (const [type, { status, title }] of Object.entries(problemTypes))
       expect(await call(`/problems/${type}`)).toMatchObject({
         status: 200,
@@ -171,7 +174,7 @@ describe('error responses', () => {
       expect(await call(`/problems/${type}`)).toMatchObject({ status: 404 });
   });
 
-  it('lists only the first 100 violations', async () => {
+  it('a problem response lists only the first 100 validation errors', async () => {
     const violations = Array.from({ length: 1_000 }, (_, n) => ({ pointer: `/${n}`, message: 'wrong' }));
     const { violations: listed } = problemBody(
       new Problem('validation-failed', 'See violations.', { violations }),

@@ -63,7 +63,7 @@ it('streams order changes live, and replays missed ones after a reconnect', asyn
   expect((await live).events[0]).toMatchObject({ event: 'order', data: { orderKey: next.orderKey } });
 });
 
-it("hides other areas' orders, and sends report events only to the requester", async () => {
+it('hides the orders of other bank departments, and sends report events only to the requester', async () => {
   const { lastId } = await listen('', () => true);
   await desk.place(orderOf('alone'));
   const reportOf = (id: string, area: string) =>

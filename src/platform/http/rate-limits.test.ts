@@ -97,7 +97,7 @@ describe('limits per client', () => {
     expect(statuses).toEqual([403, 403, 403, 429]);
   });
 
-  it('keeps separate counts for a client and an IP address with the same name', async () => {
+  it('counts a client whose id looks like an IP address separately from that address', async () => {
     const ask = await open({ limits: { client: 1, address: 1 } });
     expect((await ask('/openapi.json')).statusCode).toBe(200);
     expect((await ask(things, { token: '10.0.0.1 orders:read' })).statusCode).toBe(200);
@@ -222,7 +222,7 @@ describe('requests through a proxy', () => {
   });
 });
 
-it("delays a client's second large body, but not its small ones or another client's", async () => {
+it("delays a client's second large request body, but not its small bodies or another client's large body", async () => {
   const pace = openBodyPacer();
   const read: string[] = [];
   const send = async (ip: string, bytes: number): Promise<void> => {
@@ -233,7 +233,7 @@ it("delays a client's second large body, but not its small ones or another clien
   expect(read).toEqual(['greedy 9000000', 'greedy 100', 'modest 1000000', 'greedy 1000000']);
 });
 
-it("delays a client's large chunked body like a declared one, but not its small ones or another client's", async () => {
+it("delays a client's large chunked body like one with a Content-Length, but not its small bodies or another client's large body", async () => {
   const pace = openBodyPacer();
   const read: string[] = [];
   const send = async (ip: string, bytes: number): Promise<void> => {

@@ -59,7 +59,7 @@ describe('the HTTP server', () => {
     ['a refusal', () => post('{"name":"x"}', { authorization: '' }), 401],
     ['a compressed body', () => post('{"name":"x"}', { 'content-encoding': 'gzip' }), 415],
   ])(
-    'sends security headers and a request id with %s, and keeps it out of caches',
+    'sends security headers, a request id and Cache-Control: no-store (case: %s)',
     async (_, ask, expected) => {
       const { headers, status } = await ask();
       expect(status).toBe(expected);
@@ -85,7 +85,7 @@ describe('the HTTP server', () => {
     expect((await fetch(`${url()}/docs/nothing`)).status).toBe(404);
   });
 
-  it('shows metrics to callers on this machine, and to others with a scope', async () => {
+  it('serves metrics to local callers, and to remote callers only with the ops:read scope', async () => {
     const metrics = await fetch(`${url()}/metrics`);
     expect(metrics.status).toBe(200);
     expect(await metrics.text()).toContain('lastro_http_request_duration_seconds_bucket');
@@ -102,7 +102,7 @@ describe('the HTTP server', () => {
     expect((await from('10.0.0.9', 'Bearer prometheus ops:read')).statusCode).toBe(200);
   });
 
-  it('does not traverse a binary body', async () => {
+  it('accepts a large binary body without a memory spike from iterating over its bytes', async () => {
     const bytes = await open();
     bytes.addContentTypeParser(
       'application/octet-stream',

@@ -42,7 +42,7 @@ describe('withoutWithdrawn', () => {
       expect(withoutWithdrawn(same, [withdrawal(null, others)])).toBe(same);
   });
 
-  it('removes only the withdrawn area, scope or customer', () => {
+  it('removes only the withdrawn bank department (area), scope or customer', () => {
     expect(left(principal(), withdrawal(area('CRD01')), withdrawal(scope('orders:write')))).toEqual([
       ['orders:read'],
       ['CRD02'],
@@ -60,7 +60,7 @@ describe('withoutWithdrawn', () => {
     expect(left(admin, withdrawal(scope('orders:write')))[0]).toEqual(['ops:read']);
   });
 
-  it('removes all rights with the last area or customer, since an empty list could grant more', () => {
+  it('removes all rights if the last bank department or customer is withdrawn, since an empty list could grant more', () => {
     expect(left(principal({ areas: ['CRD01'], clients: ['x'] }), withdrawal(area('CRD01')))).toEqual(nothing);
     expect(left(principal({ areas: ['*'], clients: ['x'] }), withdrawal(document('x')))).toEqual(nothing);
   });

@@ -101,9 +101,9 @@ const people: [string, JWTPayload][] = [
 
 const roles = { reader: { scopes: ['orders:read'], areas: ['CRD01'] }, boss: { scopes: ['admin'] } };
 
-describe('presets', () => {
+describe('identity provider presets', () => {
   it.each(systems)(
-    '%s: a system gets the scopes of its token and does not count as a person',
+    '%s: a machine client gets the scopes of its token and does not count as a person',
     async (preset, entry, claims) => {
       const principal = await principalOf({ ...claims, areas: ['CRD01'] }, { preset, ...entry });
       expect(principal).toMatchObject({
@@ -128,7 +128,7 @@ describe('presets', () => {
     },
   );
 
-  it('tokenScopes: all gives any token its scopes', async () => {
+  it('with tokenScopes set to all, any token is granted the scopes that it carries', async () => {
     const entra = { aud, azp: app, sub: 'x1Qp', oid: uuid, scp: 'orders:read' };
     const cognito = { aud, token_use: 'access', client_id: '5', sub: uuid, scope: 'lastro/orders:read' };
     for (const principal of [
@@ -158,7 +158,7 @@ describe('presets', () => {
 describe('without an identity file', () => {
   const signedIn = { aud, azp: 'portal', sub: uuid, auth_time: 1, scope: 'orders:read admin' };
 
-  it("the portal's tokens get nothing, by cookie or as bearer, unless the issuer filters scopes", async () => {
+  it("the portal's tokens are granted no scopes, by cookie or as bearer, unless OIDC_FILTERS_SCOPES is set", async () => {
     expect((await principalOf(signedIn)).scopes.size).toBe(0);
     expect(
       (await principalOf({ ...signedIn, azp: undefined }, undefined, { session: true })).scopes.size,
@@ -168,7 +168,7 @@ describe('without an identity file', () => {
     ).toBe(true);
   });
 
-  it('other tokens keep their scopes, and a subject alone does not make a person', async () => {
+  it('tokens of clients other than the portal keep their scopes, and a sub claim alone does not prove that a person signed in', async () => {
     const principal = await principalOf({ aud, azp: 'motor', sub: uuid, scope: 'models:write' });
     expect(principal.scopes).toEqual(new Set(['models:write']));
     expect(() => requirePerson(principal, 'review')).toThrow('does not show that a person signed in');
@@ -186,7 +186,7 @@ describe('several roles', () => {
   };
   const holding = (...groups: string[]) => principalOf({ aud, azp: 'web', sub: uuid, groups }, entry);
 
-  it('each scope applies only in the areas of the role that grants it', async () => {
+  it('each scope applies only in the bank departments (areas) of the role that grants it', async () => {
     const principal = await holding('auditor', 'credit', 'reviewer', 'cards', 'constructor');
     expect(forScope(principal, 'orders:write').areas).toEqual(new Set(['CRD01']));
     expect(forScope(principal, 'orders:review').areas).toEqual(new Set(['CAR01']));
@@ -195,7 +195,7 @@ describe('several roles', () => {
     expect(hasScope(forScope(principal, 'lake:read'), 'lake:read')).toBe(false);
   });
 
-  it('other roles do not restore a withdrawn area', async () => {
+  it("a caller's other roles do not give back access to a withdrawn bank department (area)", async () => {
     const principal = await holding('credit', 'reviewer', 'cards');
     const right = { type: 'area', value: 'CRD01' } as const;
     const left = withoutWithdrawn(principal, [
@@ -272,7 +272,7 @@ it.each<[string, JWTPayload]>([
 });
 
 it.each<JWTPayload>([{ nonce: 'n' }, { at_hash: 'h', azp: aud }, { typ: 'ID' }, { token_use: 'id' }])(
-  'refuses an ID token with %o without a preset',
+  'refuses an ID token with %o if no identity provider preset is configured',
   async (claims) => {
     const token = { aud, sub: uuid, roles: ['reader'], client_id: undefined, scope: undefined, ...claims };
     await expect(principalOf(token, { roles })).rejects.toThrow('not an access token');
@@ -285,13 +285,13 @@ it("accepts a session's access token that has the claims of an ID token, as Dex 
   await expect(principalOf(claims, { roles })).rejects.toThrow('not an access token');
 });
 
-describe('the preset dex', () => {
+describe('the preset for the Dex identity provider', () => {
   // Claims as in Dex's server/oauth2.go.
   const token = { sub: 'CgR1c2Vy', at_hash: 'h', nonce: 'n', groups: ['reader'] };
   const entry = { preset: 'dex', roles, audience: [aud, 'portal'] };
 
   it.each<JWTPayload>([{ aud }, { aud: [aud, 'cli'], azp: 'cli' }, { aud: ['portal', 'cli'], azp: 'cli' }])(
-    "accepts another client's access token with %j",
+    'accepts an access token with %j that was issued to a client other than the portal',
     async (claims) => {
       expect(hasScope(await principalOf({ ...token, ...claims }, entry), 'orders:read')).toBe(true);
     },
@@ -308,7 +308,7 @@ describe('the preset dex', () => {
 it.each<[object, JWTPayload]>([
   [{ preset: 'entra' }, { azp: app, oid: uuid, scp: 'read', nonce: 'n' }],
   [{ preset: 'okta', claims: { client: 'client_id' } }, { client_id: '0oa9' }],
-])('with %j, accepts the access token %j', async (entry, claims) => {
+])('with the identity file entry %j, accepts the access token %j', async (entry, claims) => {
   const principal = await principalOf(
     { aud, sub: 'x1Qp', groups: ['reader'], ...claims },
     { ...entry, roles },
@@ -322,7 +322,7 @@ it('accepts an access token that repeats the nonce', async () => {
 });
 
 it.each([[[90000000094]], [90000000094], [[{ cpf: '90000000094' }]]])(
-  'the claim clients limits a token if it is %j',
+  'a token is still limited to certain customers if its clients claim has the non-string value %j',
   async (clients) => {
     const principal = await principalOf({ aud, azp: 'web', scope: 'lake:read', clients });
     expect(hasScope(forScope(principal, 'lake:read'), 'lake:read')).toBe(false);
@@ -355,7 +355,7 @@ it.each<[string, JWTPayload]>([
   expect(principal).toMatchObject({ kind: 'unknown', scopes: new Set(['orders:read']) });
 });
 
-it('a token without a client claim belongs to a system if its subject is a listed client', async () => {
+it("a token without a client claim counts as a machine client's if the identity file lists its subject as a client", async () => {
   const claims = { aud, sub: 'motor', scope: 'orders:read' };
   const principal = await principalOf(claims, { clients: { motor: { areas: ['CRD01'] } } });
   expect(principal).toMatchObject({ kind: 'system', scopes: new Set(['orders:read']) });

@@ -83,7 +83,7 @@ describe('Keycloak set up as documented', () => {
   });
   afterAll(() => desk.close());
 
-  it('doctor passes, and detects a wrong redirect URI', async () => {
+  it('lastro doctor passes, and detects a wrong redirect URI', async () => {
     expect(Object.values(await doctor()).map(({ status }) => status)).toEqual(['ok', 'ok', 'ok']);
     expect((await doctor({ PUBLIC_URL: `${portal}/other` }))['portal client'].status).toBe('fail');
   });
@@ -104,7 +104,7 @@ describe('Keycloak set up as documented', () => {
     expect((await fetch(location, { redirect: 'manual' })).headers.get('location')).toBe(`${portal}/portal/`);
   });
 
-  it('a system places orders, also right after the signing key changes', async () => {
+  it('a machine client can place orders, and its new token is accepted right after the signing key changes', async () => {
     const before = await systemToken();
     expect((await desk.decide(orderOf('joint'), { as: before })).status).toBe('completed');
     const key = {
@@ -160,7 +160,7 @@ describe('without an identity file', () => {
     return () => (mock.calls.length > 0 ? JSON.stringify(warnings) : '');
   };
 
-  it("reports the issuer's rejection of unknown scopes to the user, the log and doctor", async () => {
+  it("reports the issuer's rejection of unknown scopes to the user, in the log and in lastro doctor", async () => {
     const log = await open();
     expect((await signIn('rui')).url).toBe(`${portal}/portal/?entrada=configuracao`);
     expect(log()).toContain('invalid_scope: Invalid scopes');

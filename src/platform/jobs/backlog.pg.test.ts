@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
 
-it('an idle desk exports the metrics for DNS and scaling, and only jobs that wait for a worker are a backlog', async () => {
+it('an idle server exports the active-region and worker backlog gauges, and only jobs that wait for a worker count as backlog', async () => {
   const desk = await openDesk();
   onTestFinished(desk.close);
   const gauge = async (name: string): Promise<number | undefined> =>

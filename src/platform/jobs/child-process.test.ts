@@ -13,7 +13,7 @@ export default ({ definePipeline }) => definePipeline({
   windows: { full: true, every: 'day' }, silver: { columns: { id: { type: 'int' } }, key: ['id'] },
 });`;
 
-it('a warm process is reused with fresh definitions and environment, until a command fails or leaves a timer', async () => {
+it('a child process is reused with fresh pipeline definitions and environment, until a command fails or leaves a timer running', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-warm-'));
   const stopping = new AbortController();
   onTestFinished(async () => {

@@ -96,7 +96,7 @@ it.each([`lastro:${'x'.repeat(120)}`, 'lastro:a^b'])(
   },
 );
 
-it("incident reporting leaves another installation's incident alone, and adopts one that names no installation", async () => {
+it("incident reporting leaves another Lastro installation's incident alone, and treats one that names no installation as its own", async () => {
   using instance = await startInstance({});
   const at = (PUBLIC_URL: string) => ({
     installation:
@@ -113,19 +113,19 @@ it("incident reporting leaves another installation's incident alone, and adopts 
   expect(await instance.report(undefined, production)).toContain('INC3 is resolved');
 });
 
-it('an incident whose state is hidden counts as neither open nor resolved', async () => {
+it('an incident whose state field ServiceNow hides counts as neither open nor resolved', async () => {
   using instance = await startInstance({ hidden: 'state' });
   await instance.report('boom');
   expect(await instance.report()).toContain('hides the state of INC1');
   expect(await instance.report('boom')).toContain('INC2 is open');
 });
 
-it("a notice warns if ServiceNow did not store an incident's correlation id", async () => {
+it("incident reporting warns if ServiceNow did not store an incident's correlation id", async () => {
   using instance = await startInstance({ readOnly: 'correlation_id' });
   expect(await instance.report('boom')).toContain('did not keep the correlation_id of INC1');
 });
 
-it('an incident is not resolved if ServiceNow hides its installation', async () => {
+it('an incident is not resolved if ServiceNow hides the field that names its Lastro installation', async () => {
   using instance = await startInstance({ hidden: 'correlation_display' });
   await instance.report('boom', { installation: 'desk.example' });
   const notice = await instance.report(undefined, { installation: 'staging.desk.example' });
@@ -133,7 +133,7 @@ it('an incident is not resolved if ServiceNow hides its installation', async () 
   expect(instance.rows[1]?.state).toBe('1');
 });
 
-it("a notice warns if ServiceNow did not store an incident's installation", async () => {
+it('incident reporting warns if ServiceNow did not store which Lastro installation an incident belongs to', async () => {
   using instance = await startInstance({ readOnly: 'correlation_display' });
   const notice = await instance.report('boom', { installation: 'desk.example' });
   expect(notice).toContain('did not keep the correlation_display of INC1');

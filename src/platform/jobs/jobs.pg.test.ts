@@ -151,7 +151,7 @@ describe.concurrent('jobs', () => {
     expect(ran).toEqual(['few', 'flood']);
   });
 
-  it('runs jobs with the same key one at a time in order, and continues past a dead one', async () => {
+  it('runs jobs with the same key one at a time in order, and continues past a dead-lettered job', async () => {
     const ran: string[] = [];
     let atOnce = 0;
     let most = 0;

@@ -99,21 +99,24 @@ it.each([
   ['plain', login('plain')],
   ['scram256', login('scram-sha-256')],
   ['scram512', login('scram-sha-512')],
-])('feedback, streams and doctor share a connection with %s', async (topic, connection) => {
-  await admin.createTopics({ topics: [topic], partitions: 1, replicas: 1 });
-  const kafka = openKafka(connection);
-  await expect
-    .poll(() => kafka.send([{ topic, key: 'k', value: '{"n":1}', headers: {} }]).then(() => true), {
-      timeout: 60_000,
-    })
-    .toBe(true);
-  await kafka.close();
-  await ingest(topic, connection, 1);
-  expect(await fixture.rows(`bronze.${topic}`, 'chave, documento')).toEqual([
-    { chave: 'k', documento: '{"n":1}' },
-  ]);
-  expect(await doctor(connection)).toMatchObject({ status: 'ok' });
-});
+])(
+  'publishing, stream ingestion and lastro doctor all work with the same Kafka connection settings: %s',
+  async (topic, connection) => {
+    await admin.createTopics({ topics: [topic], partitions: 1, replicas: 1 });
+    const kafka = openKafka(connection);
+    await expect
+      .poll(() => kafka.send([{ topic, key: 'k', value: '{"n":1}', headers: {} }]).then(() => true), {
+        timeout: 60_000,
+      })
+      .toBe(true);
+    await kafka.close();
+    await ingest(topic, connection, 1);
+    expect(await fixture.rows(`bronze.${topic}`, 'chave, documento')).toEqual([
+      { chave: 'k', documento: '{"n":1}' },
+    ]);
+    expect(await doctor(connection)).toMatchObject({ status: 'ok' });
+  },
+);
 
 it.each([
   ['a wrong SCRAM password', login('scram-sha-512', 'hunter3'), 'refused the credentials'],
@@ -123,19 +126,22 @@ it.each([
   ['no TLS', { ...at('TLS'), tls: false }, 'TLS'],
   ['no SASL', at('SASL'), 'SASL'],
   ['SASL at a listener without it', { ...login('plain'), ...at('TLS') }, 'does not use SASL'],
-])('%s is named as the cause, without the password', async (_, connection, cause) => {
-  const kafka = openKafka(connection);
-  const failures = [
-    await ingest('tls', connection, 1).catch(String),
-    await kafka.send([{ topic: 'tls', key: 'k', value: '{}', headers: {} }]).catch(String),
-    (await doctor(connection)).found,
-  ];
-  await kafka.close();
-  for (const failure of failures) {
-    expect(failure).toContain(cause);
-    expect(failure).not.toContain('hunter');
-  }
-});
+])(
+  'a Kafka connection that fails because of %s reports that cause, without the password',
+  async (_, connection, cause) => {
+    const kafka = openKafka(connection);
+    const failures = [
+      await ingest('tls', connection, 1).catch(String),
+      await kafka.send([{ topic: 'tls', key: 'k', value: '{}', headers: {} }]).catch(String),
+      (await doctor(connection)).found,
+    ];
+    await kafka.close();
+    for (const failure of failures) {
+      expect(failure).toContain(cause);
+      expect(failure).not.toContain('hunter');
+    }
+  },
+);
 
 it('ingests binary keys and Schema Registry values', async () => {
   await using registry = await startSchemaRegistry({

@@ -57,7 +57,7 @@ describe('leases', () => {
     expect(Math.abs(second.heldBy.since.getTime() - before)).toBeLessThan(60_000);
   });
 
-  it('frees a lease on release or expiry, and increments its token each time', async () => {
+  it('frees a lease on release or expiry, and increments its fencing token for each new holder', async () => {
     const name = newName();
     const first = await take(name);
     expect(await releaseLease(database.pool, first)).toBe(true);
@@ -70,7 +70,7 @@ describe('leases', () => {
     expect(await readLease(database.pool, name)).toMatchObject({ holder: 'eva', token: 3n });
   });
 
-  it('renews a lease only with its current token, even after expiry if nobody took it over', async () => {
+  it('renews a lease only with its current fencing token, even after expiry if nobody took it over', async () => {
     const fence = await take(newName());
     await expire(fence.name);
     expect(await renewLease(database.pool, fence, 60_000)).toBe('renewed');
@@ -145,7 +145,7 @@ describe('assertFence', () => {
     await expect(commit({ name: 'never', token: 1n })).rejects.toThrow(/no such lease/);
   });
 
-  it('blocks the next holder until the commit ends', async () => {
+  it('blocks a takeover of the lease until the transaction that checked the fencing token ends', async () => {
     const fence = await take(newName());
     await expire(fence.name);
     let taken = false;
@@ -191,7 +191,7 @@ describe('assertFence', () => {
     expect((await rival)?.acquired).toBe(false);
   });
 
-  it('blocks a plain UPDATE of the holder, as earlier releases send it, until the commit ends', async () => {
+  it('blocks a takeover by plain UPDATE, as earlier releases do it, until the transaction that checked the fencing token ends', async () => {
     const fence = await take(newName());
     await transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);
@@ -205,7 +205,7 @@ describe('assertFence', () => {
     });
   });
 
-  it('commits in non-decreasing token order when holders race and die', async () => {
+  it('commits are in non-decreasing order of fencing token when lease holders race and die', async () => {
     const name = newName();
     await database.pool.query('TRUNCATE lake_commits');
     const refusals: unknown[] = [];

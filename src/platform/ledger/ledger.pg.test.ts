@@ -120,7 +120,7 @@ describe('interval transitions', () => {
     ]);
   });
 
-  it('retries a failed interval until it becomes a hole, and resets its attempts on refill', async () => {
+  it('retries a failed interval up to its attempt limit, then sets its state to `hole`; `refill` resets the attempts', async () => {
     const { id } = await planned(days(1), 2);
     const fence = await take();
     for (const [n, state] of [
@@ -166,7 +166,7 @@ describe('interval transitions', () => {
     expect(await readInterval(database.pool, id)).toMatchObject({ state: 'done', output: 2, attempts: 2 });
   });
 
-  it('turns an interval into a hole if its holders die until no attempts are left', async () => {
+  it("sets an interval's state to `hole` if its lease holders die until no attempts are left", async () => {
     const { id, source } = await planned(days(1), 2);
     for (const runId of ['r1', 'r2']) {
       const fence = await take();
@@ -180,7 +180,7 @@ describe('interval transitions', () => {
     });
   });
 
-  it('skips a planned interval to a hole, and reopens a done one as planned or as a hole', async () => {
+  it('`skip` moves a planned interval to the state `hole`, and `reopen` moves a done interval to `planned` or `hole`', async () => {
     const { id, intervals, source } = await planned(days(1, 2, 3));
     const [second, third] = [intervals[1]?.id ?? '', intervals[2]?.id ?? ''];
     expect(await inTx((tx) => skip(tx, { id, reason: 'bank holiday' }))).toMatchObject({
@@ -245,7 +245,7 @@ describe('findHoles', () => {
     expect(await findHoles(database.pool, { source, from: day(2), to: day(3) })).toEqual([]);
   });
 
-  it('holes and intervals together cover the range without overlap, for any plan', async () => {
+  it('the reported gaps and the intervals together cover the requested range without overlap, for any planned windows', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.tuple(fc.nat(40), fc.integer({ min: 1, max: 5 })), { minLength: 1, maxLength: 12 }),
@@ -274,7 +274,7 @@ describe('findHoles', () => {
 });
 
 describe('frontier', () => {
-  it('returns the end and watermark of the contiguous run of done windows', async () => {
+  it('returns the end and watermark of the initial unbroken sequence of done windows', async () => {
     const { source, intervals } = await planned(days(1, 2, 4, 5));
     const fence = await take();
     const finish = async (n: number): Promise<void> => {

@@ -22,7 +22,7 @@ const listen = async (answer: RequestListener) => {
   };
 };
 
-it("an unresponsive receiver in one area does not delay another area's webhooks", async () => {
+it("one bank department's unresponsive webhook receiver does not delay another department's webhooks", async () => {
   await using closing = new AsyncDisposableStack();
   const database = await testDatabase();
   closing.defer(database.drop);

@@ -146,7 +146,7 @@ describe('failed deliveries', () => {
 });
 
 describe('listDeliveries', () => {
-  it('pages through all deliveries, even if a page ends between two of one message', async () => {
+  it('pages through all deliveries, even if a page ends between two deliveries of the same message', async () => {
     await post('https://example.com/hook', 'https://sqs.example/queue');
     const found: string[] = [];
     let after: string | undefined;

@@ -64,7 +64,7 @@ it("reports a receiver's response to a test message", async () => {
   expect((await post('/v1/receivers/test', { target })).body).toMatchObject({ arrived: true, error: null });
 });
 
-it("hides an area's receivers and deliveries from other areas", async () => {
+it("hides a bank department's receivers and deliveries from other departments", async () => {
   const other = await desk.token('CRD02', 'ops:read ops:write');
   expect(await get('/v1/receivers', other)).toEqual({ items: [] });
   expect(await get('/v1/deliveries', other)).toEqual({ items: [], next: null });

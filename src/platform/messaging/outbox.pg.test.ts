@@ -145,7 +145,7 @@ describe('readMessages', () => {
     expect((await readAll()).ids).toEqual(['kept', 'after']);
   });
 
-  it('returns only messages of the requested areas', async () => {
+  it('returns only the messages of the requested bank departments', async () => {
     await postAlone('one', 'CRD01');
     await postAlone('two', 'CRD02');
     await postAlone('three', 'CAM01');

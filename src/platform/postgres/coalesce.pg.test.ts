@@ -64,7 +64,7 @@ describe('batched calls', () => {
     expect(await stored()).toHaveLength(150);
   });
 
-  it('batches calls with different dependencies separately', async () => {
+  it('puts calls with different `deps` objects in separate batches', async () => {
     const together: string[] = [];
     const work = batched(async ({ name }: { name: string }, items: readonly string[]) => {
       together.push(`${name}: ${items.join(' ')}`);
@@ -100,7 +100,7 @@ describe('batch failures', () => {
     expect(batches).toEqual([[1, 2]]);
   });
 
-  it('fails every call if the work returns too few results', async () => {
+  it('fails every call in a batch if the batch function returns too few results', async () => {
     const work = batched(async (_: Pool, items: readonly number[]) => items.slice(1));
     const outcomes = await Promise.allSettled([1, 2].map((item) => work(database.pool, item)));
     for (const outcome of outcomes)

@@ -19,13 +19,13 @@ const sessionAndRows = async () =>
 
 const block = Buffer.from('1\n'.repeat(100_000));
 
-it('copies blocks that split a row, and no blocks at all', async () => {
+it('loads input whose rows span several blocks, and accepts empty input', async () => {
   expect(await load([Buffer.from('1\n2'), Buffer.from('3\n')])).toBe(2);
   expect(await load([])).toBe(0);
   expect((await database.pool.query('SELECT n FROM numbers ORDER BY n')).rows).toEqual([{ n: 1 }, { n: 23 }]);
 });
 
-it('stops reading when the server rejects a row or the statement, and keeps the connection', async () => {
+it('stops reading its input when the server rejects a row or the statement, and keeps the connection', async () => {
   const before = await sessionAndRows();
   function* endless() {
     yield Buffer.from('x\n');
@@ -37,15 +37,18 @@ it('stops reading when the server rejects a row or the statement, and keeps the 
   expect(await sessionAndRows()).toEqual(before);
 });
 
-it.each([0, 3])('rolls back and reports the error of a source that fails after %i blocks', async (blocks) => {
-  const before = await sessionAndRows();
-  async function* failing() {
-    yield* new Array(blocks).fill(block);
-    throw new Error('disk failed');
-  }
-  await expect(load(failing())).rejects.toThrow('disk failed');
-  expect(await sessionAndRows()).toEqual(before);
-});
+it.each([0, 3])(
+  'rolls back and reports the error if the input stream fails after %i blocks',
+  async (blocks) => {
+    const before = await sessionAndRows();
+    async function* failing() {
+      yield* new Array(blocks).fill(block);
+      throw new Error('disk failed');
+    }
+    await expect(load(failing())).rejects.toThrow('disk failed');
+    expect(await sessionAndRows()).toEqual(before);
+  },
+);
 
 it('fails when the connection is lost during a load', async () => {
   const client = await database.pool.connect();
@@ -62,7 +65,7 @@ it('fails when the connection is lost during a load', async () => {
 const read = (query) =>
   transaction(database.pool, (tx) => Array.fromAsync(copyOutOf(tx, `COPY (${query}) TO STDOUT`)));
 
-it('reads blocks of whole rows, also of rows larger than a block', async () => {
+it('yields COPY output in blocks of whole rows, even if a row is larger than the block size', async () => {
   const widths = [...new Array(3_000).fill(999), 3_000_000, 5];
   const blocks = await read(`SELECT repeat('x', width) FROM unnest(ARRAY[${widths}]) width`);
   expect(blocks.length).toBeGreaterThan(2);

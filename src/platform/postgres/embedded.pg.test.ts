@@ -75,7 +75,7 @@ const hold = async (command = [process.execPath, holder, home]) => {
 };
 
 describe('one server, many processes', () => {
-  it('uses UTF-8, UTC and SCRAM, keeps its data and port across restarts, and stops with its last user', async () => {
+  it('the server uses UTF-8, UTC and SCRAM, keeps its data and port across restarts, and stops when its last client leaves', async () => {
     await prepare();
     const first = await start();
     const second = await start();
@@ -175,7 +175,7 @@ describe('start-up conditions', () => {
     await expect(start()).rejects.toThrow(/password file of the embedded database .* is missing/);
   });
 
-  it('picks another port if the last one is in use, but fails if a fixed port is', async () => {
+  it('picks another port if the previously used port is taken, but fails if an explicitly configured port is taken', async () => {
     await prepare();
     const first = await start();
     const port = Number(new URL(first.url).port);
@@ -223,7 +223,7 @@ describe('start-up conditions', () => {
     expect(await query((await start()).url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
   });
 
-  it('throws an ExpectedError if the home is a file', async () => {
+  it('throws an ExpectedError if LASTRO_HOME is a file', async () => {
     await writeFile(home, 'a file where the folder should be');
     await expect(start()).rejects.toThrow(ExpectedError);
     await rm(home);

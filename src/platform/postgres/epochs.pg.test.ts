@@ -60,7 +60,7 @@ const copyTable = async (table: string): Promise<void> => {
 };
 
 describe('a database that is copied to another server', () => {
-  it("starts a new epoch after a move, and a reader's cursor continues across both epochs", async () => {
+  it('starts a new transaction-id epoch on the new server, and an outbox cursor continues across both epochs', async () => {
     // Advance the old server's transaction id beyond the new server's.
     for (let count = 0; count < 40; count++) await old.pool.query('SELECT pg_current_xact_id()');
     expect(await ensureEpoch(old.pool)).toBeUndefined();

@@ -11,7 +11,7 @@ import { openJobs } from '../jobs/open-jobs.ts';
 import { silentLog } from '../log.ts';
 import { openPool } from './pool.ts';
 
-it('decides orders in a database whose defaults an operator changed', async () => {
+it('processes signature orders in a database whose default settings an operator changed', async () => {
   const database = await testDatabase();
   const name = new URL(database.url).pathname.slice(1);
   for (const setting of [
@@ -30,7 +30,7 @@ it('decides orders in a database whose defaults an operator changed', async () =
   expect(orders.filter(({ status }) => status === 'completed')).toHaveLength(20);
 });
 
-it('names the statements that a role owning only its schema needs, and installs once they have run', async () => {
+it('lists the SQL that an administrator must run for a role that owns only its schema, and installs Lastro once it has run', async () => {
   const server = await testDatabase();
   const name = `plain_${crypto.randomUUID().slice(0, 8)}`;
   await server.pool.query(`CREATE ROLE ${name} LOGIN PASSWORD 'x'`);

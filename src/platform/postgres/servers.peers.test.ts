@@ -96,12 +96,15 @@ const expectDecides = async (desk: Awaited<ReturnType<typeof deskOn>>): Promise<
   expect(orders.filter(({ status }) => status === 'completed')).toHaveLength(20);
 };
 
-it.skipIf(!tooOld)('refuses the version before the oldest supported one (needs its programs)', async () => {
-  await expectRefused((await startCluster(tooOld)).url, `needs PostgreSQL ${minPostgresVersion} or later`);
-});
+it.skipIf(!tooOld)(
+  "refuses the PostgreSQL version just below the oldest supported one (needs that version's binaries)",
+  async () => {
+    await expectRefused((await startCluster(tooOld)).url, `needs PostgreSQL ${minPostgresVersion} or later`);
+  },
+);
 
 it.skipIf(!oldest)(
-  'decides orders on the oldest supported version, before and after a failover (needs its programs)',
+  "processes signature orders on the oldest supported PostgreSQL, before and after a failover (needs that version's binaries)",
   async () => {
     const primary = await startCluster(oldest);
     const standby = await startCluster(oldest, primary.port);
@@ -163,6 +166,6 @@ describe.skipIf(!pgbouncer)('behind PgBouncer (needs pgbouncer)', () => {
     ),
   );
 
-  it('decides orders in session mode', async () =>
+  it('processes signature orders when PgBouncer is in session mode', async () =>
     expectDecides(await deskOn(await startPooler('pool_mode = session'))));
 });

@@ -77,7 +77,7 @@ const threeSeals = async (): Promise<void> => {
 };
 
 describe('the audit trail', () => {
-  it('verifies seals under the names that release 0.1.0 gave them', async () => {
+  it('verifies seals stored under the object keys that release 0.1.0 used', async () => {
     await threeSeals();
     const folder = join(home, 'store/audit/seals');
     const [first, second] = (await readdir(folder)).sort();
@@ -252,7 +252,7 @@ describe('tamper detection', () => {
     ]);
   });
 
-  it('detects rows resealed with the right key, through the seal published earlier', async () => {
+  it('detects altered rows that were resealed with the right key, by comparing with the seal already in the object store', async () => {
     await tamper('DELETE FROM selos_auditoria WHERE lote = 3');
     await tamper(`UPDATE trilha_auditoria SET quem = 'joana' WHERE sequencia > 8`);
     await seal();
@@ -294,7 +294,7 @@ it('reports an intact trail if a seal is added during verification', async () =>
 
 // This test must be last, since the transaction-id epoch that it starts would affect later tests.
 describe('a database that is restored to an earlier time', () => {
-  it('keeps sealing after a restore, and records the lost seals and who restored it', async () => {
+  it('keeps sealing after a restore, and records the lost seals and who restored the database', async () => {
     await threeSeals();
     // Simulates a restore: the newest rows and their seal are lost, and the seal's number is reused.
     await tamper('DELETE FROM trilha_auditoria WHERE sequencia > 8');

@@ -47,7 +47,7 @@ describe('the PDF signer', () => {
     expect(await second.sign(pdf, at)).toEqual(await first.sign(pdf, at));
   });
 
-  it('gives machines with separate homes one certificate, and stores its key encrypted', async () => {
+  it('gives machines with different LASTRO_HOME folders the same certificate, and stores its key encrypted', async () => {
     const shared = { store: await openDirectoryStore(join(home, 'store')), secret: 'ab'.repeat(32) };
     const hashOn = async (machine: string) =>
       (await openDocumentSigning(parseConfig({ LASTRO_HOME: join(home, machine) }), shared)).certificateHash;

@@ -51,7 +51,7 @@ const issuePdf = async (
   );
 };
 
-it('a timestamped PDF verifies with the root alone after its certificate has expired', async () => {
+it('a timestamped PDF verifies with only the root certificate trusted, even after the signing certificate has expired', async () => {
   const trust = { certificates: [authority.root.certificate], crls: [], skipped: [] };
   const [pdf, later] = [await issuePdf(), { trust, now: inDays(700) }];
   const today = await examinePdf(pdf, { trust, now: new Date(), requireRevocation: true });

@@ -27,7 +27,7 @@ const keysOf = (config: ReturnType<typeof machine>) => installationKeys(config, 
 const another = 'does not match the value registered for this installation';
 
 describe('the secrets of an installation', () => {
-  it('generates secrets once, and rejects different ones from another home', async () => {
+  it('generates secrets once, and rejects different secrets from a machine with another LASTRO_HOME', async () => {
     const made = await secretOf(machine('one'));
     expect(await secretOf(machine('one'))).toBe(made);
     const others = machine('two', await newSecrets());
@@ -42,7 +42,7 @@ describe('the secrets of an installation', () => {
     expect(begun.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
   });
 
-  it('never generates secrets with a DATABASE_URL, and takes them from the settings', async () => {
+  it('takes secrets from the settings and never generates them if DATABASE_URL is set', async () => {
     const DATABASE_URL = database.url;
     const bare = machine('one', { DATABASE_URL });
     await expect(secretOf(bare)).rejects.toThrow('generate the secrets with `lastro secrets new`');
@@ -55,7 +55,7 @@ describe('the secrets of an installation', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('accepts a changed secret on request, and then rejects the old one', async () => {
+  it('accepts a changed secret after `acceptSecret`, and then rejects the old secret', async () => {
     const old = machine('one');
     await secretOf(old);
     const { WEBHOOK_SECRET } = await newSecrets();
@@ -72,7 +72,7 @@ describe.each([
   ['WEBHOOK_SECRET', 'webhook-secret'],
   ['PERSON_ID_KEY', 'person-id-key'],
   ['LINK_SECRET', 'link-secret'],
-] as const)('the lost file of %s', (name, file) => {
+] as const)('loss of the file that holds %s', (name, file) => {
   const path = (): string => join(folder, 'one', file);
   const start = async (): Promise<string> =>
     name === 'CERTIFICATE_KEYS'

@@ -122,7 +122,9 @@ context = DocumentSecurityStore.read_dss(reader).as_validation_context({'trust_r
 status = validate_pdf_signature(reader.embedded_signatures[0], context)
 print(json.dumps([status.bottom_line, status.timestamp_validity.trusted, status.modification_level.name]))`;
 
-it("pyHanko accepts Lastro's timestamped PDF with the root alone", { timeout: 600_000 }, async ({ skip }) => {
+it("pyHanko accepts Lastro's timestamped PDF with only the root certificate trusted", {
+  timeout: 600_000,
+}, async ({ skip }) => {
   await using server = await openTimestampServer(authority.tsa);
   const issuer = issue('AC do Banco', root, { ca: true, key: 2_048 });
   const store = join(cwd, 'trust');

@@ -146,7 +146,7 @@ describe('changes after a signature', () => {
     ]);
   });
 
-  it('an object that passes for validation data is still compared as page content', async () => {
+  it('detects a change to page content even if the same object is also listed as validation data', async () => {
     const pdf = signPdf(edit(contract, 1, '/DSS << /Certs [4 0 R] >> /Metadata 4 0 R'), helena);
     expect(await codesOf(updatePdf(pdf, { 4: forged }))).toEqual(['changed_after']);
   });
@@ -217,7 +217,7 @@ describe('a later signature', () => {
       { fieldEntries: '/Lock << /Action /Exclude /Fields [(Second)] >>' },
     ],
   ])(
-    'signing a prepared field after a signature with %s gives that signature the code %s',
+    'signing an existing empty field after a signature with %s gives the earlier signature the code %s',
     async ([, code, options]) => {
       const first = signPdf(form(free), helena, options);
       expect(await codesOf(signPdf(first, otavio, { field: 6 }))).toEqual([code, 'valid']);
@@ -243,7 +243,7 @@ describe('a later signature', () => {
     expect(await codesOf(signPdf(signPdf(form(free), helena), otavio, options))).toEqual([code, 'valid']);
   });
 
-  it('a later signature in a field that was prepared over the text is detected as covering it', async () => {
+  it('a later signature in an existing empty field that overlaps text is detected as covering the text', async () => {
     const pdf = signPdf(signPdf(form([50, 730, 250, 780]), helena), otavio, { field: 6 });
     expect(await codesOf(pdf)).toEqual(['covered', 'valid']);
   });
@@ -267,10 +267,13 @@ it.for<[string, OriginalMatch, () => Buffer]>([
     'unknown',
     () => signPdf(contract, helena, { rect: [50, 730, 250, 780] }),
   ],
-])('comparing the original with a PDF that has %s gives the result "%s"', async ([, original, pdf]) => {
-  const result = await check(pdf(), { sha256: hash('sha256', contract), length: contract.length });
-  expect(result).toMatchObject({ status: 'valid', original });
-});
+])(
+  'comparing the unsigned contract with a PDF that has %s gives the result "%s"',
+  async ([, original, pdf]) => {
+    const result = await check(pdf(), { sha256: hash('sha256', contract), length: contract.length });
+    expect(result).toMatchObject({ status: 'valid', original });
+  },
+);
 
 describe('the whole file', () => {
   const range = (change: (numbers: number[]) => number[]) => {

@@ -38,7 +38,7 @@ describe('directory store', () => {
     expect(await readdir(join(folder, 'outside'))).toEqual(['secret']);
   });
 
-  it("hides a killed write's partial file, and removes it after a day", async () => {
+  it('hides the partial file of a writer that was killed, and removes it after a day', async () => {
     const script = `
       import { openDirectoryStore } from ${JSON.stringify(new URL('./directory.ts', import.meta.url).href)};
       const store = await openDirectoryStore(${JSON.stringify(join(folder, 'root'))});

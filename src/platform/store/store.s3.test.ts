@@ -71,7 +71,7 @@ describe('S3 under faults', () => {
     await server.close();
   });
 
-  it('recognises its own conditional put after the response was lost', async () => {
+  it('treats a conditional put as successful if its response was lost and the retry finds the object that it wrote', async () => {
     let puts = 0;
     const server = await startPlainS3({
       fault: ({ method }) => (method === 'PUT' && puts++ === 0 ? 'lost' : undefined),

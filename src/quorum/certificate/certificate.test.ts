@@ -56,7 +56,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe('signCertificate', () => {
-  it('records the decision, its evidence and how long it is stable', async () => {
+  it('records the quorum decision, its evidence hashes, and the time until which the same facts give the same decision', async () => {
     const input = inputFor();
     const jws = await signCertificate({ keys }, factsOf(input));
     const verified = await verifyCertificate({ jwks: publicJwks(keys) }, `${jws}\n`);
@@ -98,7 +98,7 @@ describe('signCertificate', () => {
     expect(await verifyCertificate({ jwks }, after)).toMatchObject({ valid: true, kid: rotated.kid });
   });
 
-  it('refuses to sign a decision that belongs to another input', async () => {
+  it('refuses to sign a quorum decision that was computed from a different input', async () => {
     const output = decide(inputFor('per_OTHER'));
     await expect(signCertificate({ keys }, factsOf(inputFor(), { output }))).rejects.toThrow(/decision of/);
   });
@@ -173,7 +173,7 @@ describe('verify', () => {
     });
   });
 
-  it('verifies a certificate of a version 2 case', async () => {
+  it('verifies a certificate whose input uses version 2 of the quorum engine', async () => {
     const input = toVersion2(inputFor());
     const jws = await signCertificate({ keys }, factsOf(input));
     expect(await verify({ jwks: jwks() }, { jws, input })).toMatchObject({
@@ -195,7 +195,7 @@ describe('verify', () => {
     });
   });
 
-  it('reports a different input, even if its ids look like CPF numbers', async () => {
+  it('reports a mismatch if the input differs from the certified input, even if its ids look like CPF numbers', async () => {
     const jws = await signCertificate({ keys }, factsOf(inputFor()));
     const result = await verify({ jwks: jwks() }, { jws, input: inputFor('12345678901') });
     expect(result).toMatchObject({ status: 'different' });

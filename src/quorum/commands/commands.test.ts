@@ -180,7 +180,7 @@ describe('quorum explain', () => {
 });
 
 describe('quorum lint', () => {
-  it('reports findings, and fails on errors only', async () => {
+  it('reports lint findings, and exits with code 1 only if one of them is an error', async () => {
     const found = await quorum(['lint', example('reservations'), '--days', '30']);
     expect(found).toMatchObject({ code: 1, err: '' });
     expect(found.out).toContain(

@@ -274,7 +274,7 @@ describe('the arguments', () => {
     expect([exit, text]).toEqual([2, expect.stringContaining('at most 128 MiB')]);
   });
 
-  it('refuses --input for a PDF, which would otherwise seem to be verified against it', async () => {
+  it('refuses --input for a PDF, because the PDF is verified only against its attached inputs', async () => {
     const path = join(home, 'case.json');
     await writeFile(path, JSON.stringify(input));
     const { exit, text } = await verify(await pdfWith({}), '--input', path);

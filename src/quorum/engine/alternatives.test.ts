@@ -119,7 +119,7 @@ describe('alternatives', () => {
     ]);
   });
 
-  it('reports an overlap together with an unavailable mandatory person', () => {
+  it('reports both causes if two requirements compete for the same people and a mandatory person is unavailable', () => {
     const same = [group('A', 'p1', 'p2'), group('B', 'p1', 'p2')];
     const output = decided({
       groups: same,

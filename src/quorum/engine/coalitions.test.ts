@@ -66,8 +66,8 @@ describe('coalitions', () => {
   });
 });
 
-describe('the nearest repairs', () => {
-  it('lists the smallest repair sets first, each with all repairs that its people need', () => {
+describe('the smallest sets of fixes that would create a quorum (nearest)', () => {
+  it('lists the smallest sets of fixes first, each with every fix that its people need to become eligible', () => {
     const output = decided({
       ...asking({ A: 2 }),
       people: [
@@ -101,7 +101,7 @@ describe('the nearest repairs', () => {
     ]);
   });
 
-  it('lists at most five repair sets, and none if there is a coalition or no repair helps', () => {
+  it('lists at most five sets of fixes, and none if there is a coalition or no fix helps', () => {
     const ids = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6'];
     const people = ids.map(blocked);
     const groups = [group('A', ...ids)];
@@ -111,7 +111,7 @@ describe('the nearest repairs', () => {
     expect(decided({ people, groups, rules: [] }).nearest).toEqual([]);
   });
 
-  it('lists repairs even if a rule forbids the act', () => {
+  it('lists fixes even if a rule forbids the act', () => {
     const forbid = {
       id: 'f',
       version: 1,

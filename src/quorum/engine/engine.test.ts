@@ -31,7 +31,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  it('returns at best undetermined if a source is unavailable or a restriction is unread', () => {
+  it('returns undetermined instead of quorum if a data source is unavailable or a forbidding rule was not interpreted', () => {
     expect(outcome({ unavailable: ['groups'] })).toEqual(['undetermined', ['source_unavailable'], 4]);
     expect(outcome({ unavailable: [] })).toEqual(['quorum', [], 4]);
     expect(outcome({ rules: [...permit, forbid({ coverage: 'unknown' })] })).toEqual([
@@ -46,7 +46,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  it('returns undetermined if uncertain people or an unread rule could change the result', () => {
+  it('returns undetermined if uncertain people or an uninterpreted rule could change the result', () => {
     const people = ['p1', 'p2', 'p3', 'p4'].map(uncertain);
     expect(outcome({ people })).toEqual(['undetermined', ['uncertain_people'], 0]);
     expect(outcome({ rules: [unread] })).toEqual(['undetermined', ['unread_rule'], 0]);
@@ -70,7 +70,7 @@ describe('the verdict', () => {
     expect(outcome({ rules: [rule('r1', [])] })).toEqual(['no_quorum', ['not_enough_people'], 0]);
   });
 
-  it('lists every applicable reason, whichever step determined the verdict', () => {
+  it('lists every applicable reason, not only the one that determined the verdict', () => {
     const people = ['p1', 'p2', 'p3', 'p4'].map(uncertain);
     expect(
       outcome({
@@ -93,7 +93,7 @@ describe('the verdict', () => {
 });
 
 describe('the other fields of a decision', () => {
-  it('sets stableUntil to the next date of any membership, rule or reservation, even one that does not apply', () => {
+  it('sets stableUntil to the next start or end date of any membership, rule or restriction, even one that does not apply to the act', () => {
     const until = (more: Partial<QuorumInput>): string | null => decided(more).stableUntil;
     expect(until({})).toBeNull();
     const member = (span: object) => ({ groups: [{ id: 'A', members: [{ person: 'p1', ...span }] }] });

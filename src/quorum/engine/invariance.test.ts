@@ -120,7 +120,7 @@ describe('a decision', () => {
     });
   });
 
-  it('finds a coalition after each nearest repair set is applied, but not after only part of one', () => {
+  it("finds a coalition once all fixes of a suggested set are applied, and none if one person's fixes are left out", () => {
     let repaired = 0;
     forCases((input) => {
       for (const { repairs, coalition } of decide(input).nearest) {

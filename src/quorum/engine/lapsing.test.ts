@@ -29,7 +29,7 @@ const decided = ({ reservations = [] as object[], facts = [] as { id: string }[]
   return decide(parsed.input);
 };
 
-describe.each(['quarter', 'half_year'])('a limit per %s', (period) => {
+describe.each(['quarter', 'half_year'])("a signer's amount limit per %s", (period) => {
   it.each([
     [5_000_000, 'quorum'],
     [5_000_001, 'no_quorum'],

@@ -78,7 +78,7 @@ describe('large cases', () => {
     expect(overlap.alternatives[0]).toMatchObject({ missing: [], causes: ['overlap'] });
   });
 
-  it('proves no_quorum if pairs allow only one person of each couple and that is too few', () => {
+  it('proves no_quorum if notTogether pairs allow only one person of each pair, which leaves too few signers', () => {
     const people = names('p', 100);
     const notTogether = Array.from({ length: 50 }, (_, i) => [people[2 * i], people[2 * i + 1]]);
     const input = (min: number) =>
@@ -94,7 +94,7 @@ describe('large cases', () => {
     expect(decided(input(51))).toMatchObject({ verdict: 'no_quorum', reasons: ['not_enough_people'] });
   });
 
-  it('returns undetermined, never no_quorum, if the pairs are too hard to search', () => {
+  it('returns undetermined, never no_quorum, if the notTogether pairs make the search too hard', () => {
     const input = largeCase(newRandom(7), {
       people: 200,
       groups: 50,
@@ -145,7 +145,7 @@ describe('large cases', () => {
   });
 });
 
-describe('both engines', () => {
+describe('the bitmask engine and the engine for interchangeable people', () => {
   it('gives the same decision with both engines for up to 26 people, whenever both are exact', () => {
     let exact = 0;
     for (let seed = 0; seed < 40; seed++) {

@@ -52,7 +52,7 @@ describe('people', () => {
     expect(reserved([{ kind: 'suspended' }])?.reasons).toEqual([{ code: 'suspended', reservation: 0 }]);
   });
 
-  it('applies only the reservations that match the act', () => {
+  it('applies only those restrictions (reservations) of a person that match the act', () => {
     const suspended = (scope: object): string | undefined =>
       reserved([{ kind: 'suspended', ...scope }])?.status;
     expect(suspended({ powers: ['sign'], channels: ['app', 'bankline'], products: ['credit'] })).toBe(
@@ -66,7 +66,7 @@ describe('people', () => {
     expect(reserved([{ kind: 'suspended', products: ['credit'] }], { act })?.status).toBe('eligible');
   });
 
-  it('reports all reasons of a person: reservations by index, then the operator status', () => {
+  it('reports all reasons why a person cannot sign: restrictions in input order, then the operator status', () => {
     const [person] = decided({
       people: [
         {

@@ -171,7 +171,7 @@ describe('lint', () => {
     );
   });
 
-  it('reports quorum_ends exactly if a date within the horizon ends a quorum', () => {
+  it('reports quorum_ends if and only if some act loses its quorum within the days checked', () => {
     const samples = [
       '2026-06-15T12:00:00Z',
       '2026-06-19T00:00:00Z',

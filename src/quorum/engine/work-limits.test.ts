@@ -24,18 +24,21 @@ describe('cumulative counting with too many assignments to enumerate', () => {
     ['a blocked person', {}, ['p111'], (set) => !set.includes('p111')],
     ['a mandatory person', { mandatory: [first] }, [], (set) => set.includes(first)],
     ['a pair', { notTogether: [[first, second]] }, [], (set) => !isInside([first, second], set)],
-  ])('lists every five people who include two managers, with %s', (_, more, suspended, isAllowed) => {
-    const { coalitions } = decided({
-      people: ids.map((id) => (suspended.includes(id) ? blocked(id) : eligible(id))),
-      groups: [group('all', ...ids), group('managers', ...managers)],
-      ...asking({ all: 5, managers: 2 }, { counting: 'cumulative', ...more }),
-      limit: 1_000,
-    });
-    const expected = setsOfFive.filter(
-      (set) => isAllowed(set) && set.filter((id) => managers.includes(id)).length >= 2,
-    );
-    expect(coalitions.minimal.map(String)).toEqual(expected.map(String).sort());
-  });
+  ])(
+    'lists every set of five people that includes at least two managers, with %s',
+    (_, more, suspended, isAllowed) => {
+      const { coalitions } = decided({
+        people: ids.map((id) => (suspended.includes(id) ? blocked(id) : eligible(id))),
+        groups: [group('all', ...ids), group('managers', ...managers)],
+        ...asking({ all: 5, managers: 2 }, { counting: 'cumulative', ...more }),
+        limit: 1_000,
+      });
+      const expected = setsOfFive.filter(
+        (set) => isAllowed(set) && set.filter((id) => managers.includes(id)).length >= 2,
+      );
+      expect(coalitions.minimal.map(String)).toEqual(expected.map(String).sort());
+    },
+  );
 });
 
 describe('thousands of coalitions', () => {
@@ -77,7 +80,7 @@ describe('thousands of coalitions', () => {
     });
   });
 
-  it('reports a lower bound if only the sum over the alternatives exceeds 2^53 - 1', () => {
+  it("reports the coalition total as a lower bound if each alternative's count is below 2^53 - 1 but their sum is not", () => {
     expect(
       decideRanges([
         [28, 0, 56],
@@ -173,7 +176,7 @@ describe('version 2 beyond its work limits', () => {
     expect(output).toMatchObject({ verdict: 'undetermined', reasons: ['too_complex'], inexact: ['nearest'] });
   });
 
-  it('keeps no_quorum and marks nearest as inexact if it cannot try every set of repairs', () => {
+  it('keeps no_quorum and marks the suggested fixes (nearest) as inexact if it cannot try every combination of them', () => {
     const ids = names(500);
     const suspended = ids.slice(0, 4);
     const alternatives = names(200).map((id) => ({ id, requires: requires({ A: 'all' }) }));

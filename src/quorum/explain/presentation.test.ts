@@ -47,7 +47,7 @@ describe('the presentation', () => {
     expect(text + without.text).not.toMatch(/renova/);
   });
 
-  it('offers no combination under an open prohibition, only the document that lifts it', () => {
+  it('offers no signer combination while a prohibition awaits a missing document, and suggests recording that document', () => {
     const { text, presentation } = explained('open-prohibition');
     expect(text).not.toContain('Combinações que bastam');
     expect(text).toContain('Combinações que só bastam depois de registrar: alvará judicial');

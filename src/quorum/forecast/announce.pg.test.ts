@@ -26,7 +26,7 @@ const lossOf = (name: string, to: string): Loss => {
   return { case: name, ...found };
 };
 
-it('notifies an area of each loss once, and keeps one incident open while losses remain', async () => {
+it('notifies a bank department (area) once of each loss of quorum, and keeps one incident open while losses remain', async () => {
   const incidents: Record<string, string>[] = [];
   const server = createServer(async (request, response) => {
     let text = '';

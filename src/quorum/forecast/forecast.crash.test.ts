@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
 import { forecast } from './forecast.ts';
 
-it('reports a loss of quorum that comes after more than a thousand harmless dates', () => {
+it('reports a loss of quorum that follows more than a thousand membership changes without effect', () => {
   const minute = (count: number): string => new Date(Date.UTC(2027, 0, 1, 0, count)).toISOString();
   const members = [
     { person: 'p1', to: '2027-02-01T00:00:00Z' },

@@ -15,7 +15,7 @@ const board = (more: Partial<QuorumInput> = {}): QuorumInput =>
   });
 
 describe('forecast', () => {
-  it('reports when an ending term loses the quorum, with its renewal as the remedy', () => {
+  it('reports the date on which an ending term causes a loss of quorum, and suggests renewing the term', () => {
     expect(forecast(board({ context: { party: 'x' } }), { from, days: 90 })).toEqual({
       outlook: 'lost',
       at: '2027-01-01T03:00:00Z',
@@ -32,7 +32,7 @@ describe('forecast', () => {
     });
   });
 
-  it('reports no loss beyond the horizon, or for a term extended by law', () => {
+  it('reports no loss of quorum after the forecast period, or for a term extended by law', () => {
     expect(forecast(board(), { from, days: 30 })).toEqual({ outlook: 'kept' });
     const extended = board({
       version: 2,

@@ -44,7 +44,7 @@ describe('a case of version 2', () => {
     expect(refused({ facts, rules: [rule('r', [], { unless: ['f'] })] })).toEqual(['/rules/0/unless']);
   });
 
-  it('rejects a membership whose source is missing or circular', () => {
+  it('rejects a delegated membership whose source membership is missing or forms a cycle', () => {
     const source = (person: string) => ({ source: { group: 'A', person } });
     expect(refused(groupOf([{ person: 'p1' }, { person: 'p2', ...source('p1') }]))).toEqual([]);
     expect(refused(groupOf([{ person: 'p1', ...source('p3') }]))).toEqual(['/groups/0/members/0/source']);

@@ -53,12 +53,12 @@ describe('a malformed version 2 case', () => {
       terms([2020, 2030], [2021, 2022], [2025, 2026]),
       ['/groups/0/members/1', '/groups/0/members/2'],
     ],
-  ])('is refused for %s, with only the pointers of that mistake', (_, more, pointers) => {
+  ])('is refused for %s, with violations only at the JSON pointers of that mistake', (_, more, pointers) => {
     const violations = violationsOf({ ...newCase({ version: 2 }), ...more });
     expect(violations.map(({ pointer }) => pointer)).toEqual(pointers);
   });
 
-  it('is refused for a CPF in a pair, which the errors do not repeat', () => {
+  it('is refused for a CPF in a notTogether pair, and the violations do not contain the CPF', () => {
     const violations = violationsOf({
       ...newCase(),
       ...withAlternative({ ...anyOne, notTogether: [['52998224725', 'p1']] }),
@@ -71,7 +71,7 @@ describe('a malformed version 2 case', () => {
   });
 });
 
-describe('nesting', () => {
+describe('the nesting limit of an input', () => {
   /** Builds a case nested `levels` deep. The case itself does not count, so its `context` is level 1. */
   const nested = (levels: number) =>
     newCase({ context: { deep: JSON.parse('['.repeat(levels - 1) + ']'.repeat(levels - 1)) } });
@@ -79,12 +79,15 @@ describe('nesting', () => {
   it.each([
     [512, true],
     [513, false],
-  ])('of %d levels is accepted: %s, as a value and as text', (levels, ok) => {
-    const input = nested(levels);
-    expect([parseInput(input).ok, parseInput(JSON.stringify(input)).ok]).toEqual([ok, ok]);
-  });
+  ])(
+    'gives an input nested %d levels deep the result ok = %s, both as a parsed value and as JSON text',
+    (levels, ok) => {
+      const input = nested(levels);
+      expect([parseInput(input).ok, parseInput(JSON.stringify(input)).ok]).toEqual([ok, ok]);
+    },
+  );
 
-  it('is refused for a value that contains itself', () => {
+  it('rejects a value that contains itself as nested too deeply', () => {
     const context: Record<string, unknown> = {};
     context.self = context;
     expect(violationsOf(newCase({ context }))).toMatchObject([

@@ -234,7 +234,7 @@ describe('an invalid input', () => {
     expect(wrongWith('/signed/0', 'px')).toEqual(['/signed/0']);
   });
 
-  it('rejects duplicates in signed, unavailable or mandatory', () => {
+  it('rejects duplicate entries in the lists `signed`, `unavailable` and `mandatory`', () => {
     expect(wrongWith('/signed', ['p4', 'p1', 'p4'])).toEqual(['/signed/2']);
     expect(wrongWith('/unavailable', ['rules', 'rules'])).toEqual(['/unavailable/1']);
     expect(wrongWith('/rules/0/alternatives/0/mandatory', ['p3', 'p3'])).toEqual([
@@ -296,7 +296,7 @@ describe('an invalid input', () => {
     ]);
   });
 
-  it('rejects alternatives on a forbidding or unread rule', () => {
+  it('rejects alternatives on a forbidding or uninterpreted rule', () => {
     expect(wrongWith('/rules/0/effect', 'forbid')).toEqual(['/rules/0/alternatives']);
     expect(wrongWith('/rules/0/coverage', 'unknown')).toEqual(['/rules/0/alternatives']);
   });
@@ -375,7 +375,7 @@ describe('an invalid input', () => {
     );
   });
 
-  it('lists the valid reservation kinds in the violation message', () => {
+  it('lists the valid kinds of signer restriction (reservation) in the violation message', () => {
     const reservations = [{ kind: 'limit' }, null];
     const parsed = parseInput({ ...newCase(), groups: [], rules: [], people: [{ id: 'p1', reservations }] });
     expect(parsed.ok ? [] : parsed.violations.map(({ message }) => message)).toEqual([

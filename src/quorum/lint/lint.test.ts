@@ -93,7 +93,7 @@ describe('lint of value bands', () => {
     );
   });
 
-  it('ignores prohibitions and expired rules, and counts unread rules as covering their band', () => {
+  it('ignores prohibitions and expired rules, and counts uninterpreted rules as covering their amount range', () => {
     expect(
       short(
         lint(
@@ -146,7 +146,7 @@ describe('lint of groups and people', () => {
     expect(short(lint(second))).toEqual([]);
   });
 
-  it('reports an unread restriction as an error and an unread permitting rule as a warning', () => {
+  it('reports an uninterpreted forbidding rule as an error and an uninterpreted permitting rule as a warning', () => {
     const unread = { coverage: 'unknown' as const, alternatives: [] };
     expect(
       short(lint(subject([rule('a'), rule('b', unread), rule('c', { ...unread, effect: 'forbid' })]))),
@@ -155,7 +155,7 @@ describe('lint of groups and people', () => {
 });
 
 describe('lint of satisfiability', () => {
-  it('finds a rule that nobody can satisfy although every count is met', () => {
+  it('finds a rule that nobody can satisfy although each required group has enough members', () => {
     const apart: Alternative[] = [
       { id: 'pair', requires: [{ group: 'A', min: 2 }], notTogether: [['p1', 'p2']] },
       {
@@ -171,7 +171,7 @@ describe('lint of satisfiability', () => {
     expect(findings[0]?.message).toContain('(not_together; overlap)');
   });
 
-  it('finds a rule that nobody can satisfy because of reservations', () => {
+  it("finds a rule that nobody can satisfy because of the signers' limits and suspensions", () => {
     const limited: Reservation[] = [{ kind: 'value_limit', maxCents: 99 }];
     const reserved = { p1: limited, p2: [{ kind: 'suspended' as const }] };
     expect(short(lint(subject([rule('r', { band: { minCents: 0 } })], undefined, reserved)))).toEqual([]);
@@ -233,7 +233,7 @@ describe('lint of expiry dates', () => {
     );
   });
 
-  it('reports no error if another member remains, the membership is renewed, or the end is beyond the horizon', () => {
+  it('reports no error if another member remains, the membership is renewed, or it ends after the days checked', () => {
     const end = { person: 'p1', to: ending };
     const of = (...members: (string | Group['members'][number])[]): string[] =>
       short(lint(subject([rule('r')], [group('A', ...members)]), 30));
@@ -246,7 +246,7 @@ describe('lint of expiry dates', () => {
     expect(of({ person: 'p1', to: '2026-12-22T12:00:00.000000001-03:00' })).toEqual([]);
   });
 
-  it('reports losses caused by rules, reservations and prohibitions, with the affected amounts', () => {
+  it('reports losses of quorum caused by rules, signer restrictions and prohibitions, with the affected amounts', () => {
     const until: Reservation[] = [{ kind: 'validity', to: ending }];
     const findings = lint(
       subject(
@@ -309,7 +309,7 @@ describe('parseLintSubject', () => {
     expect(parsed).toMatchObject({ ok: true, subject: { at, people: [{ id: 'p1' }, { id: 'p9' }] } });
   });
 
-  it('accepts a whole quorum input, with its own instant or an override', () => {
+  it('accepts a whole quorum input, and uses its `at` time unless an option overrides it', () => {
     const whole = {
       at: '2026-01-01T00:00:00Z',
       act: { power: 'x', amountCents: 1, channel: 'c' },

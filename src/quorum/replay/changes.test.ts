@@ -34,12 +34,12 @@ describe('a change to version 2 rules', () => {
     ['a fact that the case denies', 'no_quorum', approval(false), withApproval],
     ['a company of the case', 'quorum', withHolding, throughHolding],
     ['a company that the case lacks', 'undetermined', {}, throughHolding],
-  ])('that needs %s gives %s', (_, after, stored, change) => {
+  ])('with new rules that need %s, the replayed verdict is %s', (_, after, stored, change) => {
     expect(replayed(stored, change)).toMatchObject({ before: 'quorum', after });
   });
 });
 
-it('counts a gain only if the new verdict is quorum', () => {
+it('counts a case as gaining quorum only if its new verdict is quorum, not undetermined', () => {
   const { summary, count } = newReplaySummary();
   const tooMany = asking({ A: 5 });
   const results = [eligible, uncertain].map((person) =>
@@ -55,7 +55,7 @@ describe('a case with more combinations than can be listed', () => {
   const apart = (one: string, other: string) => asking({ A: 2 }, { notTogether: [[one, other]] });
   const stored = { people: ids.map(eligible), groups: [group('A', ...ids)], ...apart('p148', 'p149') };
 
-  it('is not reported as unchanged if only combinations beyond the list differ', () => {
+  it('is reported as changed even if only unlisted signer combinations differ', () => {
     const change = apart('p147', 'p149');
     expect(replayed(stored, change)).toMatchObject({
       effect: 'combinations',
@@ -64,7 +64,7 @@ describe('a case with more combinations than can be listed', () => {
     expect(replayCase(newCase(stored), newCase({ ...stored, ...change }))).toMatchObject({ isWhole: false });
   });
 
-  it('is reported as unchanged if the change renumbers its rule and concerns another power', () => {
+  it("is reported as unchanged if the change only raises a rule's version and adds a rule for another power", () => {
     const rules = [
       ...stored.rules.map((one) => ({ ...one, version: 2 })),
       rule('r2', [{ id: 'a1', requires: requires({ B: 1 }) }], { power: 'pay' }),

@@ -201,7 +201,7 @@ describe('parseChange', () => {
     expect(parsed.ok ? [] : parsed.violations.map((violation) => violation.pointer)).toContain(pointer);
   });
 
-  it('names every accepted member when it rejects an unknown one', () => {
+  it('lists the accepted JSON keys when it rejects an unknown key', () => {
     expect(parseChange(JSON.stringify({ rules: [rule(1)], versao: 2 }))).toEqual({
       ok: false,
       violations: [{ pointer: '/versao', message: 'expected only "version", "rules" and "groups"' }],

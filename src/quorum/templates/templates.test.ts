@@ -31,7 +31,7 @@ describe('templates', () => {
     },
   );
 
-  it('gives the same signers under contract version 1 for every declarable template', () => {
+  it('gives the same signers under contract version 1 for every template marked `declarable`', () => {
     const declarable = listTemplates().filter((one) => one.declarable);
     expect(declarable).toHaveLength(12);
     for (const { id } of declarable) {
@@ -62,7 +62,7 @@ describe('templates', () => {
     ]);
   });
 
-  it('splits acts at the limit, which is included in the lower band', () => {
+  it('lets one person sign up to and including the amount limit, and requires two above it', () => {
     const { signers } = made('isoladamente-ate-o-limite', { administradores: ['ana', 'bia'], limite: 100 });
     expect(signers.map(({ range, coalitions }) => ({ range, coalitions }))).toEqual([
       { range: { minCents: 0, maxCents: 101 }, coalitions: [['ana'], ['bia']] },

@@ -44,7 +44,7 @@ describe('decideBody', () => {
     ]);
   });
 
-  it('refuses a whole batch if one case has so many repeated keys that those of the next go unreported', () => {
+  it('refuses a whole batch if one case has so many duplicate keys that the parser stops reporting them for later cases', () => {
     expect(answer(`{"cases":[{${'"a":1,'.repeat(10_000)}"a":1},${ambiguous}]}`)).toHaveProperty(
       'refused.length',
       100,

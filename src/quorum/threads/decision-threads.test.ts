@@ -25,7 +25,7 @@ it('returns the matching response for each of many small concurrent bodies', asy
   expect(answers).toEqual(asked.map((one) => ({ text: canonicalJson(decide(one)) })));
 });
 
-it('decides small and large internal inputs, and returns null for an invalid one', async () => {
+it('decides small and large inputs passed as objects, and returns null for an invalid one', async () => {
   for (const input of [small, hard])
     expect(await decisions.decide('one', input)).toEqual({
       input: canonicalJson(input),
@@ -124,7 +124,7 @@ it('keeps a thread free for other clients, and rejects a client whose queue is t
   expect((await ends).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
 
-it('stops a body that exceeds the CPU limit and continues with the next; on close, rejects pending work and can be reused', async () => {
+it('aborts a request that exceeds the CPU limit and serves the next; closing the pool rejects pending requests, and the pool can be reused', async () => {
   const strict = openDecisions({ most: 2, cpuSeconds: 0.1 });
   const stopped = strict.answer('one', endless);
   const behind = strict.answer('one', bytesOf(small));

@@ -37,7 +37,7 @@ const restoreInto = (folder: string) =>
   );
 
 describe('lastro restore --into', () => {
-  it('creates a folder on which PostgreSQL replays the WAL', async () => {
+  it('creates a data folder from which PostgreSQL starts and replays the WAL', async () => {
     const home = join(root, 'second');
     const folder = join(home, 'postgres', 'data');
     const { exitCode, stdout } = await restoreInto(folder);
@@ -52,7 +52,7 @@ describe('lastro restore --into', () => {
     expect(await restored.acts()).toEqual(['after the base backup']);
   });
 
-  it('fills an empty folder in place, as a mount point requires', async () => {
+  it('fills an existing empty folder without replacing it, since it may be a mount point', async () => {
     const folder = join(root, 'empty');
     await mkdir(folder, { mode: 0o755 });
     const { ino } = await stat(folder);
@@ -75,7 +75,7 @@ describe('lastro restore --into', () => {
     expect(await stat(folder)).toMatchObject({ mode });
   });
 
-  it('after a failure, removes only what it created, so that it can be repeated', async () => {
+  it('removes only its own files after a failure, so that the restore can be repeated', async () => {
     const volume = join(root, 'store', volumeKey(backup, 0));
     const bytes = await readFile(volume);
     await rm(volume);

@@ -10,7 +10,7 @@ import { openDatabaseFence } from './database-fence.ts';
 import { enterRegion } from './enter.ts';
 import { readHolder } from './records.ts';
 
-it('a region that takes over an external database begins a new epoch, once', async () => {
+it('a region that takes over an external database starts one new transaction-id epoch, and no other when it restarts', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-lease-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const { pool, url, drop } = await testDatabase();
@@ -60,7 +60,7 @@ const withEmptyLease = async () => {
   return { folder, store, start };
 };
 
-it('a region with a read-only database leaves the empty lease to the one with the writer', async () => {
+it('a region with a read-only database leaves an unclaimed lease to the region with the writable database', async () => {
   const { pool, url, drop } = await testDatabase();
   onTestFinished(drop);
   const { store, start } = await withEmptyLease();
@@ -86,7 +86,7 @@ it('a region takes the lease before its database has any tables', async () => {
   expect((await readHolder(store))?.holder).toMatchObject({ region: 'second', data: 'second' });
 });
 
-it('a standby with no embedded database leaves the empty lease to the installation that has one', async () => {
+it('a standby region with no embedded database leaves an unclaimed lease to the region that has the database', async () => {
   const { folder, store, start } = await withEmptyLease();
   const backups = await openDirectoryStore(join(folder, 'backups'));
   await backups.put('backup/base/1/manifest.json', '{}');

@@ -7,9 +7,9 @@ import {
 const size = { processes: 70, minutes: 60 };
 
 it.each(['primary', 'standby'] as const)(
-  '70 processes a region at 200 ms, %s first: none exits in an hour, and one region accepts orders through failover and failback',
+  'with 70 processes per region, 200 ms lease store latency and the %s started first, no process exits in an hour, and only one region accepts orders through failover and failback',
   (first) => checkFailoverAndFailback(first, size),
 );
 
-it('70 processes of an embedded database at 200 ms: one renews, and none exits in an hour', () =>
+it('with 70 processes on an embedded database and 200 ms lease store latency, only one renews the lease, and none exits in an hour', () =>
   checkRenewerReplacement(size));

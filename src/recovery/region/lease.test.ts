@@ -30,12 +30,12 @@ const holderOf = (objects: Map<string, Buffer>): unknown => JSON.parse(String([.
 
 describe('with an external database', () => {
   it.each(['primary', 'standby'] as const)(
-    'one region accepts orders through failover and failback, %s started first',
+    'only one region accepts orders at a time through failover and failback, with the %s started first',
     (first) => checkFailoverAndFailback(first, { processes: 20, minutes: 3 }),
   );
 
   it.each(['refused', 'silent'] as const)(
-    'keeps working and scaling out while the lease store is %s',
+    'keeps the active region working, and lets it add processes, while connections to the lease store are %s',
     async (link) => {
       const { primary, standby } = withReplica(clock, 1);
       primary.start(3);
@@ -53,7 +53,7 @@ describe('with an external database', () => {
     },
   );
 
-  it('survives an outage of its database without an exit', async () => {
+  it("keeps the active region's processes running through a database outage", async () => {
     const { writer, primary, standby } = withReplica(clock, 2);
     primary.start(3);
     standby.start(3);
@@ -65,7 +65,7 @@ describe('with an external database', () => {
     expect([primary.working, standby.working, primary.exits]).toEqual([3, 0, []]);
   });
 
-  it('stops a region that has lost both its writer and the lease store', async () => {
+  it('stops a region that has lost both its writable database and the lease store', async () => {
     const { writer, replica, primary, standby } = withReplica(clock, 3);
     primary.start(3);
     standby.start(3);
@@ -75,7 +75,7 @@ describe('with an external database', () => {
     expect([primary.working, standby.working]).toEqual([0, 3]);
   });
 
-  it('keeps the standby out if both regions reach the same writer and only the lease store is cut off', async () => {
+  it('keeps the standby inactive if both regions reach the same writable database and the primary loses only the lease store', async () => {
     const { replica, primary, standby } = withReplica(clock, 4);
     replica.isWritable = true;
     const processes = primary.start(3);
@@ -89,7 +89,7 @@ describe('with an external database', () => {
     expect(standby.working).toBe(3);
   });
 
-  it('does not fail back to a former writer that missed the orders since the failover', async () => {
+  it('does not fail back to a region whose database lacks the orders accepted since the failover', async () => {
     const { writer, replica, primary, standby } = withReplica(clock, 5);
     const lost = primary.start(2);
     const promoted = standby.start(2);
@@ -108,7 +108,7 @@ describe('with an external database', () => {
     expect(primary.working).toBe(2);
   });
 
-  it('takes over the lease that a standby of release 0.2.0 won, and writes records that release can read', async () => {
+  it('takes over a lease held by a standby running release 0.2.0, and writes lease records that release 0.2.0 can read', async () => {
     const { objects, primary } = withReplica(clock, 6);
     const stored = '{"region":"standby","data":"standby","alone":true,"at":"2026-12-01T12:00:00.000Z"}\n';
     objects.set('region/000000000007.json', Buffer.from(stored));
@@ -125,10 +125,10 @@ describe('with an external database', () => {
 });
 
 describe('with the embedded database', () => {
-  it('one process renews, and another replaces it without any exit', () =>
+  it('only one process renews the lease, and another takes over the renewals without any other process exiting', () =>
     checkRenewerReplacement({ processes: 20, minutes: 3 }));
 
-  it('keeps its renewal interval after another writer records a change', async () => {
+  it('keeps renewing the lease at the usual interval after another process changes the lease record', async () => {
     const one = simulateRegions(clock, 10).addRegion('one');
     one.start(1, 0);
     await pass(minute);
@@ -141,7 +141,7 @@ describe('with the embedded database', () => {
     }
   });
 
-  it('gives an empty lease to one of several regions', async () => {
+  it('gives an unclaimed lease to exactly one of several regions', async () => {
     const { addRegion } = simulateRegions(clock, 8);
     const regions = ['a', 'b', 'c'].map((name) => addRegion(name));
     for (const region of regions) region.start(2, 0);
@@ -150,7 +150,7 @@ describe('with the embedded database', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6])(
-    'stops a region that is cut off before the next one takes over (seed %i)',
+    'stops a region that is cut off from the lease store before another region takes over (seed %i)',
     async (seed) => {
       const { addRegion, objects } = simulateRegions(clock, seed);
       const [one, next] = [addRegion('one'), addRegion('next')];
@@ -171,7 +171,7 @@ describe('with the embedded database', () => {
     },
   );
 
-  it('leaves the lease with a lost region that has orders without a second copy, until they are given up', async () => {
+  it('does not take the lease from a failed region that has unreplicated orders, until an operator accepts their loss', async () => {
     const { addRegion } = simulateRegions(clock, 9);
     const [one, next] = [addRegion('one'), addRegion('next')];
     const processes = one.start(1);

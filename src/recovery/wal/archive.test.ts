@@ -8,7 +8,7 @@ const key = 'backup/wal/4711/000000010000000000000007';
 const newArchive = (): WalArchive => ({ store: openMemoryStore().store, system: '4711', segmentBytes });
 
 describe('stored WAL segments', () => {
-  it('assembles a partial segment from its parts, and rejects a gap between them', async () => {
+  it('assembles a partial segment from its stored byte ranges, and rejects a gap between them', async () => {
     const archive = newArchive();
     const log = Buffer.alloc(segmentBytes, 'log');
     for (const [from = 0, to = 0] of [

@@ -60,7 +60,7 @@ describe('planReplay', () => {
     expect(to(1)).toEqual(['1/1', '1/2', '1/3', '1/4', '1/5', '1/6']);
   });
 
-  it("uses the parent's branch segment if nothing of the new timeline is stored yet", () => {
+  it('replays the parent timeline up to the segment with the branch point if no WAL of the new timeline is stored yet', () => {
     const history = parseHistory('1\t0/3000148\tx\n');
     const replay = planReplay(segments(1, 1, 2, 3, 4), {
       from: 2n,

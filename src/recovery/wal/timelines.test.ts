@@ -33,7 +33,7 @@ it('a restore follows the timeline that had started at the requested time', asyn
   ).toEqual([2, 1, 2]);
 });
 
-it('a rehearsal that release 0.2.0 stored is recognised by the times of the objects', async () => {
+it("detects from the objects' write times that two timelines overlapped, if the history file is from release 0.2.0", async () => {
   const archive = newArchive();
   await write(archive, 1, 400);
   await archive.store.put(historyKey(archive, 2), `${history}# ${new Date(5_000).toISOString()}\n`);

@@ -39,7 +39,7 @@ it.each([
   expect(await readWithdrawals(database.pool)).toEqual(before);
 });
 
-it('stores a CNPJ in upper case, for reports only', async () => {
+it('stores a withdrawal of access to a CNPJ in upper case, and applies it to reports only', async () => {
   const { stdout, stderr } = await withdraw('portal', '--document', '12abc34501de35');
   expect(JSON.parse(stdout)).toMatchObject({
     right: { type: 'client', value: '12ABC34501DE35' },
@@ -48,17 +48,17 @@ it('stores a CNPJ in upper case, for reports only', async () => {
   expect(stderr).toBe('');
 });
 
-it('warns about an unknown client and still stores the withdrawal', async () => {
+it('warns about an unknown API client and still stores the withdrawal of its rights', async () => {
   const { stdout, stderr } = await withdraw('protal');
   expect(stderr).toContain('no record of the client protal');
   expect((await readWithdrawals(database.pool)).map(({ id }) => id)).toContain(JSON.parse(stdout).id);
 });
 
-it.each(['--area', '--document'])('accepts %s *, as release 0.1.0 did', async (option) => {
+it.each(['--area', '--document'])('accepts the wildcard * for %s, as release 0.1.0 did', async (option) => {
   expect(JSON.parse((await withdraw('portal', option, '*')).stdout).right.value).toBe('*');
 });
 
-it('publishes a withdrawal and its lifting to the journal', async () => {
+it('publishes the withdrawal of a right, and its reversal, to the journal', async () => {
   const unpublished = async () => (await database.pool.query('SELECT FROM journal_entries')).rowCount;
   const { id } = JSON.parse((await withdraw('portal', '--scope', 'reports:read')).stdout);
   expect(await unpublished()).toBe(0);

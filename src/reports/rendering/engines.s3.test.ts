@@ -211,7 +211,7 @@ const archiveMore = async (): Promise<void> => {
 const internal = Array.from({ length: 5 }, () => ({ status: 500, type: 'InternalServerException' }));
 
 describe('Athena', () => {
-  it('retries when Athena throttles, and leaves nothing in the store', async () => {
+  it('retries when Athena throttles, and leaves no temporary objects in the object store', async () => {
     const engine = fixture.openAthena(0);
     const busy = { status: 400, type: 'TooManyRequestsException' };
     fixture.athena.spoil(busy, busy);

@@ -32,7 +32,7 @@ describe('parseReportRequest', () => {
     ['a control character of Latin-1', 'ord\u0085'],
     ['half a surrogate pair', 'ord\ud800'],
     ['nothing', ''],
-  ])('rejects a parameter that has %s, with a pointer to it', (_, value) => {
+  ])('rejects a parameter that contains %s, and gives its JSON pointer', (_, value) => {
     expect(pointers({ parameters: { participantId: '52998224725', orderId: value } })).toContain(
       '/parameters/orderId',
     );

@@ -125,7 +125,7 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(run.stderr).not.toContain(person);
   });
 
-  it('fails entirely if any part cannot be read', async () => {
+  it('fails the whole request if any data source cannot be read', async () => {
     const { store } = desk.parts.store;
     const files: string[] = [];
     for await (const { key } of store.list('')) if (key.endsWith('.parquet')) files.push(key);

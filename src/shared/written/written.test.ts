@@ -23,7 +23,7 @@ describe('numbers', () => {
     expect([readNumber(text)?.['.'], readNumber(text)?.[',']]).toEqual([point, comma]);
   });
 
-  it('reads amounts, where three digits after a mark are thousands', () => {
+  it('reads money amounts, treating a point or comma before three digits as a thousands separator', () => {
     expect(['25.000', '1250.5', 'R$ 1.250,50', '0,005', '7E+13'].map((text) => readCents(text))).toEqual([
       2_500_000n,
       125_050n,
@@ -64,11 +64,11 @@ describe('dates', () => {
     ['01/12/26', undefined],
     ['2026-02-29', undefined],
     ['2026-12-01 24:00', undefined],
-  ])('reads the typed %s as %s', (text, iso) => {
+  ])('reads the user-entered date %s as %s', (text, iso) => {
     expect(typedDate(text)).toBe(iso);
   });
 
-  it('reads instants as UTC, short years by century, and serial numbers', () => {
+  it('reads a time without an offset as UTC, a two-digit year in the given century, and spreadsheet serial dates', () => {
     expect(typedInstant('01/12/2026 10:00')?.toISOString()).toBe('2026-12-01T10:00:00.000Z');
     expect([readDate('05/03/26')?.dmy, readDate('05/03/26', 1900)?.mdy]).toEqual([
       '2026-03-05',
@@ -79,7 +79,7 @@ describe('dates', () => {
   });
 });
 
-it('reads documents, and restores zeros only if the kind is known', () => {
+it('reads a CPF or CNPJ, and restores its leading zeros only if told which of the two it is', () => {
   expect(readDocument(' 12.abc.345/01de-35 ')).toBe('12ABC34501DE35');
   expect([readDocument('123456797'), readDocument('123456797', 'cpf')]).toEqual([undefined, '00123456797']);
   expect(readDocument('74246000108', 'cnpj')).toBe('00074246000108');

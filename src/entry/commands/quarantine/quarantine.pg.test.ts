@@ -150,7 +150,7 @@ it.each([
   await expect(json('show', 'q_0', '--table', entry.table)).rejects.toThrow('q_0 not found');
 });
 
-it('replays consolidations and pipelines, and explains what to do for the other kinds', async () => {
+it('replays quarantined entries of consolidations and pipelines, and explains what to do for streams and loads', async () => {
   await expect(json('replay', '--table', 'bronze.clicks')).rejects.toThrow('resend');
   await expect(json('replay', '--table', 'app.rows')).rejects.toThrow('lastro load rollback');
   await expect(json('replay', '--table', 'silver.rates', '--id', 'q_0')).rejects.toThrow(

@@ -125,7 +125,7 @@ const data = (from: number, to: number): Promise<string> =>
   );
 
 describe('delete files of other engines', () => {
-  it('applies position deletes to the file that they name, up to their sequence number', async () => {
+  it('applies position deletes to the data file that they name, unless that file has a higher sequence number', async () => {
     const [one, two] = [await data(0, 5), await data(10, 15)];
     const deletes = await parquet(
       `SELECT * FROM (VALUES ('${one}', 0::BIGINT), ('${one}', 3), ('${two}', 4)) v(file_path, pos)`,

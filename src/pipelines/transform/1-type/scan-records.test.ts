@@ -48,7 +48,7 @@ const copy = ({ texts, kinds, others }: Fields): Fields => ({
   others: [...others],
 });
 
-it('the scanner finds the same fields as the parser, or leaves the record to the parser', () => {
+it('the fast scanner finds the same fields as the full JSON parser, or leaves the record to that parser', () => {
   const paths = ['a', 'b.c', 'd', 'd.a'];
   const [scanner, careful] = [new RecordScanner(paths), openFieldReader(paths)];
   const records = { plain: 0, parsed: 0 };

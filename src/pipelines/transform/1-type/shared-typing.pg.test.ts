@@ -45,7 +45,7 @@ const large = (name: string): Pipeline =>
     silver: { columns: { id: { type: 'int' } }, key: ['id'], budget: { rows: 1 } },
   });
 
-it('produces the same tables and report with an assistant worker as without', async () => {
+it('a run produces the same tables and report whether or not a second worker converts some of its batches', async () => {
   const [alone, shared] = [large('sozinho'), large('dividido')];
   const assist = (pipeline: Pipeline, runId: string): Promise<number> =>
     withSession(fixture.deps, (session) =>

@@ -230,19 +230,22 @@ describe('a large file', () => {
     ['Sul Total;2.000.999,50;', 1_999, true],
     [';2.000.999,50;', 1_999, true],
     ['Total;2.000.999,51;', 1_999, false],
-  ])('the fast path checks the total %s against the sum of the plain lines', async (total, count, agrees) => {
-    const rows = Array.from(
-      { length: count },
-      (_, at) => `a;"${at + 2},${at === 0 ? '50' : '00'}";"x;${'p'.repeat(1_200)}"\r\n`,
-    );
-    const file = await fileOf(`id;x;pad\r\n${rows.join('')}${total}\r\n`);
-    const { assumptions } = await inspect(file, { bulkBytes: 0 });
-    expect(assumptions).toMatchObject({
-      skipped: [{ reason: 'total' }],
-      totals: [{ sum: '2000999.50', agrees }],
-    });
-    expect(assumptions).toEqual((await inspect(file, { bulkBytes: Infinity })).assumptions);
-  });
+  ])(
+    'the fast CSV path checks the totals row %s against the sum of the data rows',
+    async (total, count, agrees) => {
+      const rows = Array.from(
+        { length: count },
+        (_, at) => `a;"${at + 2},${at === 0 ? '50' : '00'}";"x;${'p'.repeat(1_200)}"\r\n`,
+      );
+      const file = await fileOf(`id;x;pad\r\n${rows.join('')}${total}\r\n`);
+      const { assumptions } = await inspect(file, { bulkBytes: 0 });
+      expect(assumptions).toMatchObject({
+        skipped: [{ reason: 'total' }],
+        totals: [{ sum: '2000999.50', agrees }],
+      });
+      expect(assumptions).toEqual((await inspect(file, { bulkBytes: Infinity })).assumptions);
+    },
+  );
 
   it('the fast path checks a mid-file subtotal that is in a different column from the final total', async () => {
     const group = `"a;""b";2;${'p'.repeat(1_200)};"1,50"\n`.repeat(1_500);

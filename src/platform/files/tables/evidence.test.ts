@@ -58,7 +58,7 @@ describe('totals', () => {
     expect((await read('id;n\n1;10\n2;20\n3;30\n')).rows).toHaveLength(3);
   });
 
-  it('the reader skips a total that follows a date, and keeps a row in which only the key adds up', async () => {
+  it("the reader skips a total row that starts with a date, and keeps a row labelled Total in which only the id equals its column's sum", async () => {
     const dated = 'dia;nome;valor\n25/03/2026;a;10,00\n25/03/2026;b;20,00\n25/03/2026;Total;30,00\n';
     expect((await read(dated)).rows).toHaveLength(2);
     const payments = await workbookOf([
@@ -136,7 +136,7 @@ describe('layouts', () => {
     );
   });
 
-  it('the reader requires a header option if a year in the first line could be a title or a value', async () => {
+  it('the reader requires a header option if a year in the first line could be a column name or a value', async () => {
     const text = 'Município;UF;2025\nMaceió;AL;1000\nRecife;PE;2000\n';
     await expect(read(text)).rejects.toThrow(
       'pass --header-line 1 if this line has the titles, or --no-header',
@@ -199,7 +199,7 @@ describe('workbooks', () => {
     expect(notes).toContain('"#DIV/0!" read as null (first on line 3)');
   });
 
-  it('the reader reads an inline string that also has a value, in a workbook stored outside xl/', async () => {
+  it('the reader reads a cell that has both an inline string and a <v> value, in a workbook whose XML files are outside xl/', async () => {
     const parts = Object.entries(workbookParts([['n'], ['12']])).map(([name, xml]) => [
       name.replace('xl/', 'book/'),
       xml.replace('<is><t>12', '<v>12</v>$&'),

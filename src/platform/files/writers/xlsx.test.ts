@@ -4,7 +4,7 @@ import { openDuckDb } from '../../duckdb/session.ts';
 import { writeXlsx } from './xlsx.ts';
 
 // Two statements at once on one DuckDB connection can crash the process.
-it('finishes reading rows before it reports a failure', async () => {
+it('writeXlsx ends its DuckDB query before it reports a failure', async () => {
   await using session = await openDuckDb();
   const { connection } = session;
   const run = vi.spyOn(connection, 'run');

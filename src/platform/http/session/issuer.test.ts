@@ -77,7 +77,7 @@ it.each([
   expect(await client.refresh(held)).toMatchObject({ access: 'renewed' });
 });
 
-it('does not quote a client secret that the issuer repeats', async () => {
+it("masks the client secret if the issuer's error message repeats it", async () => {
   using client = await startVendor({ given: 'wrong+secret' });
   await expect(client.refresh(held)).rejects.toThrow(/invalid_client: lastro-portal:\*\*\*$/);
 });
@@ -85,7 +85,7 @@ it('does not quote a client secret that the issuer repeats', async () => {
 it.each([
   ['cognito', { logout_uri: 'https://desk.example/' }],
   ['keycloak', { id_token_hint: 'i', post_logout_redirect_uri: 'https://desk.example/' }],
-])('signs out with the parameters of %s', async (preset, expected) => {
+])('builds the logout URL with the parameters that %s expects', async (preset, expected) => {
   using client = await startVendor({ preset });
   const { searchParams } = new URL(await client.endAddress('i', 'https://desk.example/'));
   expect(Object.fromEntries(searchParams)).toEqual({ client_id: 'lastro-portal', ...expected });

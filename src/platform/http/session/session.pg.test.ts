@@ -183,7 +183,7 @@ describe('expiring tokens', () => {
     // This case must be last, since no tokens are refreshed for a few seconds after it.
     ['does not answer', () => Promise.reject(new TypeError('fetch failed')), 503, 200],
   ])(
-    'keeps or ends the session correctly on a refresh if the issuer %s',
+    'a token refresh ends the session only if the issuer rejects it: the issuer %s',
     async (_, answer, meanwhile, afterwards) => {
       const clara = await signIn('clara.supervisora');
       const { fetch: realFetch } = globalThis;

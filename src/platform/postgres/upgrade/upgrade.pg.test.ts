@@ -101,7 +101,7 @@ describe('upgrading a 0.1.0 database', () => {
     expect(both.filter((steps) => steps.length > 0)).toHaveLength(1);
   });
 
-  it("upgrades an external database only on request, with 0.1.0 stopped, and without dropping others' views", async () => {
+  it('upgrades an external database only on request and with 0.1.0 stopped, and does not drop user-created views', async () => {
     const pool = await oldDatabase();
     await expect(upgrade(pool, { requested: false })).rejects.toThrow('lastro schema upgrade');
     expect(await schemaFinding(config, pool)).toMatchObject({
@@ -119,7 +119,7 @@ describe('upgrading a 0.1.0 database', () => {
     await expect(upgrade(pool)).rejects.toThrow('view painel depends on table archive_runs');
   });
 
-  it('preserves the meaning of withdrawals, retention, runs and reports', async () => {
+  it('preserves the meaning of access revocations, retention settings, pipeline runs and reports', async () => {
     const pool = await oldDatabase();
     await pool.query(`
       INSERT INTO direitos_retirados VALUES ('wdr_1', 'app', NULL, 'client', '52998224725', 'Pedido', 'ana', now());
@@ -190,7 +190,7 @@ describe('upgrading a 0.1.0 database', () => {
   });
 });
 
-it('copies the embedded database before an upgrade that cannot be undone, and the copy starts', async () => {
+it('backs up the embedded database before an irreversible upgrade, and PostgreSQL can start from the backup', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-upgrade-'));
   await chmod(home, 0o755);
   onTestFinished(() => rm(home, { recursive: true }));

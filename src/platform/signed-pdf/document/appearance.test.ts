@@ -40,7 +40,7 @@ const pageWith = (content: string, objects: Record<number, string> = {}): Buffer
 const codeOf = async (page: Buffer, stamp: { rect: number[] }): Promise<string> =>
   (await check(signPdf(signPdf(page, ana), bia, stamp))).code;
 
-describe('a later stamp on a page with a text footer', () => {
+describe("a later signature's visible stamp on a page with a text footer", () => {
   const dots = Array.from({ length: 20 }, (_, at) => `${110 + at} ${410 + at} 1 1 re`).join(' ');
 
   test.each<[string, string, Record<number, string>?]>([
@@ -110,12 +110,12 @@ describe('a later stamp on a page with a text footer', () => {
   });
 });
 
-describe('the match with the contract', () => {
+describe('comparison of a signed PDF with the unsigned contract', () => {
   const contract = contractPdf();
   const stranger = testAuthority().person('CAIO', '90000030244');
   const signed = signPdf(signPdf(contract, ana), bia, inFreeSpace);
 
-  test('the match with the contract is unknown if any signature that is not valid has a visible stamp', async () => {
+  test('the comparison with the unsigned contract gives "unknown" if a signature that is not valid has a visible stamp', async () => {
     const altered = signPdf(signed, ana, onContent);
     altered.write('0', altered.lastIndexOf('1 g 0 0'));
     const first = signPdf(signPdf(contract, stranger, onContent), ana);

@@ -5,7 +5,7 @@ import type { QuorumInput } from '../../contract.ts';
 import { decide } from '../engine.ts';
 import { toVersion2 } from './upgrade.ts';
 
-it("ends stableUntil at a date in a reservation of a person's later term", () => {
+it("sets stableUntil to the start date of a restriction on a person's future membership", () => {
   const members = [
     { person: 'p1', to: '2028-01-01T00:00:00Z' },
     {

@@ -94,7 +94,7 @@ it('silver keeps the newest version when it is on an earlier page, and the older
   ]);
 });
 
-it('a merge respects a deletion merged by an earlier release, and applies a deletion that has no version', async () => {
+it('a merge keeps a row deleted by a release without the deletion index, and applies a deletion that has no version number', async () => {
   feed = { 1: [[row(1, 'deleted', 2), row(2, 'open', 5)]], 2: [[row(1, 'open', 1), row(2, 'deleted')]] };
   const pipeline = make('older', { newest: ['v'], contract: { columns: 'freeze' } });
   await load(pipeline, 1);
@@ -104,7 +104,7 @@ it('a merge respects a deletion merged by an earlier release, and applies a dele
 });
 
 it.each([[[1, 2, 3, 1]], [[3, 1, 2]]])(
-  'a truncation is ordered by its version when days arrive as %j',
+  'a truncate record deletes only the rows with an older version when days arrive as %j',
   async (days) => {
     feed = { 1: [[row(1, 'open', 1)]], 2: [[{ status: 'all', v: 2 }]], 3: [[row(2, 'open', 3)]] };
     const name = `emptied_${days[0]}`;
