@@ -87,10 +87,8 @@ export const removeSnapshots = async (
     await deleteFiles(lake, folder, keys);
     return { snapshots: gone.length, files: keys.length };
   }
-  // Files outside the table's folder, which another engine may have added, are not Lastro's to delete.
-  const own = keys.filter((key) => key.startsWith(folder));
-  await releaseFiles(lake, folder, own);
-  return { snapshots: gone.length, files: 0, retained: own.length };
+  await releaseFiles(lake, folder, keys);
+  return { snapshots: gone.length, files: 0, retained: keys.length };
 };
 
 /**
