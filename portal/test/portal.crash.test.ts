@@ -1,3 +1,3 @@
-// Runs the tests of portal.chromium.test.ts, but with accessibility checks of every page and state in both
-// themes and both screen widths.
+// Runs the tests of portal.chromium.test.ts, including the long ones that `npm test` leaves out, with
+// accessibility checks of every page and state in both themes and both screen widths.
 import './portal.chromium.test.ts';

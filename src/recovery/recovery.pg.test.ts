@@ -5,6 +5,7 @@ import { openBackedUp, type Server, startReceiver } from '../../test/recovery/ba
 import { runCommandLine } from '../../test/recovery/installation.ts';
 import { openAlertWatch } from '../../test/services/alert-watch.ts';
 import { eventually } from '../../test/services/desk.ts';
+import { longTest } from '../../test/services/long-test.ts';
 import { startTcpProxy } from '../../test/services/tcp-proxy.ts';
 import { checkRecovery } from '../entry/recovery/diagnose.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -87,7 +88,7 @@ describe('a database whose WAL is streamed', () => {
     await second.stop();
   });
 
-  it('takes a new base backup and alerts when its backups are deleted', async () => {
+  longTest('takes a new base backup and alerts when its backups are deleted', async () => {
     const receiver = startReceiver(store, env, { checkIntervalMs: 100 });
     opened.defer(receiver.stop);
     await server.untilCopied();

@@ -110,6 +110,18 @@ describe('repository files', () => {
     );
   });
 
+  it('runs every file that declares a long test in the crash suite', () => {
+    const imports = code.flatMap(importsOf);
+    const reached = new Set(code.map(({ path }) => path).filter((path) => path.endsWith('.crash.test.ts')));
+    // Iteration also visits the files that are added during it.
+    for (const path of reached)
+      for (const { from, to } of imports)
+        if (from === path && /(^|\/)test\/|\.test\.ts$/.test(to)) reached.add(to);
+    const declaring = imports.filter(({ to }) => to === 'test/services/long-test.ts').map(({ from }) => from);
+    expect(declaring).not.toEqual([]);
+    expect(declaring.filter((path) => !reached.has(path))).toEqual([]);
+  });
+
   it('contains no machine-specific absolute path', () => {
     const own = 'test/tree/files.test.ts';
     const places = /(?<![\w.~}-])\/(?:work|root|home|Users)\//;

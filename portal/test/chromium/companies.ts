@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import { demo } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
@@ -27,7 +28,7 @@ export const approve = async (change: string): Promise<void> => {
 };
 
 export const companyTests = (): void => {
-  it('stores a company once a second person approves it, and shows who may sign for it', async () => {
+  longTest('stores a company once a second person approves it, and shows who may sign for it', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(1));
@@ -64,26 +65,29 @@ export const companyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  it("treats a term's past end date as a dismissal, and warns that a free-text clause sends orders to human review", async () => {
-    await as('Ana Moreira', '/empresas/nova');
-    await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
-    await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
-    await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
-    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
-    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
-    await box('Representante 1').getByLabel('Até').fill('31/01/2020');
-    expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
-    await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
-    await bySeats('Regra 1', 'diretor');
-    await verdict('Otávio Lins ganha poder de assinar').waitFor();
-    await button('Regra').click();
-    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
-    await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
-    await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
-    expect(await inaccessible()).toEqual([]);
-  });
+  longTest(
+    "treats a term's past end date as a dismissal, and warns that a free-text clause sends orders to human review",
+    async () => {
+      await as('Ana Moreira', '/empresas/nova');
+      await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
+      await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
+      await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
+      await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
+      await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
+      await box('Representante 1').getByLabel('Até').fill('31/01/2020');
+      expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
+      await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
+      await bySeats('Regra 1', 'diretor');
+      await verdict('Otávio Lins ganha poder de assinar').waitFor();
+      await button('Regra').click();
+      await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
+      await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
+      await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
+      expect(await inaccessible()).toEqual([]);
+    },
+  );
 
-  it("imports a spreadsheet, and lets the company's representative send a document", async () => {
+  longTest("imports a spreadsheet, and lets the company's representative send a document", async () => {
     const { cnpj } = demo('joint').company;
     await as('Ana Moreira', '/empresas/planilha');
     const open = (cpf: string) =>

@@ -6,6 +6,7 @@ import { trainModel } from '../../../src/models/training/train.ts';
 import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { creditLake } from '../../../test/models/credit-lake.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { openMigrationFixture } from '../../../test/services/sqlserver.ts';
 import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
 
@@ -51,7 +52,7 @@ const askForReview = async (): Promise<void> => {
 };
 
 export const dataTests = (): void => {
-  it('lets a user answer a credit review, promote a model version and roll it back', async () => {
+  longTest('lets a user answer a credit review, promote a model version and roll it back', async () => {
     await trainTwo();
     await askForReview();
     await as('Renata Prado', '/modelos');

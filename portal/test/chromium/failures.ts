@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { orderOf } from '../../../test/services/desk.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, go, heading, overflowOnPhone, page } from './fixture.ts';
 
 export const failureTests = (): void => {
-  it('resumes live updates after the event stream responds with 503', async () => {
+  longTest('resumes live updates after the event stream responds with 503', async () => {
     await page.route('**/v1/events*', (route) => route.fulfill({ status: 503 }), { times: 1 });
     await as('Ana Moreira', '/ordens');
     await page.getByText(/^Sem conexão/).waitFor();
@@ -45,7 +46,7 @@ export const failureTests = (): void => {
     await button('Reenviar as paradas').waitFor();
   });
 
-  it('fits a very long company name on a phone', async () => {
+  longTest('fits a very long company name on a phone', async () => {
     const name = `Companhia${'Interestadual'.repeat(12)} de Participações`;
     const { orderKey } = await desk.decide(orderOf('joint'));
     await page.route(/\/v1\/(orders|search)/, async (route) => {

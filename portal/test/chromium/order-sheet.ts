@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { demo } from '../../../test/services/desk.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, inaccessible, link, page } from './fixture.ts';
 
 const orders = async (): Promise<number> => (await desk.db.query('SELECT 1 FROM envelopes')).rowCount ?? 0;
@@ -62,7 +63,7 @@ export const orderSheetTests = (): void => {
     expect(await orders()).toBe(before + 2);
   });
 
-  it("lets the user change a file's sheet and columns, and warns about duplicate rows", async () => {
+  longTest("lets the user change a file's sheet and columns, and warns about duplicate rows", async () => {
     await openSheet();
     await openFile('aba-oculta.xlsx');
     await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();

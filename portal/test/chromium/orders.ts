@@ -3,6 +3,7 @@ import { sandboxCases } from '../../../sandbox/cases.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
 import { isWaiting, orderOf } from '../../../test/services/desk.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { expectedCombinations, randomOrder } from '../../../test/services/presented.ts';
 import { notified } from '../../../test/services/signing.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
@@ -108,40 +109,45 @@ const decisionTests = (): void => {
 };
 
 export const orderTests = (): void => {
-  it('finds a company by name, previews its order from the list and opens it, by keyboard', async () => {
-    await desk.decide(orderOf('joint', { contractId: 'CT-1' }));
-    await as('Ana Moreira', '/ordens');
-    await link('Aurora Alimentos S.A.').first().waitFor();
-    await page.keyboard.press('Control+K');
-    await page.getByRole('dialog').getByRole('textbox').waitFor();
-    await page.keyboard.type('aurora');
-    await page.getByRole('dialog').getByText('12.ABC.345/01DE-35').first().waitFor();
-    expect(await inaccessible()).toEqual([]);
-    await page.keyboard.press('Enter');
-    await button('Retirar filtro: “12ABC34501DE35”').waitFor();
-    await page.keyboard.press('j');
-    await page.keyboard.press('Space');
-    await verdict(/Ana Beatriz Moraes assina/).waitFor();
-    expect(await inaccessible()).toEqual([]);
-    // Closing the preview returns the focus to the row.
-    await button('Fechar').press('Enter');
-    await expect.poll(() => page.evaluate(() => document.activeElement?.hasAttribute('data-row'))).toBe(true);
-    await page.keyboard.press('Space');
-    const look = page.getByRole('complementary', { name: 'Visão rápida' });
-    await look.waitFor();
-    await page.keyboard.press('Escape');
-    await look.waitFor({ state: 'detached' });
-    await page.keyboard.press('Enter');
-    await heading('Aurora Alimentos S.A.').waitFor();
-    await page.goBack();
-    await button('Retirar filtro: “12ABC34501DE35”').waitFor();
-    await page.keyboard.press('Shift+?');
-    const keys = page.getByRole('dialog', { name: 'Atalhos do teclado' });
-    await keys.waitFor();
-    expect(await inaccessible()).toEqual([]);
-    await page.keyboard.press('Escape');
-    await keys.waitFor({ state: 'detached' });
-  });
+  longTest(
+    'finds a company by name, previews its order from the list and opens it, by keyboard',
+    async () => {
+      await desk.decide(orderOf('joint', { contractId: 'CT-1' }));
+      await as('Ana Moreira', '/ordens');
+      await link('Aurora Alimentos S.A.').first().waitFor();
+      await page.keyboard.press('Control+K');
+      await page.getByRole('dialog').getByRole('textbox').waitFor();
+      await page.keyboard.type('aurora');
+      await page.getByRole('dialog').getByText('12.ABC.345/01DE-35').first().waitFor();
+      expect(await inaccessible()).toEqual([]);
+      await page.keyboard.press('Enter');
+      await button('Retirar filtro: “12ABC34501DE35”').waitFor();
+      await page.keyboard.press('j');
+      await page.keyboard.press('Space');
+      await verdict(/Ana Beatriz Moraes assina/).waitFor();
+      expect(await inaccessible()).toEqual([]);
+      // Closing the preview returns the focus to the row.
+      await button('Fechar').press('Enter');
+      await expect
+        .poll(() => page.evaluate(() => document.activeElement?.hasAttribute('data-row')))
+        .toBe(true);
+      await page.keyboard.press('Space');
+      const look = page.getByRole('complementary', { name: 'Visão rápida' });
+      await look.waitFor();
+      await page.keyboard.press('Escape');
+      await look.waitFor({ state: 'detached' });
+      await page.keyboard.press('Enter');
+      await heading('Aurora Alimentos S.A.').waitFor();
+      await page.goBack();
+      await button('Retirar filtro: “12ABC34501DE35”').waitFor();
+      await page.keyboard.press('Shift+?');
+      const keys = page.getByRole('dialog', { name: 'Atalhos do teclado' });
+      await keys.waitFor();
+      expect(await inaccessible()).toEqual([]);
+      await page.keyboard.press('Escape');
+      await keys.waitFor({ state: 'detached' });
+    },
+  );
 
   it('shows no signers if a rule forbids the act', async () => {
     const { orderKey } = await desk.decide(orderOf('forbidden'));

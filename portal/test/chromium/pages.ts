@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
+import { longTest } from '../../../test/services/long-test.ts';
 import { as, go, inaccessible, page } from './fixture.ts';
 
 /** The pages that no other test checks, each with a text that appears once it has loaded. */
@@ -14,7 +15,7 @@ const pages: readonly (readonly [path: string, text: string])[] = [
 ];
 
 export const pageTests = (): void => {
-  it('has no accessibility violations on the pages that no other test opens', async () => {
+  longTest('has no accessibility violations on the pages that no other test opens', async () => {
     await as('Renata Prado');
     const found: Record<string, string[]> = {};
     for (const [path, text] of pages) {

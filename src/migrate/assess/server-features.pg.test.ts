@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { withMigration } from '../../../test/services/sqlserver.ts';
 
 const accounts = `
@@ -58,18 +59,23 @@ CREATE VIEW dbo.vFilha AS SELECT Id FROM dbo.Conta WHERE Pai IS NOT NULL`,
     },
   ));
 
-it('a cutover reads a memory-optimized table outside a snapshot, and keeps every digit of a sql_variant', () =>
-  withCutover(
-    `ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON
+longTest(
+  'a cutover reads a memory-optimized table outside a snapshot, and keeps every digit of a sql_variant',
+  () =>
+    withCutover(
+      `ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON
 GO
 CREATE TABLE dbo.Parametro (Id int PRIMARY KEY, Valor sql_variant NULL);
 CREATE TABLE dbo.Leitura (Id int PRIMARY KEY) WITH (MEMORY_OPTIMIZED = ON);
 INSERT INTO dbo.Parametro VALUES (1, '2026-03-04 10:00:07.123'), (2, '1.23456789e0'), (3, '12.3456'), (4, '42'), (5, NULL)`,
-    async ({ assess, cutover, target }) => {
-      expect((await assess()).findings.map(({ id }) => id)).toContain('memory-optimized:dbo.Leitura');
-      await cutover();
-      expect(
-        (await target.pool.query('SELECT valor FROM p.parametro ORDER BY id')).rows.map(({ valor }) => valor),
-      ).toEqual(['2026-03-04T10:00:07.123', '1.2345678899999999e+000', '12.3456', '42', null]);
-    },
-  ));
+      async ({ assess, cutover, target }) => {
+        expect((await assess()).findings.map(({ id }) => id)).toContain('memory-optimized:dbo.Leitura');
+        await cutover();
+        expect(
+          (await target.pool.query('SELECT valor FROM p.parametro ORDER BY id')).rows.map(
+            ({ valor }) => valor,
+          ),
+        ).toEqual(['2026-03-04T10:00:07.123', '1.2345678899999999e+000', '12.3456', '42', null]);
+      },
+    ),
+);

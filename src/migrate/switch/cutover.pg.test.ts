@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { StandInError } from '../../../sandbox/sqlserver/errors.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { withCutover } from '../../../test/services/cutover.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { register } from '../cli.ts';
 import { readMigration } from '../view.ts';
 
@@ -99,23 +100,29 @@ describe('the freeze', () => {
       await expect(cutover()).rejects.toThrow(/dbo.Cobranca changed .* THE TARGET LACKS THOSE WRITES/);
     }));
 
-  it('scans no tables or views during the freeze, even if the source changed during the comparison', () =>
-    withCutover(`${snapshots}\nGO\n${tracked}`, async ({ server, target, cutover, when, frozenQueries }) => {
-      when(undefined, /COUNT_BIG\(\[/, () =>
-        server.run(
-          "UPDATE dbo.Cobranca SET Nome = N'Ana' WHERE Id = 1; INSERT INTO dbo.Antiga VALUES ('d', N'nova')",
-        ),
-      );
-      const certificate = await cutover();
-      expect(frozenQueries.filter((sql) => /FROM \[dbo\]/.test(sql))).toEqual([]);
-      expect(certificate.tables.map(({ rows }) => rows)).toEqual([2, 2]);
-      expect(certificate.notProven).toContain(
-        'These views were compared before the last changes to the tables: dbo.vAntiga.',
-      );
-      expect((await target.pool.query('SELECT nome FROM p.cobranca WHERE id = 1')).rows).toEqual([
-        { nome: 'Ana' },
-      ]);
-    }));
+  longTest(
+    'scans no tables or views during the freeze, even if the source changed during the comparison',
+    () =>
+      withCutover(
+        `${snapshots}\nGO\n${tracked}`,
+        async ({ server, target, cutover, when, frozenQueries }) => {
+          when(undefined, /COUNT_BIG\(\[/, () =>
+            server.run(
+              "UPDATE dbo.Cobranca SET Nome = N'Ana' WHERE Id = 1; INSERT INTO dbo.Antiga VALUES ('d', N'nova')",
+            ),
+          );
+          const certificate = await cutover();
+          expect(frozenQueries.filter((sql) => /FROM \[dbo\]/.test(sql))).toEqual([]);
+          expect(certificate.tables.map(({ rows }) => rows)).toEqual([2, 2]);
+          expect(certificate.notProven).toContain(
+            'These views were compared before the last changes to the tables: dbo.vAntiga.',
+          );
+          expect((await target.pool.query('SELECT nome FROM p.cobranca WHERE id = 1')).rows).toEqual([
+            { nome: 'Ana' },
+          ]);
+        },
+      ),
+  );
 
   it('refuses a cutover from a replica, but copies it without change tracking', () =>
     withCutover(tracked, async ({ server, migrate, plan, cutover }) => {
@@ -127,7 +134,7 @@ describe('the freeze', () => {
     }));
 });
 
-it('retries queries after a deadlock, and copies a key whose case changed', () =>
+longTest('retries queries after a deadlock, and copies a key whose case changed', () =>
   withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
     await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");
     // SQL Server's change tracking records a single key for `abc` and `ABC`, so the simulated server's extra
@@ -145,7 +152,8 @@ it('retries queries after a deadlock, and copies a key whose case changed', () =
     await migrate('run', plan);
     await migrate('validate', plan);
     expect((await target.pool.query('SELECT codigo FROM p.antiga')).rows).toEqual([{ codigo: 'ABC' }]);
-  }));
+  }),
+);
 
 it('writes a rollback script that keeps values, triggers and constraints as they are', () =>
   withCutover(

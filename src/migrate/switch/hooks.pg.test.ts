@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { openMigrationFrom } from '../../../test/services/sqlserver.ts';
 
 const script = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY)';
@@ -19,7 +20,7 @@ it('a cutover rejects an empty hook, and reports the original error if the thaw 
     );
   }));
 
-it(
+longTest(
   'another installation is locked out until a killed cutover has thawed the source',
   () =>
     withCutover(script, async ({ plan, env, target, server }) => {

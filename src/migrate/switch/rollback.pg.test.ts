@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openCrashFixture, runAndDie } from '../../../test/crash/migration.ts';
 import { withCutover } from '../../../test/services/cutover.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { type StandInFixture, withMigration } from '../../../test/services/sqlserver.ts';
 import { readPlanFiles } from '../plan/plan-folder.ts';
@@ -74,7 +75,7 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt p.outra.');
     }));
 
-  it('keeps the tables and the journal when rollback is given the wrong target', () =>
+  longTest('keeps the tables and the journal when rollback is given the wrong target', () =>
     withCutover(source, async ({ migrate, plan, target, cutover }) => {
       const other = await testDatabase();
       try {
@@ -91,7 +92,8 @@ describe('tables that the migration did not create', () => {
       } finally {
         await other.drop();
       }
-    }));
+    }),
+  );
 });
 
 describe('rollback of the copy', () => {
@@ -115,7 +117,7 @@ describe('rollback of the copy', () => {
       }),
   );
 
-  it('recreates the copy and all objects of ddl/ after a table was dropped', () =>
+  longTest('recreates the copy and all objects of ddl/ after a table was dropped', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await writeFile(
         join(plan, 'ddl/15-helpers.sql'),
@@ -127,7 +129,8 @@ describe('rollback of the copy', () => {
         await expect(migrate(command, plan)).rejects.toThrow('The target has no table p.vazia');
       for (const command of ['rollback', 'run']) await migrate(command, plan);
       expect(await exists(target, 'p.vazia')).toBe(true);
-    }));
+    }),
+  );
 
   it('removes the copy after a run was killed', async () => {
     const fixture = await openCrashFixture({ rows: 30 });
@@ -164,13 +167,14 @@ describe('rollback of the copy', () => {
     }));
 });
 
-it("refuses a rollback while another table's default uses the sequence of an identity", () =>
+longTest("refuses a rollback while another table's default uses the sequence of an identity", () =>
   withCutover('CREATE TABLE dbo.Conta (Id int IDENTITY PRIMARY KEY)', async ({ migrate, plan, target }) => {
     await target.pool.query("CREATE TABLE public.nota (numero int DEFAULT nextval('p.conta_id_seq'))");
     await expect(migrate('rollback', plan)).rejects.toThrow('column numero of table nota');
     await target.pool.query('DROP TABLE public.nota');
     expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta'] });
-  }));
+  }),
+);
 
 it('removes nothing if --out is given before the cutover', () =>
   withCutover(source, async ({ migrate, plan, target }) => {
@@ -182,7 +186,7 @@ it('removes nothing if --out is given before the cutover', () =>
     expect(await readdir(plan)).not.toContain('changes.sql');
   }));
 
-it('does not thaw the source for an interrupted rehearsal once another target is live', () =>
+longTest('does not thaw the source for an interrupted rehearsal once another target is live', () =>
   withCutover(source, async ({ migrate, plan, target, cutover }) => {
     const production = await testDatabase();
     onTestFinished(production.drop);
@@ -190,26 +194,30 @@ it('does not thaw the source for an interrupted rehearsal once another target is
     await cutover('--target', production.url, '--max-freeze', '9999999');
     await expect(migrate('rollback', plan, '--thaw', 'true')).rejects.toThrow('must stay frozen');
     expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
-  }));
+  }),
+);
 
-it('rollback --returned accepts times that the source has rounded, but fails if a target table is missing', () =>
-  withCutover(
-    `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);
+longTest(
+  'rollback --returned accepts times that the source has rounded, but fails if a target table is missing',
+  () =>
+    withCutover(
+      `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);
     CREATE TABLE dbo.Log (Em datetime NULL, Versao rowversion)`,
-    async ({ server, migrate, plan, target, cutover }) => {
-      await cutover();
-      await target.pool.query(`
+      async ({ server, migrate, plan, target, cutover }) => {
+        await cutover();
+        await target.pool.query(`
         INSERT INTO p.lance VALUES ('2026-03-04 10:00:00.002', '2026-03-04 10:00:20', '2026-03-04 10:00Z');
         INSERT INTO p.log VALUES ('2026-03-04 10:00:00.005', '')`);
-      const returned = (): Promise<unknown> => migrate('rollback', plan, '--returned');
-      await expect(returned()).rejects.toThrow('lacks changes that were made to p.lance, p.log');
-      await server.run((await migrate<WriteBack>('rollback', plan)).statements.join('\n'));
-      await target.pool.query('ALTER TABLE p.log RENAME TO antigo');
-      expect((await migrate<WriteBack>('rollback', plan)).omitted).toEqual([
-        'dbo.Log: the target no longer has this table',
-      ]);
-      await expect(returned()).rejects.toThrow('lacks changes that were made to p.log since');
-      await target.pool.query('ALTER TABLE p.antigo RENAME TO log');
-      expect(await returned()).toEqual({ phase: 'returned' });
-    },
-  ));
+        const returned = (): Promise<unknown> => migrate('rollback', plan, '--returned');
+        await expect(returned()).rejects.toThrow('lacks changes that were made to p.lance, p.log');
+        await server.run((await migrate<WriteBack>('rollback', plan)).statements.join('\n'));
+        await target.pool.query('ALTER TABLE p.log RENAME TO antigo');
+        expect((await migrate<WriteBack>('rollback', plan)).omitted).toEqual([
+          'dbo.Log: the target no longer has this table',
+        ]);
+        await expect(returned()).rejects.toThrow('lacks changes that were made to p.log since');
+        await target.pool.query('ALTER TABLE p.antigo RENAME TO log');
+        expect(await returned()).toEqual({ phase: 'returned' });
+      },
+    ),
+);

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { portfolioModel } from '../../../test/models/synthetic-portfolio.ts';
 import { openAlertWatch } from '../../../test/services/alert-watch.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { openMetrics } from '../../platform/metrics.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
@@ -75,25 +76,28 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   expect(third.objections).toEqual([expect.stringContaining('not better calibrated')]);
 });
 
-test('raises a quality alert and blocks retraining for a renamed category, even if training had rare categories', async () => {
-  const columns =
-    "nota, CASE WHEN dia >= DATE '2025-10-01' AND setor = 'comercio' THEN 'varejo' ELSE setor END AS setor";
-  await champion(
-    portfolioModel(
-      'novas',
-      { nota: 'number', setor: 'category' },
-      { columns, bad: 'mau_choque', groups: undefined },
-    ),
-    '2024-12-01',
-  );
-  const { report, retrain } = await desk.model('monitor', 'novas', '--as-of', '2025-12-31');
-  expect(report.drift.find(({ variable }) => variable === 'setor').unknown).toBeCloseTo(0.4, 1);
-  expect(report.alerts).toContainEqual(expect.objectContaining({ name: 'quality', subject: 'setor' }));
-  expect(report.alerts).toContainEqual(
-    expect.objectContaining({ name: 'default_rate', severity: 'critical' }),
-  );
-  expect(retrain).toBeNull();
-});
+longTest(
+  'raises a quality alert and blocks retraining for a renamed category, even if training had rare categories',
+  async () => {
+    const columns =
+      "nota, CASE WHEN dia >= DATE '2025-10-01' AND setor = 'comercio' THEN 'varejo' ELSE setor END AS setor";
+    await champion(
+      portfolioModel(
+        'novas',
+        { nota: 'number', setor: 'category' },
+        { columns, bad: 'mau_choque', groups: undefined },
+      ),
+      '2024-12-01',
+    );
+    const { report, retrain } = await desk.model('monitor', 'novas', '--as-of', '2025-12-31');
+    expect(report.drift.find(({ variable }) => variable === 'setor').unknown).toBeCloseTo(0.4, 1);
+    expect(report.alerts).toContainEqual(expect.objectContaining({ name: 'quality', subject: 'setor' }));
+    expect(report.alerts).toContainEqual(
+      expect.objectContaining({ name: 'default_rate', severity: 'critical' }),
+    );
+    expect(retrain).toBeNull();
+  },
+);
 
 describe('live decisions', () => {
   beforeAll(() =>
@@ -181,7 +185,7 @@ describe('live decisions', () => {
     },
   );
 
-  test('applies and audits a changed cut-off, while earlier decisions keep their own', async () => {
+  longTest('applies and audits a changed cut-off, while earlier decisions keep their own', async () => {
     const person = { nota: 680, setor: 'servicos', vencido: null };
     const before = await desk.apply('vivo', person);
     await desk.model('cut-off', 'vivo', String(before.score + 1), '--reason', 'Comitê');
@@ -207,7 +211,7 @@ describe('live decisions', () => {
   });
 });
 
-test('changes a model that requires two people only after a second person approves', async () => {
+longTest('changes a model that requires two people only after a second person approves', async () => {
   const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
   await desk.define(declaration);
   await desk.model('train', 'dupla', '--as-of', '2025-06-01');

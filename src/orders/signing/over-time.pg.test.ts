@@ -3,6 +3,7 @@ import { cnpjOf } from '../../../sandbox/documents.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
 import { type DeclaredPerson, declaredOrder, declaredPeople } from '../../../test/services/signing.ts';
 import { openTimedDesk, type TimedDesk } from '../../../test/services/timed-desk.ts';
+import { times } from '../../../test/services/times.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -134,7 +135,10 @@ const ignoreConflict = (error: unknown): void => {
 };
 
 describe('random sequences of orders, withdrawals, signatures, reminders and outages', () => {
-  const seeds = Array.from({ length: Number(process.env.LASTRO_TEST_SEEDS ?? 3) }, (_, index) => index + 1);
+  const seeds = Array.from(
+    { length: Number(process.env.LASTRO_TEST_SEEDS ?? times(1, 3)) },
+    (_, index) => index + 1,
+  );
   it.each(seeds)(
     'nobody is asked to sign beyond their period limit or outside their term of office (seed %i)',
     async (seed) => {

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { longTest } from '../../../test/services/long-test.ts';
 import {
   jsonResponse,
   type PipelineFixture,
@@ -7,6 +8,7 @@ import {
   type TestApi,
 } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { isCrashSuite } from '../../../test/services/times.ts';
 import type { HttpSource, Pipeline, PipelineDeclaration } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';
 import type { HttpResponse } from './http.ts';
@@ -81,7 +83,7 @@ describe('a server that caps pages at 100 records', () => {
   });
 });
 
-it.each([80, 1])(
+it.each(isCrashSuite ? [80, 1] : [80])(
   'a full snapshot loses no row when the server lowers its page size to %i',
   async (lowered) => {
     let cap = 100;
@@ -327,21 +329,24 @@ describe('a list whose further pages cannot be requested', () => {
   });
   const stuck = { pagination: { kind: 'page', size: 10 } } as const;
 
-  it('a paginated list without {page} loads, but removes no rows until its pagination is declared as none', async () => {
-    const pipeline = make(stuck);
-    const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
-    api = () => jsonResponse({ data: ids(8) });
-    await run(pipeline);
-    api = () => jsonResponse({ data: ids(5) });
-    expect(await run(pipeline, 3)).toMatchObject({
-      report: { removed: 0, notices: [expect.stringContaining('the request has no {page}')] },
-    });
-    const whole = make({ pagination: { kind: 'none' } }, { name: pipeline.name });
-    await fixture.run(whole, { rebuild: true });
-    expect(await rows()).toBe(8);
-    await run(whole, 4);
-    expect(await rows()).toBe(5);
-  });
+  longTest(
+    'a paginated list without {page} loads, but removes no rows until its pagination is declared as none',
+    async () => {
+      const pipeline = make(stuck);
+      const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
+      api = () => jsonResponse({ data: ids(8) });
+      await run(pipeline);
+      api = () => jsonResponse({ data: ids(5) });
+      expect(await run(pipeline, 3)).toMatchObject({
+        report: { removed: 0, notices: [expect.stringContaining('the request has no {page}')] },
+      });
+      const whole = make({ pagination: { kind: 'none' } }, { name: pipeline.name });
+      await fixture.run(whole, { rebuild: true });
+      expect(await rows()).toBe(8);
+      await run(whole, 4);
+      expect(await rows()).toBe(5);
+    },
+  );
 
   it('a list declared as a single response removes no rows if it links to a next page', async () => {
     const pipeline = make({ pagination: { kind: 'none' } });

@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Sandbox, startSandbox } from '../../../sandbox/sandbox.ts';
 import { startGateway } from '../../../test/services/gateway.ts';
+import { longTest } from '../../../test/services/long-test.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
@@ -129,7 +130,7 @@ describe('Banco Central, SGS', () => {
     expect(Number(find(selic, 'mes', '2021-12-01')?.['acumulada_no_ano'])).toBeCloseTo(4.39, 2);
   });
 
-  it('treats a 404 as an empty range, and keeps the history of a restated value', async () => {
+  longTest('treats a 404 as an empty range, and keeps the history of a restated value', async () => {
     // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
     const first = await run(sgs, '2020-01-02T05:00:00Z');
     expect(reports(first)).toMatchObject([{ state: 'done', calls: 2, records: 1, added: 1 }]);
@@ -202,7 +203,7 @@ describe('Banco Central, PTAX', () => {
     ]);
   });
 
-  it('finds a quote published days late, and computes the monthly summary', async () => {
+  longTest('finds a quote published days late, and computes the monthly summary', async () => {
     const ptax = from(bcbPtax, '2026-06-15');
     await open(ptax);
     sandbox.changes.add({ api: 'ptax', key: '2026-06-19', value: null });

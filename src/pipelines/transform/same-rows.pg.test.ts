@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { times } from '../../../test/services/times.ts';
 import { loadTable, planFiles } from '../../lake/lake.ts';
 import { load } from '../../load/load.ts';
 import { csvFile } from '../definition/csv-file.ts';
@@ -71,10 +72,12 @@ const cellsOf = (mark: '.' | ','): fc.Arbitrary<string>[] =>
       }),
   );
 
-it.each([
-  ['.', 'mdy'],
+const conventionPairs = [
   [',', 'dmy'],
-] as const)(
+  ['.', 'mdy'],
+] as const;
+
+it.each(conventionPairs.slice(0, times(1, conventionPairs.length)))(
   'lastro load, a pipeline and csvFile accept and reject the same records (%s, %s)',
   async (decimal, dateOrder) => {
     const records = fc

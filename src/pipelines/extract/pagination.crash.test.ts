@@ -1,0 +1,2 @@
+// Runs the tests of pagination.pg.test.ts, including the long ones that `npm test` leaves out.
+import './pagination.pg.test.ts';
