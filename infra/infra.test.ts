@@ -165,7 +165,7 @@ describe('CloudFormation stacks', () => {
 });
 
 describe('standby region', () => {
-  it("attaches no secret to the standby's cluster", () => {
+  it("attaches no Secrets Manager secret to the standby region's database cluster", () => {
     const attachment = 'AWS::SecretsManager::SecretTargetAttachment';
     assert.equal(propertiesOf('LastroData', attachment).length, 1);
     assert.deepEqual(propertiesOf('StandbyLastroData', attachment), []);

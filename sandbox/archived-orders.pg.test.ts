@@ -44,7 +44,7 @@ describe('synthetic archived orders', () => {
     ]);
   });
 
-  it('adds the orders only once, in a single commit', async () => {
+  it('adds the synthetic orders to the archive only once, in a single commit', async () => {
     const { metadata } = await loadTable(first.fixture.lake, archivedOrdersTable);
     expect(metadata.snapshots).toHaveLength(1);
     expect(await makeArchivedOrders(first.deps, options)).toEqual({ orders: 0 });
@@ -72,7 +72,7 @@ describe('synthetic archived orders', () => {
     }
   });
 
-  it('includes values that are hard to escape, such as formulas and line breaks, in one of every `hostileEvery` orders', async () => {
+  it('one in every `hostileEvery` synthetic orders has values that are hard to escape, such as formulas and line breaks', async () => {
     const [found] = await orders(
       first,
       `SELECT count(*) FILTER (contrato_id LIKE '=cmd%')::INT AS formulas, count(*) FILTER (contrato_id LIKE E'%\\r\\n%')::INT AS lines,

@@ -101,26 +101,32 @@ describe('sandbox cases', () => {
     'verdict' in end && consulted(request) ? [{ name, request: request as Request, end }] : [],
   );
 
-  it.each(decided)('decides $name as $end.verdict $end.failureReason', async ({ request, end }) => {
-    const outputs = await decideAll(request);
-    const refused = outputs.filter(({ verdict }) => verdict !== 'quorum');
-    expect(refused.map(({ verdict }) => verdict)).toEqual(refused.map(() => 'no_quorum'));
-    expect(refused.length === 0 ? 'quorum' : 'no_quorum').toBe(end.verdict);
-    expect(refused.map(reasonOf)).toEqual(end.failureReason === undefined ? [] : [end.failureReason]);
-  });
+  it.each(decided)(
+    'the sample order $name is decided as $end.verdict $end.failureReason',
+    async ({ request, end }) => {
+      const outputs = await decideAll(request);
+      const refused = outputs.filter(({ verdict }) => verdict !== 'quorum');
+      expect(refused.map(({ verdict }) => verdict)).toEqual(refused.map(() => 'no_quorum'));
+      expect(refused.length === 0 ? 'quorum' : 'no_quorum').toBe(end.verdict);
+      expect(refused.map(reasonOf)).toEqual(end.failureReason === undefined ? [] : [end.failureReason]);
+    },
+  );
 
   const open = undeterminedCases().filter(({ request }) => consulted(request));
 
-  it.each(open)('leaves $name undecided with $reason', async ({ request, reason }) => {
-    const outcome = await decideAll(request as Request).catch((error: unknown) => error);
-    if (outcome instanceof PartnerUnavailable) return expect(reason).toBe('waiting_partner');
-    const [output] = outcome as QuorumOutput[];
-    expect(output?.verdict).toBe('undetermined');
-    const missingSource = output?.reasons.includes('source_unavailable');
-    expect(reason).toBe(missingSource ? 'waiting_partner' : 'needs_review');
-  });
+  it.each(open)(
+    'the sample order $name stays undecided with the reason $reason',
+    async ({ request, reason }) => {
+      const outcome = await decideAll(request as Request).catch((error: unknown) => error);
+      if (outcome instanceof PartnerUnavailable) return expect(reason).toBe('waiting_partner');
+      const [output] = outcome as QuorumOutput[];
+      expect(output?.verdict).toBe('undetermined');
+      const missingSource = output?.reasons.includes('source_unavailable');
+      expect(reason).toBe(missingSource ? 'waiting_partner' : 'needs_review');
+    },
+  );
 
-  it('covers both verdicts, every failure reason and rejected requests', () => {
+  it('the sample orders cover both verdicts, every failure reason and rejected requests', () => {
     const ends = new Set(
       sandboxCases().map(({ expect: end }) =>
         'status' in end ? String(end.status) : (end.failureReason ?? end.verdict),

@@ -74,15 +74,18 @@ describe('partner failures', () => {
     ['html', 'malformed', 3],
     ['oversized', 'malformed', 3],
     ['wrong_shape', 'malformed', 1],
-  ])('reports the fault %s as %s after %i requests', async (kind, reason, asked) => {
-    const { partners } = open();
-    sandbox.faults.add({ partner: 'powers', kind });
-    const error = await failure(partners.powers(joint, call));
-    expect(error).toMatchObject({ partner: 'powers', reason });
-    expect(requests('powers')).toBe(asked);
-  });
+  ])(
+    'a partner call with the injected fault %s fails with the reason %s after %i requests',
+    async (kind, reason, asked) => {
+      const { partners } = open();
+      sandbox.faults.add({ partner: 'powers', kind });
+      const error = await failure(partners.powers(joint, call));
+      expect(error).toMatchObject({ partner: 'powers', reason });
+      expect(requests('powers')).toBe(asked);
+    },
+  );
 
-  it('times out without an immediate retry, but accepts a slow response within the timeout', async () => {
+  it('a partner call that times out is not retried immediately, and a slow response within the timeout is accepted', async () => {
     const { partners } = open({ timeoutMs: 1_000 });
     sandbox.faults.add({ partner: 'registry', kind: 'timeout' });
     sandbox.faults.add({ partner: 'powers', kind: 'latency', ms: 10_000, times: 1 });
@@ -135,7 +138,7 @@ describe('partner failures', () => {
     expect((await failure(elsewhere.powers(unknown, call))).reason).toBe('rejected');
   });
 
-  it('reports a connection failure if nothing is listening', async () => {
+  it("a partner call reports a connection failure if nothing is listening at the partner's address", async () => {
     const { partners } = open({ baseUrl: `http://127.0.0.1:${await freePort()}` });
     expect((await failure(partners.powers(joint, call))).reason).toBe('connection');
   });
@@ -148,7 +151,7 @@ describe('partner failures', () => {
 });
 
 describe('retries', () => {
-  it('succeeds if a partner fails twice and then recovers', async () => {
+  it('a partner call succeeds through retries if the partner fails twice and then recovers', async () => {
     const { partners, metrics } = open();
     sandbox.faults.add({ partner: 'powers', kind: 'error', times: 2 });
     expect((await partners.powers(joint, call)).value.representatives).toHaveLength(3);
@@ -178,7 +181,7 @@ describe('retries', () => {
 });
 
 describe('circuit breaker', () => {
-  it('opens the breaker after consecutive failures, sends no requests, and closes it when the partner recovers', async () => {
+  it('the circuit breaker opens after consecutive failures, blocks requests, and closes when the partner recovers', async () => {
     const halfOpenAfterMs = 60_000;
     const { partners, metrics, states } = open({
       resilience: { retries: 0, breakAfter: 5, halfOpenAfterMs },
@@ -288,7 +291,7 @@ describe('partner response cache', () => {
     expect([requests('parameters'), requests('people'), requests('domains')]).toEqual([1, 1, 1]);
   });
 
-  it('never caches powers or registry responses', async () => {
+  it('never caches the responses of the signing powers partner or the registry partner', async () => {
     const { partners } = open();
     const registry = { company: joint.company, documents: ['90000000094'] };
     for (let time = 0; time < 2; time++) {

@@ -25,7 +25,7 @@ describe('generated companies', () => {
     expect(lettered).toBeLessThan(150);
   });
 
-  it('generates powers that the partner adapter can parse', () => {
+  it('generates signing powers that the partner adapter can parse', () => {
     const power = 'sign_credit_contract';
     const read = companies.map((company) =>
       readPowers(

@@ -29,7 +29,7 @@ const start = async (...args: string[]) => {
 };
 
 describe('sandbox process', () => {
-  it('reports its addresses, serves requests and exits on SIGTERM', async () => {
+  it('the sandbox process reports its addresses, serves requests and exits on SIGTERM', async () => {
     const { child, ready, ended, errors } = await start('--port', '0', '--companies', '10');
     const areas = await fetch(`${ready?.url}/parametrizador/v1/areas/CRD01`);
     expect(areas.status).toBe(200);
@@ -39,7 +39,7 @@ describe('sandbox process', () => {
     expect(errors()).toBe('');
   });
 
-  it('exits when its parent process disconnects', async () => {
+  it('the sandbox process exits when its parent process disconnects', async () => {
     const { child } = await start('--port', '0', '--companies', '0');
     // Do not wait for 'close': Node does not emit it for a child process whose IPC channel the parent closed.
     const gone = new Promise((resolve) => child.once('exit', resolve));
@@ -47,7 +47,7 @@ describe('sandbox process', () => {
     expect(await gone).toBe(0);
   });
 
-  it('prints a one-line error if it cannot start', async () => {
+  it('the sandbox process prints a one-line error if it cannot start', async () => {
     const { ready, ended, errors } = await start('--port', '0', '--host', '0.0.0.0');
     expect(ready).toBeUndefined();
     expect(await ended).toBe(1);

@@ -11,7 +11,7 @@ const plain = (value: unknown): string =>
 describe('sandbox orders', () => {
   const orders = Array.from({ length: 3_000 }, (_, at) => sandboxOrder(at, { count: 3_000, until }));
 
-  it('generates the same order for the same arguments, and another for another seed', () => {
+  it('generates the same order for the same arguments, and a different order for a different seed', () => {
     expect(plain(sandboxOrder(7, { count: 3_000, until }))).toBe(plain(orders[7]));
     expect(plain(sandboxOrder(7, { count: 3_000, until, seed: 2 }))).not.toBe(plain(orders[7]));
   });
@@ -23,7 +23,7 @@ describe('sandbox orders', () => {
     expect(new Set(orders.map((order) => order.ordem_id?.S)).size).toBe(3_000);
   });
 
-  it('includes every DynamoDB type, open orders and orders without a version', () => {
+  it('the generated orders include every DynamoDB attribute type, open orders and orders without a version', () => {
     const text = plain(orders);
     for (const type of ['S', 'N', 'B', 'BOOL', 'NULL', 'L', 'M', 'SS', 'NS', 'BS'])
       expect(text).toContain(`{"${type}":`);
@@ -62,7 +62,7 @@ describe('DynamoDB stand-in', () => {
     return { status: answer.status, body: (await answer.json()) as Record<string, unknown> };
   };
 
-  it('compares lists and maps by value in conditions, and rejects a mismatch with ConditionalCheckFailedException', async () => {
+  it('the DynamoDB stand-in compares lists and maps by value, and fails an unmet condition with ConditionalCheckFailedException', async () => {
     const order = sandboxOrder(1, { count: 10, until });
     await standIn.load([order]);
     const Key = { ordem_id: order.ordem_id };

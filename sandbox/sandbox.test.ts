@@ -50,7 +50,7 @@ const verify = async (token: string, issuer: string) => {
 };
 
 describe('sandbox token issuer', () => {
-  it('issues tokens that verify against its discovery document and keys', async () => {
+  it("the sandbox's tokens verify against the issuer's discovery document and public keys", async () => {
     const minted = await mintToken({
       issuer: sandbox.issuer,
       area: 'CRD01',
@@ -68,7 +68,7 @@ describe('sandbox token issuer', () => {
     expect(minted).toMatchObject({ client: 'area-CRD01', expiresIn: 28_800 });
   });
 
-  it('stores its keys in an owner-only file, so that tokens survive a restart', async () => {
+  it('the token issuer stores its signing keys in an owner-only file, so that tokens survive a restart', async () => {
     const { token } = await mintToken({ issuer: sandbox.issuer, area: 'CRD01', scope: 'orders:read' });
     const port = Number(new URL(sandbox.url).port);
     await sandbox.close();
@@ -120,7 +120,7 @@ describe('sandbox token issuer', () => {
 });
 
 describe('sandbox control API', () => {
-  it('lists the cases and at least a thousand companies', async () => {
+  it('the sandbox control API lists the sample orders and at least a thousand companies', async () => {
     expect((await callSandbox('GET', '/sandbox/cases')).body).toEqual(sandboxCases());
     expect((await callSandbox('GET', '/sandbox/cases/undetermined')).body).toEqual(undeterminedCases());
     const { body: companies } = await callSandbox('GET', '/sandbox/companies');
@@ -197,7 +197,7 @@ describe('sandbox control API', () => {
     expect((await callSandbox('POST', '/notificacoes/v1/notificacoes', {})).status).toBe(400);
   });
 
-  it('receives webhooks, and fails the requested number of times', async () => {
+  it("the sandbox's webhook receiver records deliveries, and responds with an error the requested number of times", async () => {
     const path = '/sandbox/webhooks/area-1';
     const sent = { 'webhook-id': 'msg_1' };
     expect((await callSandbox('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(503);
@@ -223,7 +223,7 @@ describe('sandbox listen address', () => {
     await expect(open).rejects.toThrow('must listen on a loopback address');
   });
 
-  it('fails to start if the port is in use', async () => {
+  it('the sandbox fails to start if its port is in use', async () => {
     const taken = startSandbox({ port: Number(new URL(sandbox.url).port), home, companies: 0 });
     await expect(taken).rejects.toMatchObject({ code: 'EADDRINUSE' });
   });

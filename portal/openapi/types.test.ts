@@ -14,7 +14,7 @@ const plain = (text: string): string =>
     .replaceAll(/;\}/g, '}');
 
 describe('generated API types', () => {
-  it('matches the OpenAPI document (regenerate with npm run api --workspace portal)', async () => {
+  it('the generated API types match the OpenAPI document (regenerate with npm run api --workspace portal)', async () => {
     const written = await readFile(new URL('../../src/client/openapi.ts', import.meta.url), 'utf8');
     const document = await openApiDocument();
     expect(plain(written)).toBe(plain(typesOf(document, (path) => path.startsWith('/v1/'))));
@@ -39,7 +39,7 @@ describe('generated API types', () => {
     [{ type: 'object', additionalProperties: { type: 'number' } }, 'Record<string, number>'],
     [{ type: 'object' }, 'Record<string, unknown>'],
     [{}, 'unknown'],
-  ])('converts the schema %j to a type', (schema, expected) => {
+  ])('converts the JSON Schema %j to a TypeScript type', (schema, expected) => {
     expect(typeOf(schema)).toBe(expected);
   });
 

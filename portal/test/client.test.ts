@@ -88,7 +88,7 @@ describe('retryWhileInProgress', () => {
     vi.useRealTimers();
   });
 
-  it('does not retry other errors', async () => {
+  it('retryWhileInProgress does not retry errors other than a request that is still in progress', async () => {
     const send = vi.fn(async () => {
       throw new ApiProblem({ type: 'internal', status: 500, title: '' });
     });

@@ -147,7 +147,7 @@ describe('editing a person, rule or instrument in the company form', () => {
     ['the user can dismiss', { afterTerm: '' }, undefined],
     ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
   ])(
-    'when the end of a term of office is edited, %s a representative who was set to stay in office after the term',
+    'when a representative is set to stay in office after the term and the form is edited, %s the representative',
     (_, typed, expected) => {
       const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
       expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);

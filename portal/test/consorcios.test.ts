@@ -9,7 +9,7 @@ describe('consórcio simulation form', () => {
     expect(requestOf(wish).body).toEqual({ parcela: '585.00', segmento: 'Imóvel', prazo: 60 });
   });
 
-  it('requests the selected plan regardless of the search criteria', () => {
+  it('the simulation form requests the selected consórcio plan regardless of the search criteria', () => {
     const plan = { group: 'A00060', credit: '32000.00' };
     expect(requestOf({ ...initialForm, by: 'parcela', months: '12', plan }).body).toEqual({
       grupo: 'A00060',
@@ -17,7 +17,7 @@ describe('consórcio simulation form', () => {
     });
   });
 
-  it('includes a bid only if it is greater than zero', () => {
+  it('the simulation request includes a bid only if the bid is greater than zero', () => {
     expect(requestOf({ ...initialForm, hasBid: true, own: '12,5', embedded: '20%' }).body?.lance).toEqual({
       recursosProprios: '12.5',
       embutido: '20',
@@ -28,7 +28,7 @@ describe('consórcio simulation form', () => {
     expect(JSON.stringify(body)).not.toContain('lance');
   });
 
-  it('reports each invalid field and builds no request', () => {
+  it('the simulation form reports each invalid field and builds no request', () => {
     const wrong = {
       ...initialForm,
       value: '1.50',

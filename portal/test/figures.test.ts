@@ -11,7 +11,7 @@ describe('dashboard indicators', () => {
     expect(periodOf('8', now)).toEqual(periodOf('30', now));
   });
 
-  it('includes every day of the period, even those without orders', () => {
+  it("the dashboard's daily counts include every day of the period, even days without orders", () => {
     const found = [{ key: '2026-12-30', quorum: 4, noQuorum: 1 }];
     expect(everyDay({ from: '2026-12-30', to: '2027-01-01' }, found)).toEqual([
       { day: '2026-12-30', quorum: 4, noQuorum: 1 },

@@ -29,7 +29,7 @@ describe('amounts', () => {
     ['dez', null],
     ['1e3', null],
     ['99999999999999999', null],
-  ])('parses %j as %j cents', (text, cents) => {
+  ])('parses the typed amount %j as %j cents', (text, cents) => {
     expect(centsOf(text)).toBe(cents);
   });
 
@@ -75,13 +75,16 @@ describe('relative timestamps', () => {
     ['2026-12-17T23:00:00Z', 'ontem', 'ontem', 'ontem às 20:00'],
     ['2026-12-14T12:00:00Z', '14/12', 'em 14/12', '14/12 às 09:00'],
     ['2025-12-14T12:00:00Z', '14/12/2025', 'em 14/12/2025', '14/12/2025 às 09:00'],
-  ])('formats %s in its shortest form', (iso, brief, after, inWords) => {
-    expect([shortInstant(iso, now), instantAfterVerb(iso, now), instantInWords(iso, now)]).toEqual([
-      brief,
-      after,
-      inWords,
-    ]);
-  });
+  ])(
+    'formats the timestamp %s in its shortest form relative to the current time',
+    (iso, brief, after, inWords) => {
+      expect([shortInstant(iso, now), instantAfterVerb(iso, now), instantInWords(iso, now)]).toEqual([
+        brief,
+        after,
+        inWords,
+      ]);
+    },
+  );
 });
 
 it('formats sizes and counts in Portuguese', () => {

@@ -173,7 +173,7 @@ describe('new-order form', () => {
     });
   });
 
-  it('lists the fields that are missing for a simulation', () => {
+  it('the new-order form lists the fields that must still be filled in before the order can be simulated', () => {
     expect(missingOf(filled, standards)).toEqual([]);
     expect(missingOf(emptyOrder(''), undefined)).toEqual(['a área']);
     expect(missingOf(filled, undefined)).toEqual(['o cadastro da área']);
@@ -225,7 +225,7 @@ describe('review form', () => {
     new Date('2026-01-01T12:00:00Z'),
   );
 
-  it('sends only the answered questions', () => {
+  it('the review form sends only the questions that the reviewer answered', () => {
     const body = reviewBody(doubts, {
       ...empty,
       answers: {
@@ -305,7 +305,7 @@ describe('report form', () => {
     });
   });
 
-  it('converts the period to whole São Paulo days, including the last one', () => {
+  it('the report form converts its period to whole São Paulo days, including the last day', () => {
     const dates = { period: 'dates', from: '2026-01-01', to: '2026-01-31' };
     expect(asked('kind=area-orders&areaId=CRD01', dates)).toMatchObject({
       from: '2026-01-01T00:00:00-03:00',

@@ -48,14 +48,14 @@ describe('a scenario in the rule simulator (laboratory)', () => {
     expect(decisionOf(example, 100_000_001).reasons).toContain('no_rule');
   });
 
-  it('reaches a quorum after any one of the suggested fixes is applied', () => {
+  it('the example scenario reaches a quorum after any one of the suggested fixes is applied', () => {
     const { nearest } = decisionOf(example);
     const steps = nearest.map(({ repairs }) => stepWords(example, repairs));
     expect(steps.toSorted()).toEqual(['Ligar Breno', 'Ligar Lia', 'Tirar o limite de Ivo']);
     for (const { repairs } of nearest) expect(decisionOf(repaired(example, repairs)).verdict).toBe('quorum');
   });
 
-  it("changes the verdict only where the amount crosses a rule's or a person's limit", () => {
+  it("a scenario's verdict changes only where the amount crosses a rule's or a person's limit", () => {
     const edges = edgesOf(example);
     expect(edges).toEqual([15_000_000, 20_000_000, 100_000_000]);
     for (const [index, edge] of edges.entries()) {
@@ -77,7 +77,7 @@ describe('a scenario in the rule simulator (laboratory)', () => {
       expect(fromFragment(text)).toBeNull();
   });
 
-  it('adds and removes people and rules', () => {
+  it('the rule simulator adds people and rules to a scenario, and removes them', () => {
     const more = withNewPerson(example);
     const added = peopleOf(more, undefined).at(-1);
     expect(added).toMatchObject({ id: '5', name: 'Pessoa 5', groups: ['Presidência'], isOn: true });
@@ -160,7 +160,7 @@ describe("a laboratory scenario loaded from a company's records", () => {
     expect(same).toEqual({ ...rule.alternatives?.[0], id: '1' });
   });
 
-  it('lets a person sign once the user enables them, and restores the scenario when an added amount limit is removed', () => {
+  it('a person can sign once the user enables them, and removing an added amount limit restores the original scenario', () => {
     const on = { ...state, switched: { 2: true } };
     expect(decisionOf(on).coalitions.minimal).toEqual([['1', '2']]);
     expect(withLimit(withLimit(state, '1', 700), '1', null).input).toEqual(state.input);

@@ -4,7 +4,7 @@ import { chartOf } from '../src/pages/lake/chart.ts';
 import { tokensOf } from '../src/pages/lake/sql-tokens.ts';
 
 describe('SQL highlighting', () => {
-  it('produces tokens that concatenate to the original query', () => {
+  it("the SQL highlighter's tokens concatenate to the original query", () => {
     const piece = fc.constantFrom('SELECT', "'", '--', '/*', '*/', '\n', ' ', '12.5', 'à', 'ordem', '"');
     fc.assert(
       fc.property(fc.array(piece), (pieces) => {

@@ -5,7 +5,7 @@ import { dateProblem, dayOf, dayText, instantOf, instantText, withSeparators } f
 
 describe('dates typed day first', () => {
   it.each(['03/04/2026', '3/4/2026', '03.04.2026', '3-4-2026', '03042026', ' 03/04/2026\n', '2026-04-03'])(
-    'reads %j as the third of April',
+    'reads the typed date %j as the third of April',
     (text) => expect(dayOf(dayText(text))).toBe('2026-04-03'),
   );
 
@@ -39,8 +39,9 @@ describe('dates typed day first', () => {
     expect(instantText(iso)).toBe(text);
   });
 
-  it.each(['31/12/2026', '31/12/2026 24:00', '2026-02-30T10:00:00Z'])('refuses %s as an instant', (text) =>
-    expect(instantOf(instantText(text))).toBeNull(),
+  it.each(['31/12/2026', '31/12/2026 24:00', '2026-02-30T10:00:00Z'])(
+    'rejects the typed text %s as a date and time',
+    (text) => expect(instantOf(instantText(text))).toBeNull(),
   );
 
   it('the portal uses no native date input', () => {

@@ -98,7 +98,7 @@ describe('validation messages', () => {
     );
   });
 
-  it('says which numbers a field accepts', () => {
+  it('a validation message says which numbers a field accepts', () => {
     expect(['expected at most 100', 'expected at least 1', 'expected a number'].map(violationWords)).toEqual([
       'O máximo é 100.',
       'O mínimo é 1.',
@@ -106,7 +106,7 @@ describe('validation messages', () => {
     ]);
   });
 
-  it('quotes an unknown violation in a generic message', () => {
+  it('quotes an unknown validation error inside a generic message', () => {
     expect(violationWords('expected the moon')).toBe('Valor não aceito (expected the moon).');
   });
 });

@@ -38,7 +38,7 @@ const ptax = (from: string, to: string, more = ''): string =>
   `?@dataInicial='${from}'&@dataFinalCotacao='${to}'&$format=json${more}`;
 
 describe('SGS', () => {
-  it('returns dd/mm/yyyy dates and values as strings', async () => {
+  it('the SGS time series API returns dates as dd/mm/yyyy and values as strings', async () => {
     expect((await get(sgs(11, '02/01/2020', '05/01/2020'))).text).toBe(
       '[{"data":"02/01/2020","valor":"0.017089"},{"data":"03/01/2020","valor":"0.017089"}]',
     );
@@ -47,7 +47,7 @@ describe('SGS', () => {
     ]);
   });
 
-  it('responds with 404 to a range without values, and with 406 to over ten years of a daily series', async () => {
+  it('the SGS API responds with 404 to a date range without values, and with 406 to over ten years of a daily series', async () => {
     expect(await get(sgs(11, '04/01/2020', '05/01/2020'))).toEqual({
       status: 404,
       text: '{"erro":{"statusCode":404,"detail":"Value(s) not found"}}',
@@ -59,7 +59,7 @@ describe('SGS', () => {
     expect((await get(sgs(11, '2020-01-01', '02/01/2020'))).status).toBe(400);
   });
 
-  it('ends a series at the current day, and rejects a request for more than the last twenty values', async () => {
+  it('the SGS API ends a series at the current day, and rejects a request for more than the last twenty values', async () => {
     expect((await rows(sgs(11, '20/11/2026', '31/12/2026'))).at(-1)?.data).toBe('25/11/2026');
     expect((await rows(sgs(433, '01/08/2026', '31/12/2026'))).map(({ data }) => data)).toEqual([
       '01/08/2026',
@@ -70,7 +70,7 @@ describe('SGS', () => {
     expect((await get('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/21')).status).toBe(400);
   });
 
-  it('corrects or withdraws a published value when an override is registered', async () => {
+  it('the SGS API corrects or withdraws a published value when an override is registered', async () => {
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-02', value: '0.018000' });
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-03', value: null });
     expect(await rows(sgs(11, '02/01/2020', '06/01/2020'))).toEqual([
@@ -84,7 +84,7 @@ describe('PTAX', () => {
   const context =
     'https://was-p.bcnet.bcb.gov.br/olinda/servico/PTAX/versao/v1/odata$metadata#_CotacaoDolarPeriodo';
 
-  it('reproduces quirks of the real service: two quotes 27 ms apart, no quote on a weekend, and a quote published days late', async () => {
+  it('mimics the real PTAX exchange rate API: two quotes 27 ms apart, no quote on a weekend, and a quote published days late', async () => {
     expect((await get(ptax('04-23-2025', '04-23-2025'))).text).toBe(
       `{"@odata.context":"${context}","value":[{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.416"},{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.443"}]}`,
     );
@@ -95,7 +95,7 @@ describe('PTAX', () => {
     expect((await get(ptax('11-28-1984', '11-28-1984'))).text).toContain('"1984-12-03 11:29:00.0"');
   });
 
-  it('supports OData options, and drops trailing zeros when $select is used', async () => {
+  it('the PTAX API supports OData options, and drops trailing zeros when $select is used', async () => {
     const week = ['09-26-2026', '10-03-2026'] as const;
     expect((await get(ptax(...week, '&$select=cotacaoVenda,dataHoraCotacao&$top=1&$skip=3'))).text).toBe(
       `{"@odata.context":"${context}(cotacaoVenda,dataHoraCotacao)","value":[{"cotacaoVenda":5.2079,"dataHoraCotacao":"2026-10-01 13:10:35.4469"}]}`,
@@ -108,7 +108,7 @@ describe('PTAX', () => {
     expect((await get(ptax('2026-09-26', '10-03-2026'))).status).toBe(400);
   });
 
-  it('writes timestamps with one to six fractional digits', async () => {
+  it('the PTAX API writes timestamps with one to six fractional digits', async () => {
     const { value } = JSON.parse((await get(ptax('01-01-2022', '12-31-2022'))).text) as {
       value: { dataHoraCotacao: string }[];
     };
@@ -119,7 +119,7 @@ describe('PTAX', () => {
 });
 
 describe('IBGE and BrasilAPI', () => {
-  it('lists municipalities with their states, and gives the newest municipality no microrregião', async () => {
+  it('the IBGE API lists municipalities with their states, and gives the newest municipality no microrregião', async () => {
     const all = await rows('/ibge/api/v1/localidades/municipios');
     expect(all).toHaveLength(5_571);
     expect(all[0]).toMatchObject({
@@ -139,7 +139,7 @@ describe('IBGE and BrasilAPI', () => {
     expect(await rows('/ibge/api/v1/localidades/estados/DF/municipios')).toEqual([]);
   });
 
-  it('lists holidays and banks', async () => {
+  it('BrasilAPI lists holidays and banks', async () => {
     const days = await rows('/brasilapi/api/feriados/v1/2024');
     expect(days).toHaveLength(14);
     expect(days[1]).toEqual({ date: '2024-02-12', name: 'Carnaval', type: 'national' });
@@ -176,7 +176,7 @@ describe('fault injection in the public APIs', () => {
     }
   };
 
-  it("changes a field's type, drops or adds a field, or returns no records, according to the injected fault", async () => {
+  it("an injected fault makes an API change a field's type, drop or add a field, or return no records", async () => {
     expect((await spoiled({ kind: 'type_change' })).text).toBe('[{"data":"02/01/2020","valor":0.017089}]');
     expect((await spoiled({ kind: 'dropped_field', field: 'data' })).text).toBe('[{"valor":"0.017089"}]');
     expect((await spoiled({ kind: 'added_field', field: 'fonte' })).text).toBe(
@@ -190,7 +190,7 @@ describe('fault injection in the public APIs', () => {
     expect((await spoiled({ kind: 'empty' }, quote)).text).toContain('"value":[]');
   });
 
-  it('returns a 429, a 5xx, an HTML page or a truncated body, according to the injected fault', async () => {
+  it('an injected fault makes an API return a 429, a 5xx, an HTML page or a truncated body', async () => {
     expect((await spoiled({ kind: 'throttle' })).status).toBe(429);
     expect((await spoiled({ kind: 'error', status: 500 })).status).toBe(500);
     expect((await spoiled({ kind: 'html' })).text).toContain('<html>');

@@ -125,7 +125,7 @@ it('notifies once when an alert fires and once when it is resolved', async () =>
   await worker.end();
 });
 
-it('fails over when the evaluating process dies, and alerts on its death', async () => {
+it('another process takes over alert evaluation when the evaluating process dies, and raises an alert about the dead process', async () => {
   const [worker, api] = [startProcess('worker'), startProcess('api')];
   worker.running.set({ part: 'worker' }, 1);
   api.breaker.set({ partner: 'people' }, 2);

@@ -51,13 +51,13 @@ describe('an archive run', () => {
     expect(intervals).toEqual([{ state: 'done' }]);
   });
 
-  it('archives nothing on a second run', async () => {
+  it('a second archive run finds nothing left to archive', async () => {
     const { counts } = await archive.run();
     expect(counts).toMatchObject({ read: 3, archived: 0, batches: 0, removed: 0 });
     expect(await archive.rows()).toHaveLength(40);
   });
 
-  it('does not record a month without orders as missing in the ledger, and archives orders that appear in that month later', async () => {
+  it('the ledger does not record a month without orders as missing, and orders that appear in that month later are archived', async () => {
     for (const month of ['01', '04'])
       table.set(
         order(`m${month}`, { area_id: { S: 'B0' }, data_criacao: { S: `2024-${month}-06T07:08:09.010Z` } }),

@@ -37,7 +37,7 @@ const without = (item: Item, name: string): Item =>
   Object.fromEntries(Object.entries(item).filter(([key]) => key !== name));
 
 describe('archiving of unusual orders', () => {
-  it('keeps orders in DynamoDB that are changed or recreated during a run, archives them again, and tolerates orders deleted by others', async () => {
+  it('orders changed or recreated during a run stay in DynamoDB and are archived again, and orders deleted by others cause no error', async () => {
     const old = (id: string): Item => without(order(id), 'versao');
     /** The state of each order just before the archive deletes it; null means already deleted. */
     const meanwhile: Record<string, Item | null> = {
@@ -75,7 +75,7 @@ describe('archiving of unusual orders', () => {
     expect(table.items.size).toBe(0);
   });
 
-  it('round-trips unusual content through the lake, and keeps orders in DynamoDB that are invalid or cannot be deleted conditionally', async () => {
+  it('unusual orders round-trip through the lake, and orders that are invalid or cannot be deleted conditionally stay in DynamoDB', async () => {
     const trip =
       '{"__proto__":{"S":"x"},"constructor":{"N":"1"},"":{"S":""},"$map":{"M":{"$binary":{"S":"x"}}},"_atributos":{"S":"mine"}}';
     const ours = { M: { _atributos: { M: { versao: { N: '9' } } } } };
@@ -172,7 +172,7 @@ describe('an archive run', () => {
     expect((await archive.run()).counts).toMatchObject({ archived: 4, removed: 4 });
   });
 
-  it('does not delete an order whose receipt or published root is corrupt', async () => {
+  it('an order is not deleted from DynamoDB if its archive receipt or published Merkle root is corrupt', async () => {
     const spoilt = {
       salt: /salt: the Merkle leaf does not match the order/,
       leaf: /receipts do not match the signed root/,

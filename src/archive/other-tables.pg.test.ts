@@ -74,24 +74,29 @@ it('counts orders missing from the DynamoDB index, and reports their ids when th
   expect(notices.join()).toMatch(/sem-area was skipped: expected text in area_id/);
 });
 
-it.each([true, false])('counts and reports unknown statuses (index: %s)', async (index) => {
-  const orders = memoryOrders(
-    [order('o1', { status_ordem: { S: 'ASSINADA' } }), order('o2', { status_ordem: { S: 'pendente' } })],
-    { index },
-  );
-  const notices: string[] = [];
-  const { counts } = await archive.run({
-    table: orders,
-    report: { notice: (message) => void notices.push(message) },
-  });
-  expect(counts).toMatchObject({ unknown: 1, archived: 0 });
-  expect(notices).toEqual(['orders in status "ASSINADA" were skipped: the status is neither final nor open']);
-  const request = { table: 'ordens', olderThan: parseAge('6mo'), areaAges: new Map() };
-  const plan = await planArchive({ ...archive.deps, table: orders }, request, {
-    pace: { readUnits: 1, writeUnits: 1 },
-  });
-  expect(plan).toMatchObject({ total: { unknown: 1 }, unknownStatuses: { ASSINADA: 1 } });
-});
+it.each([true, false])(
+  'an archive run counts and reports unknown order statuses (DynamoDB index used: %s)',
+  async (index) => {
+    const orders = memoryOrders(
+      [order('o1', { status_ordem: { S: 'ASSINADA' } }), order('o2', { status_ordem: { S: 'pendente' } })],
+      { index },
+    );
+    const notices: string[] = [];
+    const { counts } = await archive.run({
+      table: orders,
+      report: { notice: (message) => void notices.push(message) },
+    });
+    expect(counts).toMatchObject({ unknown: 1, archived: 0 });
+    expect(notices).toEqual([
+      'orders in status "ASSINADA" were skipped: the status is neither final nor open',
+    ]);
+    const request = { table: 'ordens', olderThan: parseAge('6mo'), areaAges: new Map() };
+    const plan = await planArchive({ ...archive.deps, table: orders }, request, {
+      pace: { readUnits: 1, writeUnits: 1 },
+    });
+    expect(plan).toMatchObject({ total: { unknown: 1 }, unknownStatuses: { ASSINADA: 1 } });
+  },
+);
 
 it('continues archiving and restoring in a table that was restored under another name', async () => {
   for (const id of ['o1', 'o2', 'o3']) table.set(order(id));

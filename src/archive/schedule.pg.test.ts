@@ -34,7 +34,7 @@ describe('the archive schedule', () => {
     return scheduledRuns(jobs, archiveRun);
   };
 
-  it('schedules runs according to the settings, and follows changes to them', async () => {
+  it('schedules archive runs according to the settings, and reschedules them when the settings change', async () => {
     const daily = { cron: '0 3 * * *', input: { table: 'ordens' } };
     expect(await scheduled({ ARCHIVE_SCHEDULE: 'daily' })).toEqual([daily]);
     expect(await scheduled({ ARCHIVE_SCHEDULE: 'weekly', LASTRO_ORDERS_TABLE: 'outra' })).toEqual([
@@ -52,7 +52,7 @@ describe('a scheduled run', () => {
       env: env(),
     });
 
-  it("archives due orders, and stores the run's options so that it can be retried", async () => {
+  it('a scheduled archive run archives due orders, and stores its options so that it can be retried', async () => {
     const { stdout } = await run('ordens');
     expect(JSON.parse(stdout)).toMatchObject({ archived: 2, removed: 2 });
     expect(await listRuns(desk.db, { kinds: ['archive'] })).toMatchObject([
@@ -60,7 +60,7 @@ describe('a scheduled run', () => {
     ]);
   });
 
-  it('fails with an error that names the areas and months still missing in the ledger', async () => {
+  it('a scheduled archive run fails with an error that names the bank areas and months still missing in the ledger', async () => {
     await transaction(desk.db, (tx) =>
       plan(tx, {
         pipeline: 'archive',
@@ -76,7 +76,7 @@ describe('a scheduled run', () => {
     );
   });
 
-  it('keeps the record of a failed run', async () => {
+  it('a failed archive run stays in the run history with its error', async () => {
     await expect(run('absent')).rejects.toThrow(/table absent .* does not exist/);
     expect(await listRuns(desk.db, { subject: 'absent' })).toMatchObject([
       { state: 'failed', error: expect.stringContaining('DynamoDB table absent'), counts: { read: 0 } },

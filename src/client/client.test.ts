@@ -43,7 +43,7 @@ describe('the API client', () => {
   });
 
   it.each(['', '.', '..', undefined])(
-    'refuses the path value %j, which would reach another route',
+    'refuses the path parameter %j, which would send the request to another route',
     async (orderKey) => {
       const { call, requests } = await serve(reply(200, 'application/json', '{}'));
       await expect(call('GET /v1/orders/{orderKey}', { path: { orderKey } })).rejects.toThrow(
@@ -87,7 +87,7 @@ describe('the API client', () => {
     });
   });
 
-  it('times out if the server never responds', async () => {
+  it('an API call times out if the server never responds', async () => {
     const { call } = await serve(() => {}, { timeoutMs: 20 });
     await expect(call('GET /v1/orders')).rejects.toMatchObject({ name: 'TimeoutError' });
   });

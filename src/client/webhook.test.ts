@@ -22,7 +22,7 @@ describe('webhook verification', () => {
       () => ({ body: new TextEncoder().encode(body), headers: new Headers(signed()) }),
     ],
     ['either secret of a rotation', [otherSecret, secret], () => ({ body, headers: signed() })],
-  ])('accepts %s', (_name, secrets, request) => {
+  ])('webhook verification succeeds with %s', (_name, secrets, request) => {
     expect(verifyWebhook(secrets, request())).toEqual(JSON.parse(body));
     expect(verifyWebhook(secrets, request()).type).toBe(JSON.parse(body).type);
   });
@@ -33,11 +33,11 @@ describe('webhook verification', () => {
     ['no secret', [], () => ({ body, headers: signed() })],
     ['an old delivery', secret, () => ({ body, headers: signed(600) })],
     ['missing headers', secret, () => ({ body, headers: {} })],
-  ])('rejects %s', (_name, secrets, request) => {
+  ])('webhook verification fails with %s', (_name, secrets, request) => {
     expect(() => verifyWebhook(secrets, request())).toThrow(WebhookError);
   });
 
-  it('explains that a parsed body cannot be verified', () => {
+  it('webhook verification explains that it needs the raw request body if it is given a parsed one', () => {
     expect(() => verifyWebhook(secret, { body: JSON.parse(body), headers: signed() })).toThrow(
       'raw request body',
     );

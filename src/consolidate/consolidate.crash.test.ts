@@ -3,7 +3,7 @@ import { crashSeed, failpoints, killedRun } from '../../test/crash/consolidate-c
 
 describe('consolidation crash recovery', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
-    'seed %i: produces the same tables after crashes, with no orphan files and each feedback message sent once',
+    'seed %i: consolidation produces the same tables after crashes, with no orphan files and each feedback message sent once',
     async (seed) => {
       const { calm, stormy, feedback } = await crashSeed(seed);
       expect(stormy).toEqual(calm);
@@ -12,7 +12,7 @@ describe('consolidation crash recovery', () => {
   );
 
   it.each(failpoints.flatMap((point) => [1, 2].map((nth) => ({ point, nth }))))(
-    'recovers from a SIGKILL at $point, occurrence $nth',
+    'consolidation recovers from a SIGKILL at $point, occurrence $nth',
     async ({ point, nth }) => {
       const { calm, stormy, feedback, killed } = await killedRun(7, point, nth);
       // `before-feedback` is reached only once per run.

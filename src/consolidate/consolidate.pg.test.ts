@@ -172,7 +172,7 @@ describe('input file formats', () => {
 });
 
 describe('symbolic links', () => {
-  it('reads nothing outside the source when a listed file or folder is replaced with a symlink', async () => {
+  it('reads nothing outside the input folder when a listed file or folder is replaced with a symlink', async () => {
     const outside = join(fixture.folder, 'outside');
     await mkdir(outside);
     await writeFile(join(outside, 'a.json'), '"secret"');
@@ -250,7 +250,7 @@ describe('deduplication', () => {
     );
   });
 
-  it('drops exact duplicates by offset within and across batches and runs, and keeps and reports conflicting content', async () => {
+  it('drops exact duplicates within and across batches and runs, but keeps and reports different documents with the same Kafka offset', async () => {
     await fixture.put('one/t+0+0000000000.json', '{"n":0}\n{"n":1}\n{"n":2}');
     await fixture.put('one/t+1+0000000001.json', '{"n":1}');
     await fixture.put('two/t+0+0000000001.json', '{"n":1}\n{"n":"other"}\n{"n":3}');

@@ -85,7 +85,7 @@ describe('plan', () => {
     expect(plan.batches[0]?.files[0]).toMatchObject({ name: 'b.json', knownHashes: ['h2'] });
   });
 
-  it('defers small, recent input to a later run', () => {
+  it('defers input files to a later run while they are recent and their total size is small', () => {
     const listing = [folder('', { 'a.json': 40 })];
     const wait = { bytes: 50, forMs: 500, now: new Date(1_200) };
     expect(planConsolidation(listing, none, { ...options, wait })).toMatchObject({ deferred: 1, files: 0 });
@@ -97,7 +97,7 @@ describe('plan', () => {
     expect(planConsolidation(listing, none, { ...options, wait: { ...wait, bytes: 40 } }).files).toBe(1);
   });
 
-  it('stops deferring once the oldest file has waited long enough, although new files keep arriving', () => {
+  it('stops deferring input files once the oldest has waited long enough, although new files keep arriving', () => {
     const listed = openListedFolder('');
     listed.add({ name: 'old.json', size: 1, modified: 1_000, etag: 'v1' });
     listed.add({ name: 'new.json', size: 1, modified: 1_499, etag: 'v1' });

@@ -26,7 +26,7 @@ const recorded = (isTTY: boolean) => {
 };
 
 describe('progress', () => {
-  it('draws a bar with rate and time left in a terminal, and clears it for a notice', () => {
+  it('draws a progress bar with the rate and time left in a terminal, and clears the bar to print a notice', () => {
     const { written, progress, pass } = recorded(true);
     progress.planned(plan);
     expect(written.pop()).toBe('1,000 files, 2.0 MB, in 1 batch (5 already loaded)\n');
@@ -66,7 +66,7 @@ describe('progress', () => {
 });
 
 describe('batch time and memory limits', () => {
-  it('warns once at 80 % of a limit and aborts the batch above it', () => {
+  it('warns once when a batch reaches 80 % of its time or memory limit, and aborts the batch above the limit', () => {
     vi.useFakeTimers();
     const notices: string[] = [];
     let memory = 790e6;

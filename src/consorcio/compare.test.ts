@@ -42,11 +42,11 @@ const old = baseWith([plan], quotas);
 const compare = (current: ConsorcioDatabase, limit = 100) =>
   compareDatabases(old, current, { quotas: limit, today: '2026-12-18' });
 
-it('finds no differences between equal databases, and respects the limit on quotas', async () => {
+it('finds no differences between equal databases, and compares no more than the requested number of consórcio quotas', async () => {
   expect(await compare(baseWith([plan], quotas), 3)).toEqual({ simulations: 1, quotas: 3, differences: [] });
 });
 
-it('detects a one-cent difference, a missing plan, a new plan and a missing quota', async () => {
+it('comparing two consórcio databases detects a one-cent difference, a missing plan, a new plan and a missing quota', async () => {
   const dearer = { ...plan, credito: plan.credito + 1n };
   const questions = async (current: ConsorcioDatabase) =>
     (await compare(current)).differences.map(({ question, ...answer }) => [

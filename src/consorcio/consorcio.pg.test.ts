@@ -123,12 +123,12 @@ describe('a simulation', () => {
     [{ credito: 30_000 }, '/credito'],
     [{ credito: '30000', lance: { embutido: '60', recursosProprios: '60' } }, '/lance'],
     [{ credito: '30000', grupo: 'A00060', lance: { embutido: '10', mes: 60 } }, '/lance/mes'],
-  ])('rejects the invalid request %j', async (body, pointer) => {
+  ])('rejects the invalid simulation request %j', async (body, pointer) => {
     const answer = await simulate(body);
     expect([answer.status, answer.body.violations?.[0].pointer]).toEqual([422, pointer]);
   });
 
-  it('responds with 404 if no plan matches', async () => {
+  it('a simulation request gets a 404 if no consórcio plan matches', async () => {
     expect((await simulate({ segmento: 'Barco', credito: '1' })).status).toBe(404);
   });
 });
@@ -176,7 +176,7 @@ describe('the consorcio commands', () => {
     [['simulate', '--segmento', 'barco', '--credito', '1'], 1, /No group currently offers/],
     [['quota', 'A00060', '999'], 1, /Quota 999 of group A00060 has no holder/],
     [['compare', '--quotas', 'all'], 2, /--quotas: .* found all/],
-  ])('explains the error in the arguments %j', async (args, exitCode, message) => {
+  ])('`lastro consorcio` explains why it fails with the arguments %j', async (args, exitCode, message) => {
     const wrong = { exitCode, message: expect.stringMatching(message) };
     await expect(atTerminal(...args)).rejects.toMatchObject(wrong);
   });

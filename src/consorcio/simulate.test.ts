@@ -24,7 +24,7 @@ it.each([
   [6_000_000n, 60, 150_000n, 20_000n, ['1000.00', '150.00', '20.00', '1170.00'], '1170.00', '70200.00'],
   [5_000_000n, 60, 150_000n, 0n, ['833.33', '125.00', '0.00', '958.33'], '958.53', '57500.00'],
 ])(
-  'reproduces the published example of %s cents over %i months',
+  'reproduces a published consórcio example with a credit of %s cents over %i months',
   (credit, months, fee, reserve, [common, admin, fund, total], last, paid) => {
     expect(simulate(plan(credit, months, fee, reserve), { anual: 0n })).toMatchObject({
       parcela: { fundoComum: common, taxaAdministracao: admin, fundoReserva: fund, seguro: '0.00', total },

@@ -14,7 +14,7 @@ const run = (args: readonly string[], stdout: 'pipe' | number = 'pipe') =>
 
 describe('lastro CLI', () => {
   it.each([['nonsense'], ['__proto__'], ['config', '--nope'], []])(
-    'exits with 2 and a message without a stack trace on invalid usage: %s',
+    'the CLI exits with 2 and a message without a stack trace on invalid usage: %s',
     (...args) => {
       const { status, stdout, stderr } = run(args);
       expect([status, stdout]).toEqual([2, '']);
@@ -24,7 +24,7 @@ describe('lastro CLI', () => {
   );
 
   it.skipIf(!existsSync('/dev/full'))(
-    'exits with 1 and a message if standard output is on a full disk',
+    'the CLI exits with 1 and a message if standard output is on a full disk',
     () => {
       const full = openSync('/dev/full', 'w');
       const { status, stderr } = run(['config'], full);

@@ -12,7 +12,7 @@ describe('describePortError', () => {
     ['EADDRNOTAVAIL', '8.8.8.8', /not an address of this machine\. Set LASTRO_HOST/],
     ['ENOTFOUND', 'nowhere', /host name that does not resolve\. Set LASTRO_HOST/],
     ['EOTHER', '127.0.0.1', /something else\. Set LASTRO_PORT/],
-  ])('names the setting to change for %s', (code, host, words) => {
+  ])('the message for the listen error %s names the setting to change', (code, host, words) => {
     const { message } = describePortError(Object.assign(new Error('something else'), { code }), {
       host,
       ...place,
@@ -38,7 +38,7 @@ describe('servesPort', () => {
 
   const recordOf = (api: string) => ({ pid: 1, api, sandbox: null, startedAt: '2026-01-01T00:00:00Z' });
 
-  it('attributes a port to `lastro up` only if the API recorded in up.json responds on it, under any host name', async () => {
+  it('attributes a port to `lastro up` only if the API recorded in up.json responds on that port, under any host name', async () => {
     expect((await listenError('127.0.0.1', port))?.code).toBe('EADDRINUSE');
     expect(await servesPort(recordOf(`http://127.0.0.1:${port}`), port)).toBe(true);
     expect(await servesPort(recordOf(`http://localhost:${port}`), port)).toBe(true);

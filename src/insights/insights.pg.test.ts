@@ -37,7 +37,7 @@ describe('figures of the desk', () => {
     ]);
   });
 
-  it('serves the same figures through SQL to callers who may read the lake', async () => {
+  it('callers who may read the lake get the same order figures through SQL as through the API', async () => {
     const as = await desk.token('CRD01', 'lake:read');
     const sql = async (query: string) =>
       (

@@ -101,13 +101,13 @@ const inTrino = async (sql: string, user = 'ana'): Promise<string[]> => {
 };
 
 describe('a real Trino with access rules generated from the policies', () => {
-  it.each(deskViews)('returns the same rows as DuckDB for $name', async ({ sql }) => {
+  it.each(deskViews)('Trino returns the same rows as DuckDB for the view $name', async ({ sql }) => {
     const expected = await rows(duckdb, sql, reader);
     expect(expected.length).toBeGreaterThan(0);
     expect(await inTrino(sql)).toEqual(expected);
   });
 
-  it('shows an area only its own rows, and masks personal columns as DuckDB does', async () => {
+  it('Trino shows a bank area only its own rows, and masks personal columns as DuckDB does', async () => {
     const sql = 'SELECT envelope_id, requisitante_id FROM gold.envelopes';
     const expected = await rows(duckdb, sql, reader);
     expect(await inTrino(sql)).toEqual(expected);
@@ -115,7 +115,7 @@ describe('a real Trino with access rules generated from the policies', () => {
     expect(await inTrino('SELECT count(*) FROM gold.envelopes', 'rui')).toEqual(['[200]']);
   });
 
-  it('denies access that no rule grants', async () => {
+  it('Trino denies access that none of the generated access rules grants', async () => {
     await expect(inTrino('SELECT count(*) FROM gold.envelopes', 'ze')).rejects.toThrow('Access Denied');
     await expect(inTrino('SELECT * FROM gold."envelopes$partitions"')).rejects.toThrow('Access Denied');
   });

@@ -95,7 +95,7 @@ describe('lastro sql', () => {
     });
   });
 
-  it('exits with 2 for an invalid query, and with 1 on a timeout or interruption', async () => {
+  it('`lastro sql` exits with 2 for an invalid query, and with 1 on a timeout or interruption', async () => {
     await expect(lastro(['sql', 'SELECT valr FROM desk.ordens'])).rejects.toMatchObject({
       name: expect.stringMatching(/^(Expected|Query|QueryTimeout)Error$/) as string,
       exitCode: 2,
@@ -119,7 +119,7 @@ describe('lastro sql', () => {
     });
   });
 
-  it('queries Trino when configured to, without a database', async () => {
+  it('`lastro sql` queries Trino if Trino is the configured engine, and then needs no database', async () => {
     const trino = await startTrinoStandIn(() => ({
       columns: [{ name: 'n', type: 'bigint' }],
       pages: ['[[9007199254740993]]'],

@@ -37,7 +37,7 @@ const get = async (path: string, token?: string) => {
   return { status: response.status, ...((await response.json()) as Body) };
 };
 
-it('requires a token with lake:read, and returns errors in the Iceberg REST format', async () => {
+it('the REST catalog requires a token with lake:read, and returns errors in the Iceberg REST format', async () => {
   for (const path of ['config', 'namespaces', 'namespaces/silver/tables/publica']) {
     expect(await get(path)).toMatchObject({
       status: 401,
@@ -84,7 +84,7 @@ it.each([
   ['POST', 'namespaces'],
   ['GET', 'namespaces/silver/views'],
   ['POST', 'oauth/tokens'],
-])('returns a 404 in the Iceberg REST format for the unsupported %s %s', async (method, path) => {
+])('returns a 404 in the Iceberg REST format for the unsupported request %s %s', async (method, path) => {
   const body = method === 'POST' ? new URLSearchParams({ grant_type: 'client_credentials' }) : null;
   const response = await fetch(`${desk.url}/iceberg/v1/${path}`, { method, body });
   expect(await response.json()).toMatchObject({ error: { type: 'NotFoundException', code: 404 } });

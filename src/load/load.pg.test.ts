@@ -117,7 +117,7 @@ describe('appending loads', () => {
     ['id,n\n1,2\n', ['--type', 'm=long'], /--type: no column "m"/],
     ['id,n\n1,2\n', ['--key', 'm'], /--key: .* no column "m"/],
     ['', [], /the file is empty/],
-  ])('leaves no table behind after failure %#', async (content, args, message) => {
+  ])('a failed first load leaves no table behind (case %#)', async (content, args, message) => {
     await expect(t.load(await t.file('bad.csv', content), 'a.bad', ...args)).rejects.toThrow(message);
     expect(await tables()).not.toContain('a.bad');
   });

@@ -33,7 +33,7 @@ const company = (n: number, more: object = {}) => ({
 });
 
 describe('the example file, without any partner system', () => {
-  it('stores the example file once and audits it under the operating-system user', async () => {
+  it('stores the example mandates file only once if applied twice, and audits the change under the operating-system user', async () => {
     expect((await desk.mandates(['apply', example])).stdout).toContain(
       'companies: 1 new, 0 changed, 0 unchanged',
     );
@@ -49,7 +49,7 @@ describe('the example file, without any partner system', () => {
     expect(rows).toEqual([{ quem: userInfo().username, acao: 'mandate.apply' }]);
   });
 
-  it('yields two signer combinations up to R$ 50.000,00 and three above', async () => {
+  it('the example mandates file yields two signer combinations up to R$ 50.000,00 and three above that amount', async () => {
     const small = await desk.orderFor(aurora, { amountCents: 5_000_000 });
     expect(combinationsOf(small)).toEqual(['Helena Prado', 'Otávio Lins']);
     expect(small.evidence.map(({ partner }) => partner)).toEqual(
@@ -76,7 +76,7 @@ describe('the example file, without any partner system', () => {
 });
 
 describe('an invalid file', () => {
-  it('rejects the whole file and reports the line and reason of every error', async () => {
+  it('rejects an invalid mandates file as a whole, and reports the line and reason of every error', async () => {
     const before = await count('versoes_mandato');
     const error = await refusal(`companies:
   - { cnpj: "${cnpjNumber(1)}", name: Boa }
@@ -139,7 +139,7 @@ empresas: []
     ],
     ['no such file', { documents: ['missing.pdf'] }],
     ['no document with this hash', { documents: [`sha256:${'a'.repeat(64)}`] }],
-  ])('names the cause: %s', async (words, change) => {
+  ])('the error for an invalid mandates file names the cause: %s', async (words, change) => {
     expect((await refusal({ companies: [company(1, change)] })).message).toContain(words);
   });
 

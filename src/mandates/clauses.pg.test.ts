@@ -65,7 +65,7 @@ describe.each([
   ['declared signing', 300],
 ])('clauses supplied through %s', (way, base) => {
   it.concurrent.for(clauses)(
-    'decides clause $id as expected',
+    'an order under the sample signing clause $id gets the expected verdict and signer combinations',
     async ({ n, right, case: input }, { expect }) => {
       const cnpj = cnpjNumber(base + n);
       const isDeclared = way === 'declared signing';
@@ -176,7 +176,7 @@ const templates: Record<
 };
 
 describe('rule templates', () => {
-  it('has a test case for every template', () => {
+  it('every rule template has a test case', () => {
     expect(Object.keys(templates)).toEqual(listTemplates().map(({ id }) => id));
   });
 
@@ -249,7 +249,7 @@ describe('contract version 2 in stored mandates', () => {
     expect(await verdict(cnpj, { contractId: 'CT-1' })).toBe('no_quorum');
   });
 
-  it("follows a holding's own mandate, and asks a reviewer if it is missing or circular", async () => {
+  it("follows a holding company's own mandate, and asks a reviewer if that mandate is missing or circular", async () => {
     const through = (n: number) => ({ people: [{ cnpj: cnpjNumber(n), name: 'Holding', role: 'diretor' }] });
     const cnpj = await store(601, through(602));
     expect(await verdict(cnpj)).toBe('undetermined');
@@ -259,7 +259,7 @@ describe('contract version 2 in stored mandates', () => {
     expect((await desk.orderFor(cnpj)).waiting?.reason).toBe('needs_review');
   });
 
-  it('does not let a mandatory person sign after the term', async () => {
+  it('does not let a mandatory signer sign after their term of office has ended', async () => {
     const rules = [{ power: '*', signers: [{ mandatory: [ana.cpf] }] }];
     expect(await verdict(await store(603, { people: [{ ...ana, until: '2020-01-01' }], rules }))).toBe(
       'no_quorum',

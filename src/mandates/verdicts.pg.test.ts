@@ -271,5 +271,5 @@ describe('warnings', () => {
     `this clause sends orders of Empresa ${withClause} to review`,
     'names the role "Diretora"; it counts as "diretor" only for "all" and "majority"',
     'has no current holder',
-  ])('warns on apply: %s', (text) => expect(warnings).toContain(text));
+  ])('applying a mandates file prints the warning: %s', (text) => expect(warnings).toContain(text));
 });

@@ -3,23 +3,26 @@ import { random } from '../../test/crash/dying.ts';
 import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../test/crash/migration.ts';
 import { readJournal } from './copy/journal.ts';
 
-describe.each([{ isTracked: false }, { isTracked: true }])('with change tracking: $isTracked', (tracking) => {
-  it('leaves the target equal to the source when the copy is killed and the source changes between runs', async () => {
-    const fixture = await openCrashFixture({ ...tracking, rows: 1_000 });
-    const chance = random(tracking.isTracked ? 1 : 2);
-    try {
-      for (const dieAt of [3, 7]) {
-        expect(await runAndDie(fixture, dieAt)).toBe(true);
-        await changeSource(fixture, chance);
+describe.each([{ isTracked: false }, { isTracked: true }])(
+  "a migration's copy step with change tracking set to $isTracked",
+  (tracking) => {
+    it('leaves the target equal to the source when the copy is killed and the source changes between runs', async () => {
+      const fixture = await openCrashFixture({ ...tracking, rows: 1_000 });
+      const chance = random(tracking.isTracked ? 1 : 2);
+      try {
+        for (const dieAt of [3, 7]) {
+          expect(await runAndDie(fixture, dieAt)).toBe(true);
+          await changeSource(fixture, chance);
+        }
+        expect(await runAndDie(fixture, Number.POSITIVE_INFINITY)).toBe(false);
+        const [source, target] = await rowsOfBoth(fixture);
+        expect(target).toEqual(source);
+      } finally {
+        await fixture.close();
       }
-      expect(await runAndDie(fixture, Number.POSITIVE_INFINITY)).toBe(false);
-      const [source, target] = await rowsOfBoth(fixture);
-      expect(target).toEqual(source);
-    } finally {
-      await fixture.close();
-    }
-  });
-});
+    });
+  },
+);
 
 it("splits a table's last key range once new rows make it too large, even if the copy is killed meanwhile", async () => {
   const fixture = await openCrashFixture({ isTracked: true, rows: 10 });

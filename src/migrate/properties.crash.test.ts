@@ -22,7 +22,7 @@ it('either rejects a random schema in assess, or migrates and certifies it', asy
 
 it.each(seeds)('never certifies unequal rows in random operation sequence %i', checkRandomSequence);
 
-it('reads the same number of rows during the freeze for a table of 1,000,000 as for one of 100,000', async () => {
+it('a cutover reads as many rows during the freeze from a table of 1,000,000 rows as from a table of 100,000', async () => {
   const [small, large] = [await measureFreeze(100_000), await measureFreeze(1_000_000)];
   process.stderr.write(
     `rows that the source touched during the freeze: ${small} of 100,000, ${large} of 1,000,000\n`,
@@ -30,7 +30,7 @@ it('reads the same number of rows during the freeze for a table of 1,000,000 as 
   expect(large).toBe(small);
 });
 
-it('reads the same number of rows during the freeze for a table of 10,000 as for one of 1,000, and fewer than 200', async () => {
+it('a cutover reads as many rows during the freeze from a table of 10,000 rows as from a table of 1,000, and fewer than 200', async () => {
   const [small, large] = [await measureFreeze(1_000), await measureFreeze(10_000)];
   expect(large).toBe(small);
   expect(small).toBeLessThan(200);

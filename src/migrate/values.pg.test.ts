@@ -187,7 +187,7 @@ describe('the migration certificate', () => {
     ]);
   });
 
-  it('records the next identity value, skipping deleted rows', () => {
+  it("the migration certificate records each identity column's next value, without reusing the values of deleted rows", () => {
     expect(certificate.identities).toEqual([
       { column: 'casos.caso.id', next: '42' },
       { column: 'casos.numerada.id', next: '4' },
@@ -231,7 +231,7 @@ describe('the target PostgreSQL database', () => {
     ]);
   });
 
-  it('rejects keys that differ only in case, as the source does', async () => {
+  it('the migrated table rejects key values that differ only in letter case, as the source table does', async () => {
     await expect(fixture.target.pool.query("INSERT INTO casos.email VALUES ('ana@x')")).rejects.toThrow(
       'duplicate key',
     );

@@ -66,7 +66,7 @@ test('returns the existing version when an identical artefact is stored again', 
 });
 
 describe('champion and challenger roles', () => {
-  test('always has exactly one champion during concurrent promotions', async () => {
+  test('a model always has exactly one champion version during concurrent promotions', async () => {
     const found = new Set<number | undefined>();
     let isOver = false;
     const asking = (async () => {

@@ -67,7 +67,7 @@ describe('orders after a database restore', () => {
     ],
     [{ event: 'cancelled' }, { signingState: 'withdrawn', cause: 'requested' }],
   ])(
-    'replaying the journal entry %j ends the order again, so that it accepts no signature',
+    'after a restore, replaying the journal entry %j closes the order again, so that the order accepts no signature',
     async (ending, message) => {
       const order = await desk.orderFor(plain);
       expect(await end(order, ending)).toMatchObject([{ reapplied: true }]);
@@ -80,7 +80,7 @@ describe('orders after a database restore', () => {
     },
   );
 
-  it('an order that was signed after a rotation of the person id key is marked as signed again, with only the signers that the restored order lists', async () => {
+  it('a restored order is marked as signed again despite a rotated person id key, with only the signers that the order lists', async () => {
     const order = await desk.orderFor(plain);
     const { idOf } = desk.deps;
     const rotated = Object.assign(personIds(randomBytes(32)), {
@@ -211,7 +211,7 @@ describe('a signed PDF', () => {
     return desk.until(orderKey, isDecided, { as });
   };
 
-  it("cannot be confirmed by the order's creator", async () => {
+  it("an uploaded signed PDF cannot be confirmed by the order's creator", async () => {
     const as = await desk.own('orders:read orders:write orders:review');
     const order = await placeAs(as, { areaId: 'JUR01' });
     const pdf = signPdf(contractPdf(['PRÓPRIO']), signer);
@@ -220,7 +220,7 @@ describe('a signed PDF', () => {
     expect((await desk.read(order)).signingState).toBe('awaiting_signatures');
   });
 
-  it('adds no signature to the order if it is confirmed but has only a company seal', async () => {
+  it('a confirmed PDF that has only a company seal adds no signature to the order', async () => {
     const order = await desk.orderFor(plain);
     const pdf = signPdf(contractPdf(['SELO']), authority.seal('PLATAFORMA', plain));
     await send(order, 'signed-document', pdf);
@@ -230,7 +230,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it("awaits confirmation if its signature was already sent for another department's order, and does not reveal that order", async () => {
+  it("an uploaded PDF whose signature was already sent for another department's order awaits confirmation without revealing that order", async () => {
     await desk.apply({ areas: [{ id: 'JUR02', name: 'Outra', notify: false, signingDeadlineDays: 1 }] });
     const scope = 'orders:read orders:write';
     const { token } = await mintToken({ issuer: desk.sandbox.issuer, area: 'JUR02', isStored: true, scope });
@@ -248,7 +248,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it('is rejected if a contract was attached to the order while the PDF was being checked', async () => {
+  it('an uploaded signed PDF is rejected if a contract was attached to the order while the PDF was being checked', async () => {
     const order = await desk.orderFor(plain);
     const checkPdf = async () => {
       await send(order, 'contract', contractPdf(['ENTRETANTO']));
@@ -260,7 +260,7 @@ describe('a signed PDF', () => {
     await expect(receiveSignedDocument(deps, reader, order, upload)).rejects.toThrow('attached meanwhile');
   });
 
-  it('can have its unsigned contract attached to the order before the order is decided', async () => {
+  it('an unsigned contract can be attached to an order before the order is decided', async () => {
     const file = contractPdf(['ANTES']);
     const { contract } = await send(await desk.orderFor(reserved), 'contract', file);
     expect(contract?.sha256).toBe(hash('sha256', file));

@@ -63,14 +63,17 @@ describe('orders without quorum', () => {
 });
 
 describe('orders that violate the parameters of their bank department (area)', () => {
-  it.each(byEnd.refused ?? [])('rejects the order with 422: $name', async ({ request }) => {
-    const answer = await desk.call<{ type: string; violations: unknown[] }>('POST', '/v1/orders', {
-      body: request,
-    });
-    expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
-    expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
-    expect(answer.body.violations.length).toBeGreaterThan(0);
-  });
+  it.each(byEnd.refused ?? [])(
+    'rejects with 422 an order that violates the parameters of its bank department (area): $name',
+    async ({ request }) => {
+      const answer = await desk.call<{ type: string; violations: unknown[] }>('POST', '/v1/orders', {
+        body: request,
+      });
+      expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
+      expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
+      expect(answer.body.violations.length).toBeGreaterThan(0);
+    },
+  );
 
   it('stores nothing for a rejected order', async () => {
     const { rows } = await desk.db.query('SELECT count(*)::int AS n FROM envelopes');

@@ -83,14 +83,14 @@ describe('batched outcome writes', () => {
     expect(await messagesOf(orderKey)).toEqual([winner?.message?.id]);
   });
 
-  it('skips an order that is already decided', async () => {
+  it('a batched outcome write skips an order that is already decided', async () => {
     const [decided, open] = await Promise.all([placed(), placed()]);
     await write(failing(decided));
     expect(await Promise.all([write(failing(decided)), write(failing(open))])).toEqual([false, true]);
     expect(await messagesOf(decided)).toHaveLength(1);
   });
 
-  it('writes the other outcomes if one in the batch cannot be stored', async () => {
+  it("if one order's outcome in a batch cannot be stored, the outcomes of the other orders are still written", async () => {
     const [good, bad] = await Promise.all([placed(), placed()]);
     const [written, refused] = await Promise.allSettled([
       write(failing(good)),
@@ -103,7 +103,7 @@ describe('batched outcome writes', () => {
 });
 
 describe('batched evidence writes', () => {
-  it('stores each response under its own order', async () => {
+  it('a batched evidence write stores each partner response under its own order', async () => {
     const keys = await Promise.all([placed(), placed()]);
     await Promise.all(keys.map((key, index) => answerOf(key, JSON.stringify({ index }))));
     const loaded = await Promise.all(
@@ -115,7 +115,7 @@ describe('batched evidence writes', () => {
     ]);
   });
 
-  it('fails only the evidence of an order that no longer exists', async () => {
+  it('in a batched evidence write, only the entry for an order that no longer exists fails', async () => {
     const orderKey = await placed();
     const [gone, kept] = await Promise.allSettled([
       answerOf('ord_00000000000000000000000000'),
@@ -158,7 +158,7 @@ it('writes outcomes and evidence without waiting for another order that is locke
   expect(await waiting).toEqual([true, undefined]);
 });
 
-it('marks only drafts as processing, and skips locked ones', async () => {
+it('marks only draft orders as processing, and skips locked orders', async () => {
   const [held, decided, draft] = await Promise.all([placed(), placed(), placed()]);
   await write(failing(decided));
   const session = await holding(held);

@@ -56,14 +56,14 @@ describe('the order view', () => {
     expect(list.items[0]?.combinations).toBe(2);
   });
 
-  it('shows no combinations if a rule forbids the act', () => {
+  it('the order view shows no signer combinations if a rule forbids the act', () => {
     const party = requester(forbidden);
     expect(party).toMatchObject({ verdict: 'no_quorum', combinations: [], combinationsTotal: 0 });
     expect(party.explanation).not.toMatch(/pode ser assinad[oa] por/i);
     expect(party.people.every(({ signer }) => !signer)).toBe(true);
   });
 
-  it('describes remedies in sentences that use names instead of ids', () => {
+  it("the order view describes how to fix a missing quorum in sentences that use people's names instead of ids", () => {
     const party = requester(expired);
     expect(party.remedies.length).toBeGreaterThan(0);
     for (const { steps, signers } of party.remedies) {
@@ -76,7 +76,7 @@ describe('the order view', () => {
     }
   });
 
-  it('lists who was notified and when', async () => {
+  it('the order view lists who was notified and when', async () => {
     const sent = await eventually('everybody to be told', async () => {
       const { notifications } = await desk.order(joint.orderKey);
       return notifications.length === 3 ? notifications : undefined;
@@ -122,7 +122,7 @@ describe('search', () => {
   );
 
   it.each(['/v1/orders?q=a%00b', '/v1/search?q=a%00b'])(
-    'rejects %s because it contains U+0000',
+    'rejects the search request %s because it contains U+0000',
     async (path) => {
       const { status, text } = await desk.call('GET', path);
       expect([status, text]).toEqual([422, expect.stringContaining('without U+0000')]);
@@ -138,13 +138,13 @@ describe('search', () => {
 });
 
 describe('a company', () => {
-  it("returns a company's name before it has any order", async () => {
+  it("returns a company's name even if the company has no orders yet", async () => {
     const { cnpj, nome } = demo('majority').company;
     expect(await get(`/v1/companies/${cnpj}`)).toMatchObject({ name: nome, orders: 0, last: null });
     expect(await get('/v1/companies/00000000000191')).toMatchObject({ name: null, orders: 0 });
   });
 
-  it('accepts a punctuated CNPJ', async () => {
+  it('the company routes accept a CNPJ with punctuation', async () => {
     const { cnpj } = demo('joint').company;
     const written = encodeURIComponent(cnpj.replace(/(..)(...)(...)(....)/, '$1.$2.$3/$4-'));
     expect(await get(`/v1/companies/${written}`)).toMatchObject({ document: cnpj });
@@ -191,7 +191,7 @@ describe("a company's rules", () => {
     },
   );
 
-  it('names people without their CPFs, and audits the access', async () => {
+  it("the route for a company's signing rules names people without their CPFs, and audits the access", async () => {
     const { text, body } = await desk.call<Rules>('GET', path('joint'));
     expect(body.name).toBe('Aurora Alimentos S.A.');
     expect(body.people.map(({ name }) => name).toSorted()).toEqual([
@@ -207,7 +207,7 @@ describe("a company's rules", () => {
     expect(rows).not.toEqual([]);
   });
 
-  it('requires access to the area, an act that the area allows, and available partners', async () => {
+  it("the route for a company's signing rules fails without access to the area, for a disallowed act, or if a partner is down", async () => {
     const other = await desk.token('CRD02', 'orders:write');
     expect((await desk.call('GET', path('joint'), { as: other })).status).toBe(403);
     expect((await desk.call('GET', path('joint', { power: 'fly' }))).status).toBe(422);
@@ -281,7 +281,7 @@ describe('a reminder', () => {
   const remind = (orderKey: string): Promise<ApiResponse<OrderView & Problem>> =>
     desk.call('POST', `/v1/orders/${orderKey}/remind`);
 
-  it('notifies the signers again, at most once in ten minutes', async () => {
+  it("a reminder notifies an order's signers again, at most once in ten minutes", async () => {
     await desk.db.query(
       `UPDATE notificacoes SET enviada_em = enviada_em - interval '11 minutes' WHERE envelope_id = $1`,
       [joint.orderKey],

@@ -33,7 +33,7 @@ const waitingOrder = async () => {
 };
 
 describe('order cancellation', () => {
-  it('fails a cancelled order with "cancelada" and no verdict', async () => {
+  it('a cancelled order ends as failed, with the reason "cancelada" and no verdict', async () => {
     const { orderKey } = await waitingOrder();
     const answer = await cancel(orderKey);
     expect(answer).toMatchObject({

@@ -41,7 +41,7 @@ const ordersIn = async (): Promise<number> => {
 };
 
 describe('a repeated Idempotency-Key', () => {
-  it('replays the first response byte for byte for the same key and body, and creates nothing', async () => {
+  it('a request that repeats an idempotency key and body gets the first response byte for byte, and creates nothing', async () => {
     const key = randomUUID();
     const first = await post(key);
     const before = await ordersIn();
@@ -54,7 +54,7 @@ describe('a repeated Idempotency-Key', () => {
     expect(await ordersIn()).toBe(before);
   });
 
-  it('treats bodies that differ only in whitespace as the same', async () => {
+  it('a repeated request is replayed even if its body differs in whitespace', async () => {
     const key = randomUUID();
     const first = await post(key);
     const again = await desk.call('POST', '/v1/orders', {
@@ -77,7 +77,7 @@ describe('a repeated Idempotency-Key', () => {
     });
   });
 
-  it('rejects the same key with a different body', async () => {
+  it('rejects an idempotency key that is reused with a different body', async () => {
     const key = randomUUID();
     await post(key);
     expect(await post(key, orderOf('alone', { amountCents: 1_000 }))).toMatchObject({
@@ -86,7 +86,7 @@ describe('a repeated Idempotency-Key', () => {
     });
   });
 
-  it('rejects the same key on a different route', async () => {
+  it('rejects an idempotency key that is reused on a different route', async () => {
     const key = randomUUID();
     const as = await desk.token('CRD01', 'orders:write reports:write');
     expect((await post(key, request, { as })).status).toBe(201);
@@ -98,7 +98,7 @@ describe('a repeated Idempotency-Key', () => {
     expect(asked).toMatchObject({ status: 422, body: { type: '/problems/idempotency-key-reused' } });
   });
 
-  it('scopes keys by client', async () => {
+  it('two API clients can use the same idempotency key independently', async () => {
     const key = randomUUID();
     const first = await post(key);
     const other = await post(key, request, { as: await desk.token('CRD01', 'orders:write orders:review') });
@@ -106,7 +106,7 @@ describe('a repeated Idempotency-Key', () => {
     expect(other.body.orderKey).not.toBe(first.body.orderKey);
   });
 
-  it('scopes keys by user within a client', async () => {
+  it('two users of one API client can use the same idempotency key independently', async () => {
     const key = randomUUID();
     const ana = await placeAs(principalOf('portal', 'ana'), key);
     const bia = await placeAs(principalOf('portal', 'bia'), key);
@@ -131,7 +131,7 @@ describe('a repeated Idempotency-Key', () => {
     expect(await post(key)).toMatchObject({ status: 201, text: first.text });
   });
 
-  it('frees the key if the first request was rejected', async () => {
+  it('an idempotency key can be reused if its first request was rejected', async () => {
     const key = randomUUID();
     expect(await post(key, orderOf('alone', { amountCents: 1 }))).toMatchObject({ status: 422 });
     expect(await post(key)).toMatchObject({ status: 201 });
@@ -151,7 +151,7 @@ describe('a repeated Idempotency-Key', () => {
     }
   });
 
-  it('responds with 409 while another request holds the key', async () => {
+  it('responds with 409 while another request with the same idempotency key is in progress', async () => {
     const key = randomUUID();
     await transaction(desk.db, async (tx) => {
       expect(await claimIdempotencyKey(tx, 'area-CRD01', key, new Date())).toEqual({ state: 'free' });
@@ -187,7 +187,7 @@ describe('a repeated Idempotency-Key', () => {
 });
 
 describe('insertOrders', () => {
-  it('returns false if another request has just stored a response under the key', async () => {
+  it('insertOrders returns false if another request has just stored a response under the same idempotency key', async () => {
     const key = randomUUID();
     const { body } = await post(key);
     const { rows } = await desk.db.query<{ pedido: OrderRequest; parametros: OrderTerms }>(
@@ -226,7 +226,7 @@ describe('insertOrders', () => {
 });
 
 describe('idempotency key expiry', () => {
-  it('creates a new order for a key that has expired', async () => {
+  it('creates a new order for an idempotency key that has expired', async () => {
     const key = randomUUID();
     const first = await post(key);
     await desk.db.query(`UPDATE chaves_idempotencia SET expira_em = now() WHERE chave = $1`, [key]);
@@ -236,7 +236,7 @@ describe('idempotency key expiry', () => {
     expect(await post(key)).toMatchObject({ status: 422 });
   });
 
-  it('deletes only expired responses in the retention job', async () => {
+  it('the retention job deletes only the stored responses of expired idempotency keys', async () => {
     const [old, fresh] = [randomUUID(), randomUUID()];
     await Promise.all([post(old), post(fresh)]);
     const { rows } = await desk.db.query<{ hours: number }>(
@@ -262,11 +262,11 @@ describe('Idempotency-Key validation', () => {
     ['empty', ''],
     ['with a space', 'a b'],
     ['longer than 255 characters', 'k'.repeat(256)],
-  ])('rejects a key that is invalid: %s', async (_, key) => {
+  ])('rejects an invalid idempotency key: %s', async (_, key) => {
     expect(await post(key)).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
   });
 
-  it('creates an order for each request without a key', async () => {
+  it('creates an order for each request without an idempotency key', async () => {
     const [one, other] = [await desk.place(request), await desk.place(request)];
     expect(one.orderKey).not.toBe(other.orderKey);
   });

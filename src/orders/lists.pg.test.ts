@@ -53,13 +53,13 @@ describe('the list of orders', () => {
     expect(seen).toEqual(before);
   });
 
-  it('returns no cursor if the last page is exactly full', async () => {
+  it('the order list returns no cursor if its last page is exactly full', async () => {
     const all = keysOf(await list('limit=200'));
     const page = await list(`limit=${all.length}`);
     expect(page.next).toBeNull();
   });
 
-  it('filters by status, area and creation time, with an inclusive from and an exclusive to', async () => {
+  it('the order list filters by status, area and creation time, with an inclusive `from` and an exclusive `to`', async () => {
     const [first, second, third] = placed;
     await desk.call('POST', `/v1/orders/${second?.orderKey}/cancel`);
     expect(keysOf(await list('status=failed&areaId=CRD01'))).toEqual([second?.orderKey]);
@@ -71,7 +71,7 @@ describe('the list of orders', () => {
     expect(keysOf(await list(`from=${third?.createdAt}&to=${first?.createdAt}`))).toEqual([]);
   });
 
-  it('applies the filters on every page', async () => {
+  it('the order list applies its filters on every page', async () => {
     const from = placed[2]?.createdAt;
     const first = await list(`from=${from}&limit=1`);
     const rest = await list(`from=${from}&limit=200&cursor=${first.next}`);

@@ -107,7 +107,7 @@ describe('an outage of the powers partner', () => {
 // Each test uses a different company, so they can run concurrently.
 describe.concurrent('an invalid partner response', () => {
   // sandbox/faults.test.ts checks that every kind of fault is treated as a failure.
-  it('keeps the order waiting after an invalid powers response, instead of reporting "no quorum"', async () => {
+  it('an order waits after an invalid response from the powers partner, instead of failing with "no quorum"', async () => {
     using fault = injectFault({ partner: 'powers', kind: 'html', company: demo('alone').company.cnpj });
     const { orderKey } = await desk.place(orderOf('alone'));
     expect(await desk.until(orderKey, isWaiting)).toMatchObject({
@@ -118,7 +118,7 @@ describe.concurrent('an invalid partner response', () => {
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
   });
 
-  it('keeps the order waiting after an invalid registry response, without querying powers again', async () => {
+  it('an order waits after an invalid response from the registry partner, and the powers partner is not queried again', async () => {
     const company = demo('not_the_requester').company.cnpj;
     const asker = { requestedBy: demo('not_the_requester').cpf('aprova') };
     using fault = injectFault({ partner: 'registry', kind: 'html', company });
@@ -140,7 +140,7 @@ describe.concurrent('an invalid partner response', () => {
     expect(order).toMatchObject({ verdict: 'no_quorum', failureReason: 'no_representatives' });
   });
 
-  it("fails the order as undetermined at the area's deadline, without a housekeeping run", async () => {
+  it("an order that still waits at its area's deadline fails as undetermined, without a housekeeping run", async () => {
     const as = await desk.token('TST01', 'orders:read orders:write');
     const order = await desk.decide(orderOf('contradictory_answer', { areaId: 'TST01' }), { as });
     expect(order).toMatchObject({ failureReason: 'undetermined', verdict: 'undetermined' });
@@ -162,7 +162,7 @@ describe('an outage of the people partner', () => {
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
   });
 
-  it("decides a company's order, and notifies each participant once after the partner recovers", async () => {
+  it("a company's order is decided while the people partner is down, and each signer is notified once after it recovers", async () => {
     using outage = injectFault({ partner: 'people', kind: 'outage' });
     // Use a company whose contacts are not cached yet.
     const order = await desk.decide(orderOf('value_limit', { amountCents: 10_000_000 }));
@@ -202,7 +202,7 @@ describe('participant notifications', () => {
     return rowCount !== 0;
   };
 
-  it('notifies each person in a valid combination once, and nobody else', async () => {
+  it('notifies each person in a valid combination of signers once, and nobody else', async () => {
     const order = await desk.decide(orderOf('some_reserved'));
     const signers = order.parties[0]?.people.filter((person) => person.signer) ?? [];
     await eventually('the notifications', async () =>
@@ -248,7 +248,7 @@ describe('participant notifications', () => {
     expect(ids.map(statusOf)).toEqual(['delivered', 'returned']);
   });
 
-  it('notifies the area with the failure reason, and no signers, if there is no quorum', async () => {
+  it('an order without quorum sends its failure reason to the bank department (area), and notifies no signer', async () => {
     const { orderKey } = await desk.decide(orderOf('half'));
     const notified = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
     expect(notified.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);

@@ -22,7 +22,7 @@ const used = async (): Promise<number> => {
 };
 
 describe('a monthly limit', () => {
-  it('counts only orders with quorum against the limit', async () => {
+  it("only orders with quorum count against a signer's monthly limit", async () => {
     expect((await desk.decide(worth(60_000))).verdict).toBe('quorum');
     expect(await desk.decide(worth(40_001))).toMatchObject({
       verdict: 'no_quorum',
@@ -37,7 +37,7 @@ describe('a monthly limit', () => {
     expect((await desk.decide(worth(1))).verdict).toBe('no_quorum');
   });
 
-  it('releases the limit if the area reports that the order was not signed', async () => {
+  it("an order's amount is returned to the signer's monthly limit if the area reports that the order was not signed", async () => {
     await forgetUses();
     const { orderKey } = await desk.decide(worth(100_000));
     expect((await desk.decide(worth(1))).verdict).toBe('no_quorum');
@@ -57,7 +57,7 @@ describe('a monthly limit', () => {
     expect((await say((await desk.decide(worth(1))).orderKey)).status).toBe(409);
   });
 
-  it('resets the limit at the start of the month in São Paulo', async () => {
+  it("a signer's monthly limit resets at the start of the month in São Paulo", async () => {
     await forgetUses();
     await desk.decide(worth(100_000));
     await desk.db.query(
@@ -67,7 +67,7 @@ describe('a monthly limit', () => {
     expect((await desk.decide(worth(100_000))).verdict).toBe('quorum');
   });
 
-  it('never exceeds the limit under concurrent orders', async () => {
+  it("concurrent orders never exceed a signer's monthly limit", async () => {
     await forgetUses();
     const placed = await Promise.all(Array.from({ length: 10 }, () => desk.place(worth(18_000))));
     const ended = await Promise.all(placed.map(({ orderKey }) => desk.until(orderKey, isDecided)));

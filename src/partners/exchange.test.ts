@@ -69,7 +69,7 @@ describe('unusual partner responses', () => {
 });
 
 describe('requests to partners', () => {
-  it('sends the request id, the token and the idempotency key', async () => {
+  it('a notification request to a partner carries the request id, the bearer token and the idempotency key', async () => {
     const seen: IncomingMessage['headers'][] = [];
     const partners = await against((request, response) => {
       seen.push(request.headers);

@@ -14,7 +14,7 @@ const dateArbitrary = fc
 const localDate = new Intl.DateTimeFormat('en-CA', { timeZone: 'America/Sao_Paulo' });
 
 describe('validity periods', () => {
-  it('ends "válida até 31/12" on 1 January 00:00 in São Paulo, to the second', () => {
+  it('a period given as "válida até 31/12" (valid until 31 December) ends exactly at 00:00 on 1 January in São Paulo', () => {
     const term = validityOf('2026-01-01', '2026-12-31');
     expect(term).toEqual({ from: '2026-01-01T03:00:00Z', to: '2027-01-01T03:00:00Z' });
     expect(inside('2026-12-31T23:59:59-03:00', term)).toBe(true);
@@ -56,7 +56,7 @@ describe('validity periods', () => {
 });
 
 describe('money', () => {
-  it('reads decimal text exactly', () => {
+  it('reads an amount of money from decimal text exactly', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 9_007_199_254_740_990 }), (cents) => {
         const digits = String(cents).padStart(3, '0');
@@ -185,7 +185,7 @@ const rule = {
 };
 
 describe('signing rules', () => {
-  it("converts a rule to the quorum contract's form", () => {
+  it("converts a partner's signing rule to the rule format of the quorum contract", () => {
     expect(readRule(rule, 'sign')).toEqual({
       id: 'R1',
       version: 3,

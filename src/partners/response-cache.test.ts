@@ -115,7 +115,7 @@ describe('the response cache', () => {
     expect((await cache.get(rule, 'k', call, async () => answerOf('there'))).value).toBe('there');
   });
 
-  it('handles a failed load whose only caller had already aborted', async () => {
+  it('a failed cache load causes no unhandled rejection if its only caller had already aborted', async () => {
     const { cache } = open();
     const signal = AbortSignal.abort(new Error('left'));
     await expect(cache.get(long, 'k', { ...call, signal }, () => delay(5).then(down))).rejects.toThrow(

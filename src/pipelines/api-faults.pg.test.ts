@@ -30,7 +30,7 @@ const failing = (nth: (call: number) => boolean, fault: Handler): Handler => {
 
 describe('API failures', () => {
   it.each([429, 503])(
-    'retries a page after an intermittent %i, and stores every response in bronze',
+    'retries a page after an intermittent HTTP %i, and stores every response in bronze',
     async (status) => {
       const pipeline = api.makePipeline();
       api.handler = failing(

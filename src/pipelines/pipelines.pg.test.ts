@@ -88,7 +88,7 @@ describe('runPipeline', () => {
     expect(await findHoles(database.pool, { pipeline: 'selic' })).toEqual([]);
   });
 
-  it('does nothing when nothing is due', async () => {
+  it('a pipeline run loads nothing if no window is due', async () => {
     expect((await fixture.run(pipeline)).windows).toEqual([]);
   });
 

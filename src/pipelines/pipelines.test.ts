@@ -21,7 +21,7 @@ describe('URL templates', () => {
     slice: { serie: 'a b' },
   };
 
-  it('fills in formatted dates, slices and page numbers, percent-encoded', () => {
+  it('fills a URL template with formatted dates, slice values and page numbers, all percent-encoded', () => {
     const filled = fillTemplate(
       "/{slice.serie}?a={from:dd/MM/yyyy}&b='{last:MM-dd-yyyy}'&c={to:epoch}&p={page}",
       { ...values, page: 3 },
@@ -35,7 +35,7 @@ describe('URL templates', () => {
     expect(JSON.parse(filled)).toEqual({ after: hostile });
   });
 
-  it('rejects unknown placeholders and those without a value', () => {
+  it('rejects a URL template placeholder that is unknown or has no value', () => {
     expect(checkTemplate('/{nope}', [])).toHaveLength(1);
     expect(checkTemplate('/{slice.uf}', [{ serie: '1' }])).toHaveLength(1);
     expect(() => fillTemplate('/{page}', values)).toThrow('no value');
@@ -105,7 +105,7 @@ describe('records', () => {
     );
   });
 
-  it('finds the list of records at a path, and rejects other values', () => {
+  it('finds the list of records at a path in a response, and fails if the path holds a number or nothing', () => {
     expect(listAt({ a: { b: [1] } }, 'a.b')).toEqual([1]);
     expect(listAt({ id: 1 }, undefined)).toEqual([{ id: 1 }]);
     expect(() => listAt({ a: 1 }, 'a')).toThrow('found number');
@@ -117,7 +117,7 @@ describe('ranges', () => {
   const day = (n: number): Date => new Date(n * dayMs);
   const windows = fc.uniqueArray(fc.integer({ min: 0, max: 30 }), { maxLength: 12 });
 
-  it('finds gaps so that they and the covered windows fill the whole range without overlap', () => {
+  it('the gaps found in a time range and the covered windows together fill the range without overlap', () => {
     fc.assert(
       fc.property(windows, fc.integer({ min: 1, max: 7 }), (starts, span) => {
         const covered = starts.map((n) => ({ from: day(n), to: day(n + 1) }));
@@ -225,7 +225,7 @@ describe('days in a time zone', () => {
     expect(begins('2019-02-16T12:00:00Z')).toBe('2019-02-16T02:00');
   });
 
-  it('produces consecutive days without gaps', () => {
+  it('consecutive daily windows in a time zone have no gaps between them', () => {
     fc.assert(
       fc.property(
         fc.date({ min: new Date('2015-01-01'), max: new Date('2030-01-01'), noInvalidDate: true }),

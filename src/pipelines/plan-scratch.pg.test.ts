@@ -63,7 +63,7 @@ const plan = (pipeline: Pipeline, deps: Partial<PipelineDeps> = {}) =>
 const difference = [{ difference: { changed: 3, same: 0 } }, { difference: { changed: 1 } }];
 
 describe('planPipeline with a changed model', () => {
-  it('writes the proposed rows to queryable scratch branches, and drops them afterwards', async () => {
+  it('planning a changed model writes the proposed rows to queryable scratch branches, and drops the branches afterwards', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const [silver = '', gold = ''] = tablesOf(pipeline);
@@ -147,7 +147,7 @@ describe('planPipeline with a changed model', () => {
     expect(await fixture.rows(silver)).toEqual(rows);
   });
 
-  it('fails to plan a schema change if the data contract freezes the table, as a real run would', async () => {
+  it('planning a schema change fails if the data contract freezes the table, as a real run would', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const frozen = changed(pipeline, { table: 'freeze' });
@@ -162,7 +162,7 @@ describe('planPipeline with a changed model', () => {
     expect(await refsOf(`silver.${pipeline.name}`)).toEqual(['main']);
   });
 
-  it('fails to plan if the quarantine limit is exceeded or a blocking check fails, as a real run does', async () => {
+  it('planning a changed model fails if the quarantine limit is exceeded or a blocking check fails, as a real run does', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const { silver } = pipeline;

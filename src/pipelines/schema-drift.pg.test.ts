@@ -62,7 +62,7 @@ describe('schema drift', () => {
       ]);
     });
 
-    it('fails on a mistyped value and leaves silver unchanged in freeze mode', async () => {
+    it('in freeze mode, a run fails on a mistyped value and leaves silver unchanged', async () => {
       const pipeline = contract('freeze', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       expect(await one(pipeline)).toMatchObject({
@@ -109,7 +109,7 @@ describe('schema drift', () => {
       },
     );
 
-    it('fails and names the missing field in freeze mode', async () => {
+    it('in freeze mode, a run fails on a missing field and names the field', async () => {
       const pipeline = contract('freeze');
       api.handler = (_, response) => json(response, [{ id: 1, valor: '1' }]);
       expect(await one(pipeline)).toMatchObject({
@@ -151,7 +151,7 @@ describe('schema drift', () => {
       ]);
     });
 
-    it('fails on a new field in freeze mode', async () => {
+    it('in freeze mode, a run fails on a new field', async () => {
       const pipeline = contract('freeze');
       api.handler = changed({ ...row(2), novoCampo: 1.5 });
       expect(await one(pipeline)).toMatchObject({
@@ -209,7 +209,7 @@ describe('schema drift', () => {
     ]);
   });
 
-  it('fails without changing silver if too many rows are invalid, and refetches in the next run', async () => {
+  it('a run fails without changing silver if too many rows are invalid, and the next run fetches the data again', async () => {
     const pipeline = contract('quarantine_row', { budget: { rows: 1 } });
     api.handler = (_, response) => json(response, [row(1), { id: 2 }, { id: 3 }]);
     expect(await one(pipeline)).toMatchObject({

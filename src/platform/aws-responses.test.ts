@@ -120,21 +120,24 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
     ['GetTables folha', 'FederationSourceException', ['gold.old', 'silver.old']],
     ['GetTable folha', denied, ['gold.old', 'silver.old']],
     ['GetDatabases', denied, ['gold.old']],
-  ])('continues with a warning if %s fails with %s', async (request, error, removed) => {
-    const { publishAll, warnings } = await open({ [request]: error });
-    expect(await publishAll()).toEqual({ published: ['gold.envelopes'], removed });
-    expect(warnings).toHaveBeenCalledWith(expect.stringContaining(`${request} failed`));
-  });
+  ])(
+    'publishing to a shared Glue catalog continues with a warning if the request %s fails with %s',
+    async (request, error, removed) => {
+      const { publishAll, warnings } = await open({ [request]: error });
+      expect(await publishAll()).toEqual({ published: ['gold.envelopes'], removed });
+      expect(warnings).toHaveBeenCalledWith(expect.stringContaining(`${request} failed`));
+    },
+  );
 
   it.each(['GetTable gold', 'CreateTable gold', 'DeleteTable silver'])(
-    'fails if %s is denied',
+    'publishing to a shared Glue catalog fails if the request %s is denied',
     async (request) => {
       const { publishAll } = await open({ [request]: denied });
       await expect(publishAll()).rejects.toThrow(`${request} failed`);
     },
   );
 
-  it("publishes the tables and then fails if one of Lastro's own Glue databases cannot be listed", async () => {
+  it("publishing to Glue writes the tables and then fails if one of Lastro's own Glue databases cannot be listed", async () => {
     const { publishAll, writes } = await open({ 'GetTables gold': 'GlueEncryptionException' });
     await expect(publishAll()).rejects.toThrow('GetTables gold failed');
     expect(writes).toContain('CreateTable gold.envelopes');
@@ -145,12 +148,12 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
     await expect(glueCatalog(glue).list()).rejects.toThrow('GetTables gold failed');
   });
 
-  it('does not need CreateDatabase if the database exists', async () => {
+  it('publishing to Glue does not need the CreateDatabase permission if the database exists', async () => {
     const { publishAll } = await open({ CreateDatabase: denied });
     expect((await publishAll()).published).toEqual(['gold.envelopes']);
   });
 
-  it('reports the denied CreateDatabase if the database is missing', async () => {
+  it('publishing to Glue reports that CreateDatabase was denied if the database is missing', async () => {
     const { publishAll } = await open({
       CreateDatabase: denied,
       'CreateTable gold': 'EntityNotFoundException',

@@ -47,7 +47,7 @@ it.each([
   'a=kinesis://secret',
   'a=kafka://u:100%secret@b:9092/topic',
   'a=outbox: a=outbox:',
-])('rejects the stream setting %s without quoting it', (text) => {
+])('rejects the stream setting %s without repeating its value in the error message', (text) => {
   const { error } = streamSettings.safeParse(text);
   expect(error?.message).toMatch(/expected name=|stream name is used twice/);
   expect(error?.message).not.toContain('secret');

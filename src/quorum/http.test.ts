@@ -257,7 +257,7 @@ describe('GET /.well-known/jwks.json', () => {
 });
 
 describe('OpenAPI', () => {
-  it("documents schemas that match the parser's inputs and the engine's outputs", () => {
+  it("the OpenAPI schemas match the parser's inputs and the engine's outputs", () => {
     for (const text of cases) {
       expect(decisionBodySchema.safeParse(JSON.parse(text)).error).toBeUndefined();
       expect(decisionResponseSchema.safeParse(JSON.parse(decided(text))).error).toBeUndefined();
@@ -267,7 +267,7 @@ describe('OpenAPI', () => {
     ).toBeUndefined();
   });
 
-  it('documents the decision and public key routes', async () => {
+  it('the OpenAPI document includes the decision route and the public key route', async () => {
     const document = (await app.inject({ method: 'GET', url: '/openapi.json' })).json();
     expect(Object.keys(document.paths)).toEqual(
       expect.arrayContaining(['/v1/quorum/decisions', '/.well-known/jwks.json']),

@@ -16,7 +16,7 @@ import { hasTables } from './first-start.ts';
 const start = async (env: NodeJS.ProcessEnv): Promise<void> =>
   (await openCommandPostgres(parseConfig(env), new PassThrough())).close();
 
-it('refuses to start, and fails the doctor check, if LASTRO_HOME has lost its database folder', async () => {
+it('Lastro refuses to start, and the doctor check fails, if LASTRO_HOME has lost its database folder', async () => {
   await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
   const env = { LASTRO_HOME: home.path };
   await copyTemplateCluster(home.path);

@@ -109,7 +109,7 @@ describe('a restore', () => {
     expect(await readFile(join(await restoreFiles(), 'signing-keys.json'), 'utf8')).toBe('new keys\n');
   });
 
-  it('refuses a restore if a segment is missing', async () => {
+  it('refuses a restore if a WAL segment is missing', async () => {
     const name = segmentName(segments[1] as Segment, archive.segmentBytes);
     const file = join(root, 'store', 'backup', 'wal', archive.system, name);
     const bytes = await readFile(file);

@@ -55,7 +55,7 @@ it('rejects a truncated backup that tar would accept', async () => {
   await expect(unpackBackup(store, backup, data)).rejects.toThrow('it has 5632 bytes, expected 10240');
 });
 
-it("reports tar's own error", async () => {
+it("reports tar's error message if unpacking a backup fails", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-volumes-'));
   const { store, backup, data } = await backupIn(folder.path, (tar) => [tar]);
   await expect(unpackBackup(store, backup, join(data, 'absent'))).rejects.toThrow(

@@ -45,7 +45,7 @@ const rowsOf = async (report: ReportView, as?: string): Promise<Record<string, u
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
 describe('report coverage', () => {
-  it('includes the current orders that the requester may see, and states which data sources and period the report covers', async () => {
+  it('a report includes the current orders that the requester may see, and states which data sources and period it covers', async () => {
     const order = await desk.decide(
       orderOf('alone', { contractId: 'ctr-9', metadata: { valor: 12345678901234567890n.toString() } }),
     );
@@ -71,7 +71,7 @@ describe('report coverage', () => {
     expect(await rowsOf(own, token)).toMatchObject([{ area_id: 'CRD01' }]);
   });
 
-  it("gives a client each order's contract, amount, outcome, reason and signers", async () => {
+  it("the client-orders report shows each order's contract, amount, outcome, reason and signers", async () => {
     const { cpf, company } = demo('joint');
     const place = (contractId: string, change = {}) =>
       desk.decide(orderOf('joint', { contractId, ...change }));

@@ -140,7 +140,7 @@ describe('the report lifecycle', () => {
     expect((await ask(eventsOf('ord-1'), { wait: 11 })).status).toBe(422);
   });
 
-  it('cancels a running report but not a completed one, and returns a small one at once with ?wait=', async () => {
+  it('cancels a running report but not a completed one, and returns a small report in the same request with ?wait=', async () => {
     during = (_, options) => pause(60_000, options);
     const { status, body } = await ask(eventsOf('ord-4'), { wait: 1 });
     expect(status).toBe(202);

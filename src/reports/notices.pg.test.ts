@@ -65,7 +65,7 @@ const mailed = (id: string) =>
   });
 
 describe('report notifications', () => {
-  it("notifies completion by e-mail and webhook, without the report's data", async () => {
+  it("announces a completed report by e-mail and webhook, without the report's data", async () => {
     const done = await ask('ord-1', 'done');
     const [mail, ...more] = await mailed(done.reportId);
     expect(more).toEqual([]);
@@ -85,7 +85,7 @@ describe('report notifications', () => {
     expect(pulled.body.messages).toEqual([]);
   });
 
-  it('notifies a failed report too', async () => {
+  it('announces a failed report by e-mail and webhook', async () => {
     const failed = await ask('too-large', 'failed');
     expect(failed).toMatchObject({ status: 'failed', failure: { reason: 'too_large' } });
     expect(await mailed(failed.reportId)).toMatchObject([{ subject: 'Seu relatório não pôde ser gerado' }]);

@@ -110,7 +110,7 @@ it('submits scheduled reports on their own queue, apart from housekeeping', asyn
   stop();
 });
 
-it('continues with other schedules after one fails, and retries it on the next run', async () => {
+it('continues with the other schedules if one schedule fails, and retries the failed schedule on the next run', async () => {
   await desk.db.query('DELETE FROM relatorios_programados');
   for (const { body } of [await schedule(), await schedule()]) await makeDue(body.scheduleId);
   const { jobs } = desk.parts.reports;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { canonicalJson, writeCanonicalJson } from './canonical-json.ts';
 
 describe('canonical JSON (RFC 8785)', () => {
-  it('serialises the example of section 3.2.2 as shown in section 3.2.3', () => {
+  it('serialises the example of RFC 8785 section 3.2.2 as shown in section 3.2.3', () => {
     const value = JSON.parse(
       '{"numbers":[333333333.33333329,1E30,4.50,2e-3,0.000000000000000000000000001],' +
         '"string":"\\u20ac$\\u000F\\u000aA\'\\u0042\\u0022\\u005c\\\\\\"\\/","literals":[null,true,false]}',
@@ -13,7 +13,7 @@ describe('canonical JSON (RFC 8785)', () => {
     );
   });
 
-  it('sorts keys by UTF-16 code unit, as in section 3.2.3', () => {
+  it('sorts object keys by UTF-16 code unit, as in RFC 8785 section 3.2.3', () => {
     const value = {
       '€': 'Euro Sign',
       '\r': 'Carriage Return',
@@ -51,11 +51,11 @@ describe('canonical JSON (RFC 8785)', () => {
     [0.000001, '0.000001'],
     [1e21, '1e+21'],
     [1e20, '100000000000000000000'],
-  ])('writes the number %d as ECMAScript does (appendix B)', (number, text) => {
+  ])('writes the number %d as ECMAScript does (RFC 8785, appendix B)', (number, text) => {
     expect(canonicalJson(number)).toBe(text);
   });
 
-  it('writes many keys, nested and empty values without white space', () => {
+  it('writes objects with many keys, nested values and empty values without white space', () => {
     const many = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`k${i}`, i]));
     expect(canonicalJson({ many, none: {}, list: [], nested: [[1], { a: null }] })).toBe(
       `{"list":[],"many":{${Object.keys(many)
@@ -65,7 +65,7 @@ describe('canonical JSON (RFC 8785)', () => {
     );
   });
 
-  it('produces the same text when streaming in chunks', () => {
+  it('streaming canonical JSON in chunks produces the same text as serialising it at once', () => {
     const value = Array.from({ length: 5000 }, (_, i) => ({ id: `é${i}`, list: [i, [i]] }));
     const parts: string[] = [];
     writeCanonicalJson(value, (part) => parts.push(part));
@@ -87,7 +87,7 @@ describe('canonical JSON (RFC 8785)', () => {
     ['a date', new Date(0)],
     ['a map', new Map()],
     ['a function', () => 1],
-  ])('refuses %s', (_, value) => {
+  ])('refuses to serialise %s as canonical JSON', (_, value) => {
     expect(() => canonicalJson(value)).toThrow(TypeError);
   });
 });

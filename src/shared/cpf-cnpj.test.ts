@@ -9,14 +9,14 @@ const vectors = JSON.parse(
 ) as Record<'cpf_valido' | 'cpf_invalido' | 'cnpj_valido' | 'cnpj_invalido', string[]>;
 
 describe('CPF and CNPJ validation', () => {
-  it('agrees with the published test vectors', () => {
+  it('CPF and CNPJ validation agrees with the published test vectors', () => {
     expect(vectors.cpf_valido.filter((text) => !isCpf(text))).toEqual([]);
     expect(vectors.cnpj_valido.filter((text) => !isCnpj(text))).toEqual([]);
     expect(vectors.cpf_invalido.filter(isCpf)).toEqual([]);
     expect(vectors.cnpj_invalido.filter(isCnpj)).toEqual([]);
   });
 
-  it('agrees with cpf-cnpj-validator, except for the one valid CPF that the library blocklists', () => {
+  it('CPF and CNPJ validation agrees with cpf-cnpj-validator, except for the one valid CPF that the library blocklists', () => {
     const digits = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 9, maxLength: 9 });
     fc.assert(
       fc.property(digits, fc.integer({ min: 0, max: 99 }), (nine, end) => {
@@ -32,7 +32,7 @@ describe('CPF and CNPJ validation', () => {
     }
   });
 
-  it('rejects lower case, punctuation and white space', () => {
+  it('rejects a CPF or CNPJ that contains lower case, punctuation or white space', () => {
     for (const text of ['529.982.247-25', ' 52998224725', '5299822472\n5', '٥٢٩٩٨٢٢٤٧٢٥'])
       expect(isCpf(text)).toBe(false);
     for (const text of ['12abc34501de35', '12.ABC.345/01DE-35']) expect(isCnpj(text)).toBe(false);

@@ -18,7 +18,7 @@ describe('fixed-point decimals', () => {
     expect(decimalOf(text, 2)).toBeUndefined();
   });
 
-  it('round-trips any value through text', () => {
+  it('any decimal keeps its value when it is formatted as text and parsed again', () => {
     fc.assert(
       fc.property(fc.bigInt(-(10n ** 20n), 10n ** 20n), fc.integer({ min: 0, max: 13 }), (value, places) => {
         expect(decimalOf(decimalText(value, places), places)).toBe(value);

@@ -55,7 +55,7 @@ describe('JSON text', () => {
     expect(readJsonText(text)).toMatchObject({ readable: false, violations: [{ pointer: '' }] });
   });
 
-  it('reports what was expected and at which character', () => {
+  it('a JSON syntax error states what was expected and at which character', () => {
     expect(violations('{"a":1,}')).toEqual([
       ['', 'expected a key in double quotes (JSON), found "}" at character 8'],
     ]);
@@ -73,7 +73,7 @@ describe('JSON text', () => {
     ]);
   });
 
-  it('reports a number only if a double would lose its fractional part', () => {
+  it('reports a JSON number as a violation only if conversion to a double would lose its fractional part', () => {
     expect(
       violations('[1.00000000000000000001,9007199254740991.2,1e-400]').map(([pointer]) => pointer),
     ).toEqual(['/0', '/1', '/2']);

@@ -22,7 +22,7 @@ describe('the days of São Paulo', () => {
     // Legacy systems use this date for "since always". Local mean time applied then, so the UTC offset has
     // seconds.
     ['1900-01-01', '1900-01-01T03:06:28Z', '1900-01-02T03:06:28Z'],
-  ])('%s lasts from %s to %s', (date, start, end) => {
+  ])('the São Paulo day %s lasts from %s to %s', (date, start, end) => {
     expect(startOfDay(date)).toBe(start);
     expect(endOfDay(date)).toBe(end);
   });

@@ -103,7 +103,7 @@ describe('masking of personal data', () => {
     expect(maskText('ana@b.cd+bia@e.fg,@x.y @ a@b')).toBe('a***@b.cd+***@e.fg,@x.y @ a@b');
   });
 
-  it('runs in linear time on long input, such as a Base64url file', () => {
+  it('masking runs in linear time on long input, such as a Base64url file', () => {
     const file = `${'aA0-_'.repeat(400_000)} maria@example.com`;
     expect(maskText(file)).toBe(`${'aA0-_'.repeat(400_000)} m***@example.com`);
     // Rescanning from each character would take 2 * 10^12 steps, and the test would never finish.
@@ -119,7 +119,7 @@ describe('masking of personal data', () => {
     });
   });
 
-  it('keeps JSON valid when a number is masked, and matches masking each value separately', () => {
+  it('masking JSON text keeps it valid when a number is masked, and gives the same result as masking each value separately', () => {
     expect(maskJsonText('{"cpf":52998224725,"a":[-52998224725,1.5]}')).toBe(
       '{"cpf":"***.982.247-**","a":["-***.982.247-**",1.5]}',
     );

@@ -50,7 +50,7 @@ const texts = (items: readonly Item[]): string[] => items.map(canonicalItem).sor
 
 /** Contract tests for the behaviour that the archive needs from any `OrdersTable`. */
 export const portSuite = (open: () => PortSetup): void => {
-  it('returns every attribute type as it was written', async () => {
+  it('the orders table returns every DynamoDB attribute type as it was written', async () => {
     const { table, set } = open();
     await set(everyType('tipos'));
     expect(texts((await table.get(['tipos', 'absent'])).items)).toEqual(texts([everyType('tipos')]));
@@ -98,7 +98,7 @@ export const portSuite = (open: () => PortSetup): void => {
     });
   });
 
-  it('conditionally removes an order without a version, and an order of 400 KB', async () => {
+  it('conditional removal works for an order without a version and for an order of 400 KB', async () => {
     const { table, set } = open();
     for (const item of [
       without(everyType('velha'), 'versao'),

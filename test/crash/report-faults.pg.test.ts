@@ -216,7 +216,7 @@ describe('report failures', () => {
   });
 
   it.each(['report-allowed', 'report-uploaded'])(
-    'requeues a report without counting the attempt or keeping a file if stopped at %s',
+    'a report that is stopped at the failpoint %s is requeued, without counting the attempt or keeping a file',
     async (point) => {
       const { deps } = fixture;
       const id = await fixture.place('stopped', 'ord-1', notifyingAll);

@@ -86,7 +86,7 @@ describe('report fencing after a takeover', () => {
   it.each([
     ['fail it for good', new ReportTooLargeError('too many rows')],
     ['put it back for another try', new Error('the disk is full')],
-  ])('does not let a stale process %s', async (_, error) => {
+  ])('a stale process whose report was taken over cannot %s', async (_, error) => {
     const maker = { ...fixture.deps.maker, produce: () => Promise.reject(error) };
     const { id, slow, second } = await takenOver('report-allowed', { maker });
     await slow.resume();
@@ -95,7 +95,7 @@ describe('report fencing after a takeover', () => {
     expect(await rowOf(id)).toMatchObject({ status_relatorio: 'concluido', tentativas: 2 });
   });
 
-  it('does not let a stale process renew the lease', async () => {
+  it("a stale process whose report was taken over cannot renew the report's lease", async () => {
     const { id, slow, second } = await takenOver('report-allowed');
     const renew = (execution: number) => renewLease(fixture.deps.db, fenceOf({ id, execution }), 60_000);
     expect(await renew(1)).toBe('lost');

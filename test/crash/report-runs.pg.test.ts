@@ -68,7 +68,7 @@ describe('report runs', () => {
     expect(rows).toEqual([{ quem: 'ana@night' }]);
   });
 
-  it('does not resume a cancelled run whose process died', async () => {
+  it('does not resume a cancelled report run whose process died', async () => {
     const id = await fixture.place('client', 'ord-1');
     const { run } = await endless(id);
     await cancelRun(fixture.deps.db, run.runId, 'ana@night');

@@ -209,14 +209,14 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
     expect(JSON.stringify(await callApi('/v1/sql', 'lake:read', query))).toContain('CRD01');
   });
 
-  it('gets no IAM denial and logs no error in the preceding flows', () => {
+  it("the API and the worker get no IAM denial and log no error during this file's end-to-end scenarios", () => {
     expect(denials()).toEqual([]);
     const errors = [...api.log, ...worker.log].filter((line) => line.includes('"level":"error"'));
     // Alerts are logged as errors too, and a slow start fires some.
     expect(errors.filter((line) => !line.includes('"alertId"'))).toEqual([]);
   });
 
-  it('denies the roles any action that their policies omit', async () => {
+  it('IAM denies the API and worker roles any action that their policies omit', async () => {
     const { QueueUrl: otherQueue } = await new SQSClient(as('tester')).send(
       new CreateQueueCommand({ QueueName: 'another-team' }),
     );

@@ -60,7 +60,7 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('describes every response, and the webhook', () => {
+  it('the OpenAPI document describes every response and the webhook requests', () => {
     expect(JSON.stringify(document)).not.toMatch(/Default Response|"items":false|\{\*\}/);
     expect(document).toHaveProperty('webhooks.message.post.requestBody');
     expect(document).toHaveProperty('webhooks.test.post.requestBody');
@@ -68,7 +68,7 @@ describe('the OpenAPI document', () => {
     expect(document).toHaveProperty('components.schemas.Problem.properties.reason');
   });
 
-  it('allows unknown fields in responses, but not in requests or in the strict copy that tests validate against', () => {
+  it('the OpenAPI document allows unknown fields in responses but not in requests, and its strict copy for tests allows none', () => {
     const allows = ({ components }: typeof document, name: string, value: object) =>
       new Ajv2020({
         strict: false,

@@ -116,7 +116,7 @@ const refused = async (env: NodeJS.ProcessEnv, words: string | RegExp): Promise<
 };
 
 describe('npm start', () => {
-  it("allows one instance per `LASTRO_HOME`, reuses a killed instance's database, and loses no order to SIGKILL or Ctrl-C", async () => {
+  it("`npm start` allows one instance per `LASTRO_HOME`, reuses a killed instance's database, and loses no order to SIGKILL or Ctrl-C", async () => {
     const first = await begin();
     await first.place(1);
     expect(await first.decided(placed[0] ?? '')).toMatchObject({ status: 'completed', verdict: 'quorum' });
@@ -159,7 +159,7 @@ describe('npm start', () => {
   });
 
   if (process.env['LASTRO_TEST_SUITE'] === 'crash')
-    it('decides the orders left at Ctrl-C, and shuts down fully on SIGTERM to npm', async () => {
+    it('`npm start` decides the orders left pending by an earlier Ctrl-C, and shuts down fully when npm receives SIGTERM', async () => {
       const third = await begin();
       await third.place(20);
       expect(await third.kill('SIGTERM')).toBe(0);
@@ -175,7 +175,7 @@ describe('npm start errors', () => {
     expect(await processesNaming(home)).toEqual([]);
   });
 
-  it('refuses to start if another program uses the port', async () => {
+  it('`npm start` refuses to start if another program uses its port', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => other.once('listening', resolve));
     const address = other.address();
@@ -185,7 +185,7 @@ describe('npm start errors', () => {
     await new Promise((resolve) => other.close(resolve));
   });
 
-  it('refuses to start on data from a newer version', async () => {
+  it('`npm start` refuses to start on data from a newer Lastro version', async () => {
     const postgres = await openCommandPostgres(parseConfig({ LASTRO_HOME: home }), process.stderr);
     await postgres.pool.query(
       "INSERT INTO lastro_migrations (number, name, checksum) VALUES (9999, '9999_later.sql', 'x')",

@@ -52,7 +52,7 @@ describe('user-edited files', () => {
 });
 
 describe('typed values', () => {
-  it('reads dates day first', async () => {
+  it('reads a user-typed date as day/month/year', async () => {
     await using session = await openDuckDb();
     const { tables } = await parseStatement(session.connection, "FROM a.b AT (TIMESTAMP => '01/12/2026')");
     expect(tables[0]?.at).toEqual({ time: new Date('2026-12-01T00:00:00Z') });

@@ -15,62 +15,68 @@ afterAll(() => bank?.close());
 const secondPersonRequired = { status: 403, body: { type: '/problems/second-person-required' } };
 
 // The tests of each action share one approval request, and run in order.
-describe.each(steps.map((step) => [step.name, step] as const))('%s', (_name, step) => {
-  let request: Request;
-  beforeAll(async () => {
-    request = await step.request(bank);
-  });
+describe.each(steps.map((step) => [step.name, step] as const))(
+  'four-eyes approval of this action: %s',
+  (_name, step) => {
+    let request: Request;
+    beforeAll(async () => {
+      request = await step.request(bank);
+    });
 
-  it('shows the approver everything that changes', () => {
-    expect(request.shown).toMatchObject(request.changes);
-  });
+    it('an approval request shows the approver everything that the action changes', () => {
+      expect(request.shown).toMatchObject(request.changes);
+    });
 
-  it('has no effect before its approval', async () => {
-    expect(await request.isInEffect()).toBe(false);
-  });
-
-  it('cannot be approved by a system, or by a token that shows no sign-in', async () => {
-    for (const as of [bank.system, await bank.person('eva', { auth_time: undefined })])
-      expect(await request.approve(as)).toMatchObject({
-        status: 403,
-        body: { detail: expect.stringContaining('Only a person') },
-      });
-    expect(await request.isInEffect()).toBe(false);
-  });
-
-  it.each(Object.entries(guises('ana')))('cannot be approved by its author %s', async (_, claims) => {
-    const reply = await request.approve(await bank.person('ana', claims));
-    expect(reply).toMatchObject(step.isRepeated ? { status: 200 } : secondPersonRequired);
-    expect(await request.isInEffect()).toBe(false);
-  });
-
-  if (step.gain === 'refused')
-    it('cannot be approved by a person who gains from it', async () => {
-      expect(await request.approve(request.beneficiary ?? '')).toMatchObject(secondPersonRequired);
+    it('an action that needs a second person has no effect before its approval', async () => {
       expect(await request.isInEffect()).toBe(false);
     });
 
-  it('takes effect when another person approves it', async () => {
-    const { status, text } = await request.approve(bank.approver);
-    expect(status, text).toBeLessThan(300);
-    expect(await request.isInEffect()).toBe(true);
-  });
+    it('an approval request cannot be approved by a system, or with a token that shows no sign-in', async () => {
+      for (const as of [bank.system, await bank.person('eva', { auth_time: undefined })])
+        expect(await request.approve(as)).toMatchObject({
+          status: 403,
+          body: { detail: expect.stringContaining('Only a person') },
+        });
+      expect(await request.isInEffect()).toBe(false);
+    });
 
-  if (step.gain === 'excluded')
-    it.each(Object.entries(guises('bia')))(
-      'has no effect for its own approver, who signs in %s',
+    it.each(Object.entries(guises('ana')))(
+      'an approval request cannot be approved by its author %s',
       async (_, claims) => {
-        expect(await request.isInEffect(await bank.person('bia', claims))).toBe(false);
+        const reply = await request.approve(await bank.person('ana', claims));
+        expect(reply).toMatchObject(step.isRepeated ? { status: 200 } : secondPersonRequired);
+        expect(await request.isInEffect()).toBe(false);
       },
     );
 
-  it('does not extend an approval to content that changed after it was shown', async () => {
-    const { alter, approve, isInEffect, isAlteredInEffect = isInEffect } = await step.request(bank);
-    await alter();
-    expect([200, 202, 409]).toContain((await approve(bank.approver)).status);
-    expect(await isAlteredInEffect()).toBe(false);
-  });
-});
+    if (step.gain === 'refused')
+      it('an approval request cannot be approved by a person who gains from the action', async () => {
+        expect(await request.approve(request.beneficiary ?? '')).toMatchObject(secondPersonRequired);
+        expect(await request.isInEffect()).toBe(false);
+      });
+
+    it('a requested action takes effect when another person approves it', async () => {
+      const { status, text } = await request.approve(bank.approver);
+      expect(status, text).toBeLessThan(300);
+      expect(await request.isInEffect()).toBe(true);
+    });
+
+    if (step.gain === 'excluded')
+      it.each(Object.entries(guises('bia')))(
+        'an approved action has no effect for its own approver, who signs in %s',
+        async (_, claims) => {
+          expect(await request.isInEffect(await bank.person('bia', claims))).toBe(false);
+        },
+      );
+
+    it('an approval does not cover content that changed after it was shown to the approver', async () => {
+      const { alter, approve, isInEffect, isAlteredInEffect = isInEffect } = await step.request(bank);
+      await alter();
+      expect([200, 202, 409]).toContain((await approve(bank.approver)).status);
+      expect(await isAlteredInEffect()).toBe(false);
+    });
+  },
+);
 
 type Operation = {
   operationId: string;

@@ -18,13 +18,13 @@ describe('the generated files of the Terraform module', () => {
     readFile(new URL(`../../infra/terraform/generated/${name}`, import.meta.url), 'utf8');
   const advice = 'run node infra/description/generate.ts';
 
-  it('keeps the generated files up to date', async () => {
+  it("the Terraform module's generated files are up to date", async () => {
     expect(JSON.parse(await generated('deployment.json')), advice).toEqual(deployment);
     expect(await generated('prometheus-rules.yml'), advice).toBe(managedRules());
     expect(await generated('collector.yml'), advice).toBe(collectorConfig());
   });
 
-  it('includes the rules of monitoring/, at intervals that managed Prometheus accepts', async () => {
+  it('the generated Prometheus rules include the rules of monitoring/, at intervals that managed Prometheus accepts', async () => {
     const own = parse(await readFile(new URL('../../monitoring/rules.yml', import.meta.url), 'utf8'));
     const { groups } = parse(managedRules());
     expect(groups.map(({ rules }) => rules)).toEqual(own.groups.map(({ rules }) => rules));
@@ -33,7 +33,7 @@ describe('the generated files of the Terraform module', () => {
 });
 
 describe('IAM policies', () => {
-  it('lists exactly the SDK commands that the source uses', async () => {
+  it('the IAM description lists exactly the AWS SDK commands that the source code uses', async () => {
     const source = (await readTree()).filter(
       (file) => file.path.startsWith('src/') && isTypeScript(file) && !isTest(file.path),
     );
@@ -44,18 +44,18 @@ describe('IAM policies', () => {
     expect(Object.keys(calls).sort()).toEqual([...new Set(used)].sort());
   });
 
-  it('grants no wildcard action', () => {
+  it('the IAM policies grant no wildcard action', () => {
     const actions = Object.values(policies).flatMap((policy) => policy.flatMap(({ actions }) => actions));
     expect(actions.filter((action) => !/^[a-z\d-]+:\w+$/.test(action))).toEqual([]);
   });
 
-  it('denies the API access to the queue, DynamoDB, other buckets and Glue writes', () => {
+  it('the IAM policies give the API no access to the queue, DynamoDB or other buckets, and no Glue writes', () => {
     for (const kind of ['queue', 'orders', 'replicas', 'sources']) expect(actionsOn('api', kind)).toEqual([]);
     expect(actionsOn('api', 'glue').filter((action) => !action.startsWith('glue:Get'))).toEqual([]);
     expect(actionsOn('api', 'store')).not.toContain('s3:DeleteObjectVersion');
   });
 
-  it('lets the erasure command delete objects in the replica bucket, but not read or write them', () => {
+  it('the IAM policies let the erasure command delete objects in the replica bucket, but not read or write them', () => {
     expect(actionsOn('command', 'replicas').sort()).toEqual([
       's3:DeleteObject',
       's3:DeleteObjectVersion',
@@ -64,11 +64,11 @@ describe('IAM policies', () => {
     ]);
   });
 
-  it("grants no permission to change the bucket's lifecycle rules", () => {
+  it("the IAM policies grant no permission to change the bucket's lifecycle rules", () => {
     expect(JSON.stringify(policies)).not.toContain('s3:PutLifecycleConfiguration');
   });
 
-  it("allows a Kinesis stream's KMS key only for that stream, and drops policy statements without a resource", () => {
+  it("the IAM policies allow a Kinesis stream's KMS key only for that stream, and omit statements without a resource", () => {
     const streams = ['arn:aws:kinesis:sa-east-1:123456789012:stream/cards'];
     const keys = ['arn:aws:kms:sa-east-1:123456789012:key/*'];
     expect(renderPolicy(policies.worker, { ...noArns, streams, stream_keys: keys })).toEqual([
@@ -111,7 +111,7 @@ describe('deployment settings', () => {
   };
   const all = deployment.environment;
 
-  it('renders settings that parse as a valid configuration', () => {
+  it('the rendered deployment settings parse as a valid Lastro configuration', () => {
     const environment = renderSettings(all, values);
     expect(environment['OIDC_IDENTITY_FILE']).toBe(values.oidc_identity);
     const config = parseConfig(environment);

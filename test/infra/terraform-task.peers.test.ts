@@ -53,7 +53,7 @@ const runTask = async (args: string[], container: object, pages: string[][] = []
 };
 
 describe.skipIf(!hasTools)('lastro-task (needs the AWS CLI and jq)', () => {
-  it('passes the arguments unchanged, prints every page of output and returns the exit code', async () => {
+  it('lastro-task passes its arguments to the container unchanged, prints every page of output and returns the exit code', async () => {
     const command = ['sql', '--json', `SELECT 'a "b" $c'\nFROM t`];
     const result = await runTask(command, { exitCode: 3 }, [['one', '{"level":"warn"}'], [], ['two']]);
     expect(result).toMatchObject({
@@ -68,7 +68,7 @@ describe.skipIf(!hasTools)('lastro-task (needs the AWS CLI and jq)', () => {
     });
   });
 
-  it('reports an upgrade whose container never started', async () => {
+  it('lastro-task reports an upgrade task whose container never started', async () => {
     const result = await runTask(['--upgrade'], { reason: 'CannotPullContainerError' });
     expect(result).toMatchObject({
       code: 125,

@@ -15,16 +15,16 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
   });
   afterAll(() => tofu[Symbol.asyncDispose]());
 
-  it('passes the format check', async () => {
+  it('the Terraform module passes the format check', async () => {
     expect(await tofu.run(tofu.module, 'fmt', '-check', '-recursive')).toBe('');
   });
 
-  it("passes the module's own tests", async () => {
+  it('the Terraform module passes its own tests', async () => {
     await tofu.init(tofu.module);
     expect(await tofu.run(tofu.module, 'test')).toMatch(/Success! [1-9]\d* passed, 0 failed\./);
   });
 
-  it('stops if the provider restored a snapshot without IAM authentication', async () => {
+  it('the Terraform module reports an error if the provider restored a database snapshot without IAM authentication', async () => {
     await using copy = await openTofu();
     // A mock cannot contradict a configured value, so an override file sets what the provider would report.
     const override =
@@ -45,7 +45,7 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
   });
 
   it.each(['new-installation', 'existing-resources', 'two-regions'])(
-    'validates without warnings in the example %s',
+    'the Terraform example %s validates without warnings',
     async (name) => {
       const example = join(tofu.module, 'examples', name);
       await tofu.init(example);

@@ -14,7 +14,7 @@ test('real orders agree with the reference model on random mandates and historie
   expect((await disagreements(desk, chosenSeeds ?? seeds)).join('\n')).toBe('');
 }, 600_000);
 
-test('each mandate feature has an effect in at least one of the stories', () => {
+test('each mandate feature has an effect in at least one of the random mandate histories', () => {
   const stories = seeds.map((seed) => storyOf(seed).story);
   expect(rareFeatures(stories, 1)).toEqual([]);
 });

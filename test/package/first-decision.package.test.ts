@@ -37,7 +37,7 @@ describe.each([
   ['the tarball, under lastro up', 'tarball', underUp],
   ['a git URL, under lastro up', 'git', underUp],
   ['the tarball, under lastro api and lastro worker', 'tarball', underApiAndWorker],
-])('installed from %s', (_name, source, serve) => {
+])('a first quorum decision with Lastro installed from %s', (_name, source, serve) => {
   const stack = new AsyncDisposableStack();
   let desk: { api: string; sandbox?: Awaited<ReturnType<typeof startSandbox>> };
   let call: (path: string, body?: object) => Promise<Response>;
@@ -86,7 +86,7 @@ describe.each([
     return { orderKey, signers: combinations.map((ids) => ids.map(nameOf).sort().join(' + ')).sort() };
   };
 
-  it("requires one signer up to the example company's amount limit and two above it, and generates the PDF", async () => {
+  it("the installed package requires one signer up to the example company's amount limit and two above it, and generates the PDF", async () => {
     expect((await decide(5_000_000)).signers).toEqual(['Helena', 'Otávio']);
     const { orderKey, signers } = await decide(5_000_001);
     expect(signers).toEqual(['Helena + Otávio', 'Helena + Rita', 'Otávio + Rita']);
@@ -99,7 +99,7 @@ describe.each([
     expect(desk.sandbox.notifications()).toEqual([]);
   });
 
-  it('puts an open order on hold within five seconds of revoking its attorney', async () => {
+  it("the installed package puts an open order on hold within five seconds after the order's attorney is revoked", async () => {
     const attorney = {
       cpf: '90000030325',
       name: 'Rita Sales',
@@ -125,7 +125,7 @@ describe.each([
       });
   });
 
-  it("shows the company's page in Chromium", async ({ skip }) => {
+  it("the installed portal shows the example company's page in Chromium", async ({ skip }) => {
     skip(chromiumMissing() !== undefined, chromiumMissing());
     const browser = await openChromium();
     try {

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 
 describe('the tarball', () => {
-  it('packs compiled code, types, the portal, migrations and examples, but no tests or sources', async () => {
+  it('the tarball contains compiled code, types, the portal, migrations and examples, but no tests or sources', async () => {
     const files = (await run(folder, ['tar', 'tzf', await tarball()]))
       .split('\n')
       .map((path) => path.slice('package/'.length));
@@ -34,19 +34,19 @@ describe('the tarball', () => {
 });
 
 describe("the command on the machine's Node", () => {
-  it('prints its version, and passes on exit codes', async () => {
+  it("the installed `lastro` launcher prints the package version, and passes on the command's exit code", async () => {
     expect((await run(folder, [launcher(folder), '--version'])).trim()).toBe(manifest.version);
     await expect(run(folder, [launcher(folder), 'no-such-command'])).rejects.toMatchObject({ code: 2 });
   });
 
-  it('loads every command group', async () => {
+  it('the installed `lastro` command loads every command group', async () => {
     // Generating the completion script loads every command group.
     const script = await run(folder, [launcher(folder), 'completion', 'bash']);
     for (const path of ['sandbox cases', 'migrate assess', 'model train'])
       expect(script).toContain(`'lastro ${path}'`);
   });
 
-  it('plans a scaffolded pipeline, which imports lastro', async () => {
+  it('the installed `lastro` command scaffolds and lists a pipeline that imports the lastro package', async () => {
     const env = {
       LASTRO_HOME: join(folder, 'scaffold-home'),
       LASTRO_PIPELINES: join(folder, '../own-pipelines'),
@@ -113,11 +113,11 @@ describe('a TypeScript program that imports the entry points', () => {
     unsigned: true,
   };
 
-  it("runs lastro/quorum and lastro/client on the machine's Node", async () => {
+  it("a program that imports lastro/quorum and lastro/client runs on the machine's Node", async () => {
     expect(JSON.parse(await run(folder, ['node', ...args]))).toMatchObject(expected);
   });
 
-  it('runs the pipeline that `pipeline new` writes, as generated', async () => {
+  it('the pipeline that `pipeline new` generates runs without edits', async () => {
     const env = {
       LASTRO_HOME: up.home,
       LASTRO_SANDBOX_PORT: new URL(up.sandbox).port,
@@ -136,14 +136,14 @@ describe('a TypeScript program that imports the entry points', () => {
     expect(dias).toBe(29);
   });
 
-  it('serves the API reference page, whose library is bundled', async () => {
+  it('the installed package serves the API reference page and its bundled script', async () => {
     const page = await fetch(up.docs);
     const [, script] = /<script src="([^"]+)"/.exec(await page.text());
     const response = await fetch(new URL(script, page.url));
     expect([response.status, (await response.text()).length > 1e6]).toEqual([200, true]);
   });
 
-  it('runs all three entry points on the Node binary installed with the package', async () => {
+  it('a program that imports all three entry points runs on the Node binary installed with the package', async () => {
     const output = await run(folder, [join(folder, 'node_modules/.bin/node'), ...args]);
     expect(JSON.parse(output)).toEqual({ ...expected, pipeline: 'rates' });
   });

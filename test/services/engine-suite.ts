@@ -65,7 +65,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
     const rows = async (sql: string, options?: QueryOptions): Promise<SqlValue[][]> =>
       (await all(sql, options)).flatMap((batch) => [...batch.rows]);
 
-    it('returns exact values without losing precision', async () => {
+    it('a query returns exact values without losing precision', async () => {
       expect(await rows(suiteQueries.groups)).toEqual([
         ['A0', 34, '420.75'],
         ['A1', 33, '404.25'],
@@ -109,7 +109,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       });
     });
 
-    it('returns every row once, and truncates at maxRows', async () => {
+    it('a query returns every row once, and its result is truncated at maxRows', async () => {
       expect(await rows(suiteQueries.all)).toEqual(Array.from({ length: 100 }, (_, n) => [n]));
       const limited = await all(suiteQueries.all, { maxRows: 7 });
       expect(limited.flatMap((batch) => [...batch.rows])).toHaveLength(7);
@@ -141,7 +141,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       expect(await rows(suiteQueries.none)).toEqual([]);
     });
 
-    it('exports to CSV, NDJSON and Parquet', async () => {
+    it('the query engine exports results to CSV, NDJSON and Parquet', async () => {
       for (const format of ['csv', 'ndjson', 'parquet'] as const) {
         const done = await engine.copyTo(suiteQueries.one, { file: join(folder, `one.${format}`), format });
         expect(done).toEqual({ rows: 1, bytes: (await readFile(join(folder, `one.${format}`))).length });

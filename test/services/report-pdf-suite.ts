@@ -82,7 +82,7 @@ export const reportPdfSuite = (
 ): void => {
   describe('PDF reports', () => {
     it.for(kinds)(
-      'shows every row of a %s PDF in order, under its column headings',
+      'a %s PDF report shows every row in order, under its column headings',
       async (kind, { skip }) => {
         const { deps, rows, folder } = open();
         const { parameters, ...choice } =

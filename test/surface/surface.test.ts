@@ -28,18 +28,21 @@ it('json-output.json has a shape for every command that takes --json', async () 
   ).toEqual([]);
 });
 
-it.each(parts)('$file keeps everything that a release offered', async (part) => {
-  const live = await liveOf(part);
-  const baselines = releases().flatMap((release) => {
-    const released = readSurfaceFile(release, part.file);
-    return released === undefined ? [] : [{ release, released }];
-  });
-  expect(baselines).not.toEqual([]);
-  const breaks = baselines.flatMap(({ release, released }) =>
-    part
-      .breaks(released, live)
-      .filter((line) => !accepted.has(line))
-      .map((line) => `${line} (since ${release})`),
-  );
-  expect(breaks, 'see surface/README.md').toEqual([]);
-});
+it.each(parts)(
+  'the public interface described in $file keeps everything that earlier releases offered',
+  async (part) => {
+    const live = await liveOf(part);
+    const baselines = releases().flatMap((release) => {
+      const released = readSurfaceFile(release, part.file);
+      return released === undefined ? [] : [{ release, released }];
+    });
+    expect(baselines).not.toEqual([]);
+    const breaks = baselines.flatMap(({ release, released }) =>
+      part
+        .breaks(released, live)
+        .filter((line) => !accepted.has(line))
+        .map((line) => `${line} (since ${release})`),
+    );
+    expect(breaks, 'see surface/README.md').toEqual([]);
+  },
+);

@@ -22,20 +22,20 @@ const where = (found: SourceFile[], pattern: RegExp, text = ({ text }: SourceFil
   );
 
 describe('repository files', () => {
-  it('has at most 20 product files per folder', () => {
+  it('no source folder has more than 20 product files', () => {
     const product = code.filter(({ path }) => path.startsWith('src/') && !isTest(path));
     const folders = Map.groupBy(product, ({ path }) => path.slice(0, path.lastIndexOf('/')));
     expect([...folders].filter(([, files]) => files.length > 20).map(([folder]) => folder)).toEqual([]);
   });
 
-  it('names files in kebab-case, and never utils, helpers, misc or common', () => {
+  it('code files are named in kebab-case, and never utils, helpers, misc or common', () => {
     const ours = code.map(({ path }) => path).filter((path) => path.includes('/'));
     const dumps = /(^|[/.-])(utils?|helpers?|misc|common)([/.-]|$)/;
     expect(ours.filter((path) => dumps.test(path))).toEqual([]);
     expect(ours.filter((path) => !path.startsWith('portal/') && !/^[a-z0-9/.-]+$/.test(path))).toEqual([]);
   });
 
-  it('has no `any` type in the code', () => {
+  it('the code contains no `any` type', () => {
     const text = ({ text }: SourceFile): string => codeOf(text);
     expect(where(code, /(?:[:<|&,(]\s*|\bas\s+|=>\s*)any\b(?!\s*[:(])/, text)).toEqual([]);
   });
@@ -56,7 +56,7 @@ describe('repository files', () => {
     expect(found.filter(({ path, named }) => !(named && frontDoor.test(path)))).toEqual([]);
   });
 
-  it('has every file that the docs mention', () => {
+  it('every file that the docs mention exists', () => {
     const there = new Set(files.map(({ path }) => path));
     const named = files
       .filter(({ path }) => path.endsWith('.md'))
@@ -80,7 +80,7 @@ describe('repository files', () => {
     );
   });
 
-  it('has no broken links or anchors in the docs', () => {
+  it('the docs have no broken links or anchors', () => {
     const slug = (heading: string): string =>
       heading
         .toLowerCase()
@@ -103,14 +103,14 @@ describe('repository files', () => {
     expect(broken).toEqual([]);
   });
 
-  it('has no test marked only, skip or todo', () => {
+  it('no test is marked only, skip or todo', () => {
     const tests = code.filter(({ path }) => isTest(path));
     expect(where(tests, /\b(?:it|test|describe)\.(?:only|skip|todo)\b/, ({ text }) => codeOf(text))).toEqual(
       [],
     );
   });
 
-  it('runs every file that declares a long test in the crash suite', () => {
+  it('the crash suite runs every file that declares a long test', () => {
     const imports = code.flatMap(importsOf);
     const reached = new Set(code.map(({ path }) => path).filter((path) => path.endsWith('.crash.test.ts')));
     // Iteration also visits the files that are added during it.
@@ -122,7 +122,7 @@ describe('repository files', () => {
     expect(declaring.filter((path) => !reached.has(path))).toEqual([]);
   });
 
-  it('contains no machine-specific absolute path', () => {
+  it('no repository file contains a machine-specific absolute path', () => {
     const own = 'test/tree/files.test.ts';
     const places = /(?<![\w.~}-])\/(?:work|root|home|Users)\//;
     expect(
@@ -133,14 +133,14 @@ describe('repository files', () => {
     ).toEqual([]);
   });
 
-  it('has no download URLs in the lock file', () => {
+  it('the lock file has no download URLs', () => {
     const lock = files.find(({ path }) => path === 'package-lock.json')?.text ?? '';
     // The portal's entry is a workspace link, not a URL.
     expect(lock).not.toMatch(/"resolved": "(?!portal")/);
     expect(lock).toMatch(/"integrity": "sha512-/);
   });
 
-  it('lists every optional dependency in the lock file, including those of other platforms', () => {
+  it('the lock file lists every optional dependency, including those of other platforms', () => {
     // `npm ci` rejects a lock file that lacks an optional dependency, yet npm omits any that its registry
     // does not have.
     const lock = JSON.parse(files.find(({ path }) => path === 'package-lock.json')?.text ?? '{}') as {

@@ -16,15 +16,15 @@ beforeAll(async () => {
 const under = (folder: string): SourceFile[] => files.filter(({ path }) => path.startsWith(`${folder}/`));
 
 describe('imports', () => {
-  it('imports only from lower or equal layers, through module entry files', () => {
+  it('source files import only from their own or lower layers, through module entry files', () => {
     expect(under('src').flatMap(importsOf).map(importViolation).filter(Boolean)).toEqual([]);
   });
 
-  it('has no import cycles', () => {
+  it('the code has no import cycles', () => {
     expect(importCycles(files.flatMap(importsOf))).toEqual([]);
   });
 
-  it('imports only production dependencies in product code', () => {
+  it('product code imports only production dependencies', () => {
     const product = [...under('src'), ...under('sandbox')].filter(({ path }) => !isTest(path));
     const foreign = product
       .flatMap(importsOf)
@@ -52,7 +52,7 @@ describe('imports', () => {
     expect(strange.map(({ from, to }) => `${from}: ${to}`)).toEqual([]);
   });
 
-  it('gives every capability an entry file named after its folder', () => {
+  it('every capability folder in src/ has an entry file named after the folder', () => {
     const layers = new Set(['shared', 'platform', 'lake', 'entry', 'library']);
     const folders = new Set(under('src').map(({ path }) => path.split('/')[1] ?? ''));
     const capabilities = [...folders].filter((folder) => !layers.has(folder));
@@ -81,7 +81,7 @@ describe('import rules', () => {
       "import {\n  b,\n  c,\n} from '../../archive/x.ts';",
       'only src/archive/archive.ts',
     ],
-  ])('in %s, rejects %s', (from, line, words) => {
+  ])('the import rules forbid the file %s to contain %s', (from, line, words) => {
     expect(fault(from, line)).toContain(words);
   });
 
@@ -93,7 +93,7 @@ describe('import rules', () => {
     ['src/entry/a.ts', "import { routes } from '../orders/http.ts';"],
     ['src/entry/a.ts', "load: () => import('../quorum/cli.ts')"],
     ['src/orders/a.pg.test.ts', "import { b } from '../../sandbox/b.ts';"],
-  ])('in %s, allows %s', (from, line) => {
+  ])('the import rules allow the file %s to contain %s', (from, line) => {
     expect(fault(from, line)).toBeUndefined();
   });
 

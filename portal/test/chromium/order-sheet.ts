@@ -31,7 +31,7 @@ const openFile = (name: string): Promise<void> =>
     .setInputFiles(fileURLToPath(new URL(`../../../test/fixtures/files/planilha/${name}`, import.meta.url)));
 
 export const orderSheetTests = (): void => {
-  it('creates each corrected spreadsheet row exactly once, even after a lost response and a reload', async () => {
+  it('creates exactly one order for each corrected spreadsheet row, even after a lost response and a reload', async () => {
     await openSheet();
     const [good, without] = [demo('alone').company.cnpj, demo('all_reserved').company.cnpj];
     await paste(

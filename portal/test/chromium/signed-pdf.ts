@@ -124,7 +124,7 @@ export const signedPdfTests = (): void => {
       expect(await stateOf(second.orderKey)).toBe('awaiting_signatures');
     });
 
-    it("says on the company's page whose signature is missing", async () => {
+    it("the company's page says whose signature is missing from an uploaded PDF", async () => {
       const sign = await signing();
       await as('Bruno Tavares', `/empresas/${cnpj}`);
       await heading(company.name).waitFor();

@@ -175,7 +175,7 @@ const noticeOf = (count: number, summary: string): Notice => ({
 const targets = { slack: 'SLACK_OPS', teams: 'TEAMS_OPS', sms: '+5511912345678', phone: '+5511912345678' };
 
 it.each(Object.entries(targets))(
-  '%s sends a valid request for one alert and for many',
+  'the %s channel sends a valid request for one alert and for many alerts',
   async (name, target) => {
     const { send } = channels[name as ChannelName];
     await send(deps, target, noticeOf(1, 'O parceiro <powers> & outros não respondem'));

@@ -58,7 +58,7 @@ const notifiedAt = (
 };
 
 describe('notification routing', () => {
-  it('notifies once, escalates after 15 minutes and repeats after an hour', () => {
+  it('an open alert is sent once, escalated after 15 minutes and repeated after an hour', () => {
     const alert = alertOf('PartnerAway');
     expect(notifiedAt([0, 1, 14, 15, 30, 60, 61], () => [alert])).toEqual([
       '0 renata new 1',
@@ -67,7 +67,7 @@ describe('notification routing', () => {
     ]);
   });
 
-  it('stops repeating after an acknowledgement, but still sends the resolution', () => {
+  it('an acknowledged alert is no longer repeated, but its resolution notice is still sent', () => {
     const alert = alertOf('PartnerAway');
     const taken = { ...alert, acknowledged: { by: 'renata', at: new Date(morning) } };
     const over: Alert = { ...taken, state: 'resolved', resolvedAt: new Date(morning) };
@@ -77,7 +77,7 @@ describe('notification routing', () => {
     ]);
   });
 
-  it('groups alerts of one name into one message, at most once a minute', () => {
+  it('groups alerts with the same name into one message, at most once a minute', () => {
     const alerts = Array.from({ length: 5 }, (_, index) => alertOf('PartnerAway', { partner: `p${index}` }));
     expect(notifiedAt([0, 0.5, 1, 2], (at) => alerts.slice(0, at === 0 ? 3 : 5))).toEqual([
       '0 renata new 3',

@@ -24,7 +24,7 @@ const archive = (...args: string[]): Promise<CommandRun> =>
     env: { LASTRO_HOME: folder },
   });
 
-it('hold without --reason or --release warns that it changed nothing, and says whether a hold is in place', async () => {
+it('`archive hold` without --reason or --release warns that it changed nothing, and says whether a legal hold is in place', async () => {
   const none = await archive('hold', 'CRD01', '--json');
   expect(JSON.parse(none.stdout)).toEqual([]);
   expect(none.stderr).toMatch(/nothing was changed: CRD01 has NO legal hold.*--reason/);

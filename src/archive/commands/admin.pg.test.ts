@@ -64,7 +64,7 @@ it('refuses to start archiving or compaction if the Iceberg catalog cannot share
 });
 
 describe('an archive receipt', () => {
-  it('verifies offline for each order, and is rejected if forged or checked against a different order or version', async () => {
+  it("each order's archive receipt verifies offline, and is rejected if forged or checked against a different order or version", async () => {
     const items = fill(7);
     await archive.run();
     for (const item of items)
@@ -147,7 +147,7 @@ describe('restoring archived orders', () => {
     return outcomes;
   };
 
-  it('restores orders unchanged, marks them as restored, and never overwrites another version', async () => {
+  it('restores archived orders unchanged, marks them as restored, and never overwrites a different version in DynamoDB', async () => {
     const items = fill(4);
     await archive.run();
     const newer = order('o1', { versao: { N: '9' } });
@@ -267,7 +267,7 @@ describe('erasure', () => {
     return text;
   };
 
-  it("erases orders that the person requested, anonymises those in which they participate, and keeps other orders' receipts valid", async () => {
+  it("an erasure deletes a person's own orders, anonymises orders in which they participate, and keeps other orders' receipts valid", async () => {
     withMaria();
     await archive.run();
     const kept = await Promise.all(['o3', 'o4', 'o5'].map(receiptOf));
@@ -302,7 +302,7 @@ describe('erasure', () => {
     ]);
   });
 
-  it('refuses to erase while a batch is unverified, or under a retention period or legal hold, citing the legal basis and date', async () => {
+  it('an erasure is refused while a batch is unverified, or under a retention period or legal hold, citing the legal basis and date', async () => {
     withMaria();
     const dying = archive.run({
       failpoint: (point) => {
@@ -338,7 +338,7 @@ describe('erasure', () => {
     expect((await erase(deps(), request({}))).erased).toBe(2);
   });
 
-  it('finishes a crashed erasure when it is repeated, and keeps the rows in anonymise mode', async () => {
+  it('repeating a crashed erasure finishes it, and an erasure in anonymise mode keeps the order rows', async () => {
     withMaria();
     await archive.run();
     for (const dieAt of ['before-erase', 'after-erase']) {

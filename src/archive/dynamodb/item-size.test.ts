@@ -15,7 +15,10 @@ describe('the size of an item', () => {
     ['a map of two', { M: { a: { S: 'x' }, b: { NULL: true } } }, 9],
     ['a list of one', { L: [{ S: 'xy' }] }, 6],
     ['a set', { SS: ['ab', 'c'] }, 3],
-  ])("counts the bytes of the attribute's name and value for %s", (_, value, bytes) => {
-    expect(itemBytes({ nome: value })).toBe(4 + bytes);
-  });
+  ])(
+    "an item's size counts the bytes of an attribute's name and value when the value is %s",
+    (_, value, bytes) => {
+      expect(itemBytes({ nome: value })).toBe(4 + bytes);
+    },
+  );
 });

@@ -57,7 +57,7 @@ describe('a table mapping', () => {
     expect(keyOf(mapping, '7')).toEqual({ pk: theirs.pk, sk: theirs.sk });
   });
 
-  it('builds the key of an id that contains a replacement pattern', () => {
+  it('builds the DynamoDB key of an order id that contains a String.replace pattern', () => {
     expect(keyOf(mapping, '$&')).toEqual({ pk: { S: 'ORDER#$&' }, sk: { S: 'ORDER#$&' } });
   });
 
@@ -85,7 +85,7 @@ describe('a table mapping', () => {
     ['05/11/2018 00:00', '2018-11-05T02:00:00.000Z'],
     ['31/02/2024', '31/02/2024'],
     ['soon', 'soon'],
-  ])('converts the date %s to %s', (text, instant) => {
+  ])('the table mapping converts the creation date %s to %s', (text, instant) => {
     const order = asOrder({ ...theirs, createdAt: { S: text } }, mapping);
     expect(order?.data_criacao).toEqual({ S: instant });
   });

@@ -28,7 +28,7 @@ describe('dynalite', () => {
   });
   portSuite(() => ({ table: orders.table, set: (item) => standIn.load([item]) }));
 
-  it('names the missing table in its error', async () => {
+  it('the error for a missing DynamoDB table names the table', async () => {
     const other = openDynamoDb({
       table: 'outra',
       region: 'us-east-1',
@@ -77,7 +77,7 @@ describe('the in-memory table that the crash tests use', () => {
 });
 
 describe('unchangedCondition', () => {
-  it('returns no condition for an order that has no version and too many attributes', () => {
+  it('unchangedCondition returns null for an order that has no version and too many attributes to compare', () => {
     const many = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`a${at}`, { BOOL: true }]));
     const { versao: _version, ...old } = order('x', many);
     expect(unchangedCondition(old)).toBeNull();

@@ -5,7 +5,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { copyPurger } from './copies.ts';
 
 it.each([1_000, 7])(
-  'leaves only current objects in a bucket and its replica, with %i entries a page',
+  'a purge leaves only current object versions in a bucket and its replica, with %i entries per listing page',
   async (pageSize) => {
     Object.assign(process.env, { AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test' });
     const s3 = await startVersionedS3({ pageSize, replication: { store: 'replica' } });

@@ -39,7 +39,7 @@ it.each([{ N: '88' }, { SS: ['88'] }, { NS: ['88'] }])('reads a contract id stor
   expect(itemOf(rowOf(item))).toEqual(item);
 });
 
-it('no longer finds the person in any anonymised order', () => {
+it('an erased person is no longer found in any anonymised order', () => {
   fc.assert(
     fc.property(
       anyOrder,

@@ -31,9 +31,12 @@ describe('personal identifiers', () => {
     ['123', null],
     ['maria', null],
     ['ord_12345678909', null],
-  ])('parses or rejects %j as an identifier', (text, expected) => {
-    expect(parseIdentifier(text)).toEqual(expected);
-  });
+  ])(
+    'parses %j as a CPF, e-mail address or phone number, or rejects it if it is none of these',
+    (text, expected) => {
+      expect(parseIdentifier(text)).toEqual(expected);
+    },
+  );
 
   it("extracts identifiers from the person's own entry, and phones only from attributes named like a phone", () => {
     const entry = (id: string, more: Item) => ({ M: { cliente_participante_id: { S: id }, ...more } });
@@ -71,7 +74,7 @@ describe('mentions of a person', () => {
     'tel (11) 98765-4321',
     '+55 11 98765-4321',
     '5511987654321',
-  ])('finds and replaces the mention in %j', (note) => {
+  ])("finds and replaces the person's identifier in the text %j", (note) => {
     const item = withNote(note);
     expect(finder.mayMention(rowWith(item))).toBe(true);
     expect(finder.find(item)).toMatchObject([{ where: 'metadados.nota', isNumber: false }]);
@@ -83,7 +86,7 @@ describe('mentions of a person', () => {
     'ana.maria.silva@example.com.brasil',
     'xmaria.silva@example.com.br',
     '119876543210',
-  ])('does not match %j, which belongs to someone else', (note) => {
+  ])("the scan for a person's identifiers does not match %j, which belongs to someone else", (note) => {
     expect(finder.find(withNote(note))).toEqual([]);
     expect(withoutMentions(withNote(note), finder)).toEqual(withNote(note));
   });

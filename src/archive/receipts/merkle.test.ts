@@ -24,7 +24,7 @@ describe('the Merkle tree', () => {
     },
   );
 
-  it('proves each leaf at its own index and at no other', () => {
+  it("a leaf's Merkle proof is valid at the leaf's own index and at no other index", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 70 }), fc.nat(), (size, chance) => {
         const hashes = Array.from({ length: size }, (_, at) => leafHash(`leaf ${at}`));

@@ -58,7 +58,7 @@ const rules = lifecycleRules({
 });
 
 describe('bucket lifecycle rules', () => {
-  it('adds its lifecycle rules without removing others, and is idempotent', async () => {
+  it("adds Lastro's lifecycle rules to a bucket idempotently, without removing the bucket's other rules", async () => {
     config = `<LifecycleConfiguration><Rule><ID>theirs</ID><Status>Enabled</Status><Filter><Prefix>logs/</Prefix></Filter><Expiration><Days>9</Days></Expiration></Rule></LifecycleConfiguration>`;
     expect((await bucket.plannedRules(rules)).changed).toBe(true);
     await bucket.applyRules(rules);
@@ -74,7 +74,7 @@ describe('bucket lifecycle rules', () => {
     expect(changed).toBe(false);
   });
 
-  it('never expires data files, and moves only large enough objects to the cold class', async () => {
+  it('the lifecycle rules never expire data files, and move only large enough objects to the cold storage class', async () => {
     config = undefined;
     const { rules: planned } = await bucket.plannedRules(rules);
     for (const rule of planned) {
@@ -87,7 +87,7 @@ describe('bucket lifecycle rules', () => {
     });
   });
 
-  it("does not shorten an existing rule's retention of noncurrent versions, and removes its own earlier rule that did", async () => {
+  it("does not shorten an existing rule's retention of noncurrent versions, and removes an earlier Lastro rule that shortened it", async () => {
     const rule = (id: string, prefix: string, days: number): string =>
       `<Rule><ID>${id}</ID><Status>Enabled</Status><Filter><Prefix>${prefix}</Prefix></Filter><NoncurrentVersionExpiration><NoncurrentDays>${days}</NoncurrentDays></NoncurrentVersionExpiration></Rule>`;
     config = `<LifecycleConfiguration>${rule('versions', '', 36)}${rule('lastro-archive-noncurrent', 'lake/', 30)}</LifecycleConfiguration>`;

@@ -15,7 +15,7 @@ eachTestArchive((made) => {
   ({ table: orders, archive } = made);
 });
 
-it('leaves out the rows of position and equality delete files', async () => {
+it('reading a data file omits the rows that Iceberg position or equality delete files mark as deleted', async () => {
   for (const id of ['a', 'b', 'c', 'd']) orders.set(order(id, { cliente_requisitante_id: { S: id } }));
   await archive.run();
   const { lake, folder } = archive;

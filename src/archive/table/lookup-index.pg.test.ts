@@ -96,7 +96,7 @@ describe('the lookup of archived orders', () => {
     });
   });
 
-  it('falls back to searching files that are not indexed, after a compaction or without the lookup table', async () => {
+  it('an order lookup falls back to searching unindexed files after a compaction, or if the lookup table is missing', async () => {
     const key = (await allKeys()).find(({ kind }) => kind === 'contrato') ?? expect.unreachable();
     await fixture.write(
       archivedOrdersTable,
@@ -109,7 +109,7 @@ describe('the lookup of archived orders', () => {
     expect(await findOrderFiles(deps, [[key]])).toBeNull();
   });
 
-  it('rebuilds the lookup table with the same results', async () => {
+  it('a rebuilt lookup table gives the same results as the original', async () => {
     const files = (await paths()).length;
     expect(await refreshOrderLookup(deps)).toBe(files);
     expect(await refreshOrderLookup(deps)).toBe(0);

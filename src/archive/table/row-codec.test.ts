@@ -35,7 +35,7 @@ describe('the JSON encoding of values', () => {
     );
   });
 
-  it('encodes each special type in its documented form', () => {
+  it('encodes DynamoDB numbers, sets and binary values in their documented JSON form', () => {
     const said: [AttributeValue, string][] = [
       [{ N: '12345678901234567890123456789012345678' }, '12345678901234567890123456789012345678'],
       [{ N: '.5' }, '{"$number":".5"}'],
@@ -76,7 +76,7 @@ describe('the JSON encoding of values', () => {
   });
 
   it.each(['', '{', '[1,', '{"$binary":1}', '{"$other":1}', 'nul', '"a', '1x'])(
-    'rejects %j as corrupt',
+    'decoding the stored value %j fails with a corruption error',
     (text) => {
       expect(() => decodeValue(text)).toThrow(/corrupt/);
     },
@@ -149,7 +149,7 @@ describe('the row encoding of orders', () => {
 });
 
 describe('the hash of a version', () => {
-  it('ignores the order of attribute names and set members, but not list order or types', () => {
+  it("an order version's hash ignores the order of attribute names and set members, but not list order or value types", () => {
     const one = order({ e: { SS: ['a', 'b'] }, f: { L: [{ N: '1' }, { N: '2' }] } });
     const other = Object.fromEntries(Object.entries({ ...one, e: { SS: ['b', 'a'] } }).reverse()) as Item;
     expect(itemHash(other)).toBe(itemHash(one));

@@ -30,7 +30,7 @@ const simple = parseDomain(
 );
 
 describe('SQL model refresh', () => {
-  it('refreshes only changed days, reports changed records, resumes after a crash, and rebuilds fully when the model changes', async () => {
+  it('a SQL model refreshes only changed days, reports changed records, resumes after a crash, and is rebuilt if its SQL changes', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('a.json', '{"n":1,"v":"a"}\n{"n":9007199254740993,"v":"b"}');
     await fixture.run({ ...deps, clock: dayLater(0) });
@@ -69,7 +69,7 @@ describe('SQL model refresh', () => {
     expect(wide.sort()).toEqual(['1 a 15', '3 d 15', '4 e 15', '9007199254740993 b 30']);
   });
 
-  it('reports a failed test, key or query and leaves that model unchanged, while events and other models are committed', async () => {
+  it('a SQL model whose test, key check or query fails is reported and left unchanged, while events and other models are committed', async () => {
     await fixture.put('a.json', '{"n":1,"v":"bad"}');
     const broken = parseDomain('broken.sql', '-- key: day\nSELECT day, nothing FROM events');
     const twice = parseDomain('twice.sql', '-- key: day\nSELECT day, n FROM events, range(2) AS r (n)');

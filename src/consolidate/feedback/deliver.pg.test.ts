@@ -56,7 +56,7 @@ const dueNow = () =>
   database.pool.query('UPDATE consolidate_feedback SET next_attempt_at = clock_timestamp()');
 
 describe('feedback', () => {
-  it('delivers a message per batch and changed record despite broker failures, and dead-letters schema violations once', async () => {
+  it('delivers one feedback message per batch and per changed record despite broker failures, and dead-letters schema violations once', async () => {
     await fill();
     // The broker is down; the lake commit succeeded regardless.
     const kafka = openKafka({ brokers: [`127.0.0.1:${await freePort()}`], timeoutMs: 300 });

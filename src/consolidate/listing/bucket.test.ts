@@ -80,13 +80,13 @@ describe('listBucket', () => {
     expect(requests).toHaveLength(6 + 2 + 3 * 3);
   });
 
-  it('lists page by page if the folders are small', async () => {
+  it('lists a bucket page by page if its folders are small', async () => {
     const { look, requests } = bucket(hours(7, 900), 1_000);
     expect(await listed(look)).toHaveLength(6_300);
     expect(requests).toHaveLength(7);
   });
 
-  it('stops sending requests after the first failure', async () => {
+  it('a bucket listing stops sending requests after the first failure', async () => {
     const { look, requests } = bucket(hours(25, 24), 10);
     const failing: FetchPage = async (request, signal) => {
       if (requests.length > 10) throw new Error('denied');

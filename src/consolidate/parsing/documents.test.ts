@@ -25,39 +25,48 @@ describe('JSONTestSuite', () => {
   const files = suite.skip ? [] : readdirSync(suite.path);
   const duplicated = ['y_object_duplicated_key.json', 'y_object_duplicated_key_and_value.json'];
 
-  it('finds valid, invalid and implementation-defined cases in the suite', ({ skip }) => {
+  it('the JSONTestSuite data contains valid, invalid and implementation-defined cases', ({ skip }) => {
     if (suite.skip) skip(suite.skip);
     expect(new Set(files.map((name) => name.slice(0, 2)))).toEqual(new Set(['y_', 'n_', 'i_']));
   });
 
-  it.each(files.filter((name) => name.startsWith('y_')))('parses %s as one document', (name) => {
-    const content = readFileSync(join(suite.path, name));
-    const expected = duplicated.includes(name) ? ['duplicate_key@9'] : [content.toString('utf8').trim()];
-    expect(read(content)).toEqual(expected);
-  });
+  it.each(files.filter((name) => name.startsWith('y_')))(
+    'parses the JSONTestSuite file %s as one document',
+    (name) => {
+      const content = readFileSync(join(suite.path, name));
+      const expected = duplicated.includes(name) ? ['duplicate_key@9'] : [content.toString('utf8').trim()];
+      expect(read(content)).toEqual(expected);
+    },
+  );
 
-  it.each(files.filter((name) => name.startsWith('n_')))('rejects %s as a whole, with a reason', (name) => {
-    const content = readFileSync(join(suite.path, name));
-    const found = pieces(content);
-    expect(found).toHaveLength(1);
-    expect(found[0]?.fault?.reason).toMatch(
-      /^(malformed|truncated|duplicate_key|too_deep|empty|bom|bad_utf8)$/,
-    );
-  });
+  it.each(files.filter((name) => name.startsWith('n_')))(
+    'rejects the invalid JSONTestSuite file %s as a whole, with a reason',
+    (name) => {
+      const content = readFileSync(join(suite.path, name));
+      const found = pieces(content);
+      expect(found).toHaveLength(1);
+      expect(found[0]?.fault?.reason).toMatch(
+        /^(malformed|truncated|duplicate_key|too_deep|empty|bom|bad_utf8)$/,
+      );
+    },
+  );
 
   // RFC 8259 leaves these cases open. Text is stored verbatim, so big numbers and escaped lone surrogates are
   // accepted; invalid UTF-8 and a BOM are rejected.
-  it.each(files.filter((name) => name.startsWith('i_')))('accepts or rejects %s as documented', (name) => {
-    const content = readFileSync(join(suite.path, name));
-    const taken =
-      /^i_(number|structure_500)|lone_2nd|surrogate_but_2nd|1st_valid|_incomplete|invalid_lonely|invalid_surrogate|inverted|lone_second/;
-    const found = pieces(content);
-    if (taken.test(name)) expect(found.map(({ fault }) => fault)).toEqual([undefined]);
-    else
-      expect(found.map(({ fault }) => fault?.reason)).toEqual([
-        name.includes('BOM_empty') ? 'bom' : 'bad_utf8',
-      ]);
-  });
+  it.each(files.filter((name) => name.startsWith('i_')))(
+    'accepts or rejects the implementation-defined JSONTestSuite file %s as documented',
+    (name) => {
+      const content = readFileSync(join(suite.path, name));
+      const taken =
+        /^i_(number|structure_500)|lone_2nd|surrogate_but_2nd|1st_valid|_incomplete|invalid_lonely|invalid_surrogate|inverted|lone_second/;
+      const found = pieces(content);
+      if (taken.test(name)) expect(found.map(({ fault }) => fault)).toEqual([undefined]);
+      else
+        expect(found.map(({ fault }) => fault?.reason)).toEqual([
+          name.includes('BOM_empty') ? 'bom' : 'bad_utf8',
+        ]);
+    },
+  );
 });
 
 describe('the JSON grammar', () => {
@@ -92,7 +101,7 @@ describe('the JSON grammar', () => {
     ],
     ...['[01]', '[+1]', '[.5]', '[1.]', '[1e]', '[-]', '[0x1]', '[NaN]', '[Infinity]', '[True]', '[nul]'],
     ...["['a']", '["\\x41"]', '["\\u12"]', '["a\tb"]', '["a', '[\f]', '[\u00a0]', '[1]\0'],
-  ])('rejects %j as a whole', (text) => {
+  ])('rejects the malformed JSON %j as a whole', (text) => {
     expect(read(text)).toEqual([expect.stringMatching(/^(malformed|truncated)@/)]);
   });
 
@@ -155,7 +164,7 @@ describe('documents of a file', () => {
 });
 
 describe('document splitting on random input', () => {
-  it('accepts all output of JSON.stringify and nothing that JSON.parse rejects', () => {
+  it('the JSON splitter accepts all output of JSON.stringify and nothing that JSON.parse rejects', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.nat(), fc.string({ maxLength: 2 }), (value, at, noise) => {
         const text = JSON.stringify(value);

@@ -13,7 +13,7 @@ const add = (table: ReturnType<typeof createKeyTable>, owner: number, keys: stri
 };
 
 describe('the hash table that detects duplicate JSON keys', () => {
-  it('still detects duplicates after it grows or meets an escaped key, and forgets all keys when cleared', () => {
+  it('the hash table of JSON keys still detects duplicates after it grows or meets an escaped key, and forgets all keys when cleared', () => {
     const table = createKeyTable(16);
     for (let round = 0; round < 50; round++) {
       const keys = Array.from({ length: 40 + round }, (_, index) => `k${index}`);

@@ -48,24 +48,27 @@ describe('access withdraw for a person', () => {
   it.each([
     ['maria', ['portal', '--subject', 'maria']],
     ['joana', ['--subject', 'Joana@bank.example']],
-  ])('finds the user %s by name and keeps the withdrawal in force after a rename', async (name, args) => {
-    const token = await person(name);
-    await visit(token, `id-of-${name}`);
-    const { stdout, stderr } = await access('withdraw', ...args, '--reason', 'x', '--json');
-    expect(JSON.parse(stdout)).toMatchObject({ seen: true, subjectIds: [`id-of-${name}`] });
-    expect(stderr).toBe('');
-    await refused(token);
-    expect(await status(await person('renamed', `id-of-${name}`))).toBe(403);
-    expect(await status(await person('colleague'))).toBe(200);
-  });
+  ])(
+    '`access withdraw` finds the user %s by name, and the withdrawal stays in force after the user is renamed',
+    async (name, args) => {
+      const token = await person(name);
+      await visit(token, `id-of-${name}`);
+      const { stdout, stderr } = await access('withdraw', ...args, '--reason', 'x', '--json');
+      expect(JSON.parse(stdout)).toMatchObject({ seen: true, subjectIds: [`id-of-${name}`] });
+      expect(stderr).toBe('');
+      await refused(token);
+      expect(await status(await person('renamed', `id-of-${name}`))).toBe(403);
+      expect(await status(await person('colleague'))).toBe(200);
+    },
+  );
 
-  it('warns about an unknown user and applies the withdrawal on their first request', async () => {
+  it("`access withdraw` warns about an unknown user, and the withdrawal applies to that user's first request", async () => {
     const { stderr } = await access('withdraw', 'portal', '--subject', 'nova', '--reason', 'x');
     expect(stderr).toContain('WARNING: Lastro has no record of nova on the client portal');
     await refused(await person('nova'));
   });
 
-  it('rejects an ambiguous user name and a withdrawal from all clients', async () => {
+  it('`access withdraw` rejects an ambiguous user name and a withdrawal from all clients', async () => {
     for (const sub of ['one', 'two']) await visit(await person('silva', sub), sub);
     await expect(access('withdraw', '--subject', 'silva', '--reason', 'x')).rejects.toThrow(
       'several subjects',

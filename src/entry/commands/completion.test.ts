@@ -21,7 +21,7 @@ const drivers = {
 
 describe('shell completion', () => {
   it.for(Object.entries(drivers))(
-    'completes commands, subcommands and flags in %s',
+    'completes commands, subcommands and flags in the %s shell',
     ([shell, drive], { skip }) => {
       skip(spawnSync(shell, ['--version']).error !== undefined, `${shell} is not installed`);
       const script = [scriptFor(shell), ...cases.map(([line]) => drive(line)), 'true'].join('\n');

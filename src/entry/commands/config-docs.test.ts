@@ -42,7 +42,7 @@ describe('effectiveSettings', () => {
 it.each([
   ['https://user:a@b@host.example/@x', 'https://user:***@host.example/@x'],
   ['https://key@host.example:8443', 'https://***@host.example:8443'],
-])('hides the credentials in %s', (PARTNERS_URL, value) => {
+])('the listing of effective settings hides the credentials in the URL %s', (PARTNERS_URL, value) => {
   const rows = effectiveSettings(parseConfig({ PARTNERS_URL }), { PARTNERS_URL });
   expect(rows.find(({ name }) => name === 'PARTNERS_URL')?.value).toBe(value);
 });

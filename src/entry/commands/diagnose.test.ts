@@ -36,7 +36,7 @@ describe('diagnose', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('fails with advice for each configured system that is unreachable', async () => {
+  it('diagnose reports a failure, with advice, for each configured system that is unreachable', async () => {
     const closed = `127.0.0.1:${await freePort()}`;
     const dead = `http://${closed}`;
     await writeFile(join(folder, 'a-file'), '');
@@ -81,7 +81,7 @@ describe('diagnose', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  it('fails if the data folder was created by a newer PostgreSQL', async () => {
+  it('diagnose reports a failure if the data folder was created by a newer PostgreSQL', async () => {
     const data = join(folder, 'home', 'postgres', 'data');
     await mkdir(data, { recursive: true });
     await writeFile(join(data, 'PG_VERSION'), '99\n');
@@ -98,7 +98,7 @@ describe('diskFinding', () => {
     [50, 'fail'],
     [1_000, 'warn'],
     [50_000, 'ok'],
-  ])('rates %d MB of free space as %s', (megabytes, status) => {
+  ])('rates %d MB of free disk space as %s', (megabytes, status) => {
     expect(diskFinding(megabytes * 1024 * 1024).status).toBe(status);
   });
 });

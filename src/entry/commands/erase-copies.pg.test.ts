@@ -112,7 +112,7 @@ describe('lastro erase for archived orders', () => {
     await run(registerWith({ issuedReports: async () => [] }), ['archive', 'run']);
   };
 
-  it('lists an order that is still in DynamoDB, and exits with 1', async () => {
+  it('`lastro erase` lists an archived order that is also still in DynamoDB, and exits with 1', async () => {
     const cpf = cpfOfPerson('husband');
     const item = order('ord_viva', { cliente_requisitante_id: { S: cpf } });
     await archive(item);
@@ -122,7 +122,7 @@ describe('lastro erase for archived orders', () => {
     expect(exitCode).toBe(1);
   });
 
-  it("lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {
+  it("`lastro erase` lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {
     const cpf = cpfOfPerson('wife');
     await archive(order('ord_numero', { avalista: { N: cpf } }));
     const { stdout, exitCode } = await erase(cpf);
@@ -130,7 +130,7 @@ describe('lastro erase for archived orders', () => {
     expect(exitCode).toBe(1);
   });
 
-  it("exits with 0 if every mention of the person's CPF in other orders was replaced", async () => {
+  it("`lastro erase` exits with 0 if every mention of the person's CPF in other orders was replaced", async () => {
     const cpf = cpfOfPerson('stranger');
     await archive(order('ord_texto', { nota: { S: `ver CPF ${cpf}` } }));
     const { stdout, exitCode } = await erase(cpf);

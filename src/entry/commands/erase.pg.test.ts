@@ -43,7 +43,7 @@ const namedIn = async (): Promise<string[]> => {
 };
 
 describe('lastro erase', () => {
-  it("keeps a person's open order and erases every trace of it once it is cancelled", async () => {
+  it("`lastro erase` keeps a person's open order, and erases every trace of the order once it is cancelled", async () => {
     const placed = await desk.place(orderOf('alone', { requester }), {
       headers: { 'idempotency-key': 'erase-1' },
     });
@@ -79,7 +79,7 @@ describe('lastro erase', () => {
     expect(await erase()).toMatchObject({ desk: { erased: [], kept: [] } });
   });
 
-  it('keeps orders that are under a legal hold or within their retention period', async () => {
+  it('`lastro erase` keeps orders that are under a legal hold or within their retention period', async () => {
     const { orderKey } = await desk.place(orderOf('alone', { requester }));
     await desk.until(orderKey, isWaiting);
     await desk.call('POST', `/v1/orders/${orderKey}/cancel`);

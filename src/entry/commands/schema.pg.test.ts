@@ -64,7 +64,7 @@ it('decides orders with a role that cannot alter tables, after another role has 
   await expect(pool.query('DROP TABLE envelopes')).rejects.toThrow('must be owner');
 });
 
-it('grants rights on tables in a schema other than public, where starting a database epoch and writing the recovery journal also work', async () => {
+it('in a schema other than public, the --grant-to role can decide orders, start a database epoch and write the recovery journal', async () => {
   await using opened = new AsyncDisposableStack();
   const server = await testDatabase();
   opened.defer(server.drop);

@@ -12,7 +12,7 @@ import { acquireRegionLease } from '../../recovery/region/lease.ts';
 import { systemClock } from '../../recovery/region/timing.ts';
 import { registerApi } from './service.ts';
 
-it('serves only /livez and local /metrics requests while on standby', async () => {
+it('a service on standby serves only /livez and local /metrics requests', async () => {
   const lease = await mkdtemp(join(tmpdir(), 'lastro-lease-'));
   onTestFinished(() => rm(lease, { recursive: true, force: true }));
   const ending = new AbortController();

@@ -61,7 +61,7 @@ it.each([
   ['smtp', { SMTP_URL: `smtp://u:hunter2@127.0.0.1:${closed}` }, 'ECONNREFUSED'],
   ['stream a', { LASTRO_STREAMS: 'a=kafka:main/topic' }, 'no entry kafka.main'],
   ['kafka feedback', { KAFKA_BROKERS: `kafka+ssl://u:hunter2@127.0.0.1:${closed}` }, 'nothing listens'],
-])('the check %s fails with the cause (case %#)', async (name, env, cause) => {
+])('the connection check %s fails and states the cause (case %#)', async (name, env, cause) => {
   const finding = await connectionChecks(parseConfig(env))[name]();
   expect(finding).toMatchObject({ status: 'fail', found: expect.stringContaining(cause) });
   expect(JSON.stringify(finding)).not.toContain('hunter2');
@@ -117,7 +117,7 @@ it('warns a month before the PDF signing certificate expires, and fails afterwar
   expect([await after(0), await after(45), await after(61)]).toEqual(['ok', 'warn', 'fail']);
 });
 
-it('passes an existing Kinesis stream and fails an unknown one', async () => {
+it('the Kinesis check passes for an existing stream and fails for an unknown one', async () => {
   const kinesis = await startKinesis();
   await kinesis.createStream('cards', 1);
   const checks = connectionChecks(

@@ -79,7 +79,7 @@ describe('a mounted configuration folder', () => {
     expect(sources).toMatchObject({ LASTRO_PIPELINES: 'folder', ALERT_RULES: 'environment' });
   });
 
-  it('follows the symlinks of a Kubernetes volume, and reports a broken one', async () => {
+  it('follows the symlinks of a configuration folder mounted as a Kubernetes volume, and reports a broken symlink', async () => {
     const root = await folderOf({ '..data/pipelines/fees.ts': pipeline });
     await symlink('..data/pipelines', join(root, 'pipelines'));
     expect(await configFolderSettings({ LASTRO_CONFIG: root })).toHaveProperty('LASTRO_PIPELINES');

@@ -144,7 +144,7 @@ afterAll(async () => {
 });
 
 describe('a process that starts on a restored database', () => {
-  it('keeps withdrawn orders withdrawn, and signed ones signed', async () => {
+  it('after a database restore, withdrawn orders stay withdrawn and signed orders stay signed', async () => {
     expect((await area.sign(keys.withdrawn, other)).status).toBe(409);
     expect((await area.read(keys.withdrawn)).body.signing?.withdrawal?.cause).toBe('requested');
     expect((await area.withdraw(keys.signed)).status).toBe(409);

@@ -71,7 +71,7 @@ const openApi = () =>
   });
 
 describe('restore to before an archive run', () => {
-  it('detects the stale database, deletes nothing, and recovers the archived orders and their signed archive receipts', async () => {
+  it('a restore to before an archive run is detected, nothing is deleted, and the archived orders and signed receipts are recovered', async () => {
     await open();
     await archive({ a1: 'ana', a2: 'ana' });
     const restore = await snapshots.take();
@@ -190,7 +190,7 @@ describe('restore to before an erasure', () => {
     expect(await objectsNaming(site, [maria])).toEqual([]);
   });
 
-  it('erases the person again, from every object version and replica, and keeps the archive readable', async () => {
+  it('after a restore, an erased person is erased again from every object version and replica, and the archive stays readable', async () => {
     await open('s3');
     await archive({ a1: 'ana', m1: maria });
     const receipt = await receiptOf('a1');
@@ -317,7 +317,7 @@ describe('restore to before many stream commits', () => {
     )[0];
 
   longTest(
-    'reads the restored table within the recovery window, and deletes its old files after the window',
+    'a table stays readable after a restore within the recovery window, and its old files are deleted once the window has passed',
     async () => {
       await open();
       await streamEvents(site, 40);
@@ -345,7 +345,7 @@ describe('restore to before many stream commits', () => {
     },
   );
 
-  it('reports a table whose files are gone, and drops it only with --accept-loss', async () => {
+  it('reconciliation reports a table whose files are gone, and drops the table only with --accept-loss', async () => {
     await open();
     await streamEvents(site, 1);
     await rm(join(site.folder, 'store', 'warehouse'), { recursive: true });

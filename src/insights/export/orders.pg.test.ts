@@ -96,7 +96,7 @@ describe('exportOrders', () => {
     ).toEqual([{ etapa: 'processamento', duracao_ms: '300000' }]);
   });
 
-  it('recovers from a crash at any point, and keeps the number of files small across many commits', async () => {
+  it('the order export recovers from a crash at any point, and keeps the number of files small across many commits', async () => {
     for (const [index, point] of ['staged', 'written', 'committing', 'committed'].entries()) {
       // Use distinct times: ids from the same millisecond sort randomly, which would make the file count
       // random.
@@ -150,7 +150,7 @@ it('removes from the lake the requester of an order that was deleted just before
   await expectSame();
 });
 
-it('counts each order once after its table was dropped', async () => {
+it('the export counts each order exactly once after the exported table was dropped', async () => {
   await decide(await place(noon(31)), noon(32), true);
   await run();
   await dropTable(deps.lake, 'gold.envelopes');

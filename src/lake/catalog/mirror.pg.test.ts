@@ -75,7 +75,7 @@ describe('the Glue catalog mirror', () => {
     expect(await other.mirror.publishAll(lake.warehouse)).toEqual({ published: [], removed: [] });
   });
 
-  it('removes entries of its own tables that were dropped, and no others', async () => {
+  it('removes the Glue entries of dropped Lastro tables, and no other entries', async () => {
     const { lake, publishChanged, to } = open();
     await createTable(lake, 'm.dropped', { columns });
     await publishChanged();
@@ -118,7 +118,7 @@ describe('the Glue catalog mirror', () => {
     }
   });
 
-  it("publishes its own tables despite another team's broken Glue entry", async () => {
+  it("publishes Lastro's tables to Glue despite another team's broken Glue entry", async () => {
     const { lake, mirror, to } = open();
     const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
     const client = new GlueClient({ region: 'sa-east-1', endpoint: glue.endpoint, credentials });

@@ -97,13 +97,13 @@ describe.skipIf(!hasSeaweed()).each([
 
   if (isAthena) athenaSuite(() => ({ fixture, statements, home, env: cluster.env }));
 
-  it("builds a silver table equal to the source API's data for any page size, result cap and order, with skipped or repeated days", async () => {
+  it("a silver table equals the source API's data for any page size, result cap and sort order, even with skipped or repeated days", async () => {
     const before = statements.length;
     await silverEqualsTruth(fixture, 3, 49);
     expect(statements.length).toBeGreaterThan(before);
   }, 1_800_000);
 
-  it('produces the same rows as DuckDB for every built-in pipeline', async () => {
+  it('the cluster produces the same rows as DuckDB for every built-in pipeline', async () => {
     await using own = new AsyncDisposableStack();
     const now = '2026-06-24T05:00:00Z';
     const sandbox = await startSandbox({ port: 0, home, companies: 1, clock: () => new Date(now) });
@@ -172,7 +172,7 @@ describe.skipIf(!hasSeaweed()).each([
   ];
 
   it.each(layouts)(
-    'merges random changes into a %s table, alternating with DuckDB, and compacts it',
+    'the cluster and DuckDB take turns merging random changes into a %s table, and the table is then compacted',
     async (name, more) => {
       const table = changingTable(fixture, name, more);
       // In a large table DuckDB writes delete files too.
@@ -308,7 +308,7 @@ describe.skipIf(!hasSeaweed()).each([
     },
   );
 
-  it('loses and duplicates nothing when the lease is lost, the worker is killed or a node of Trino dies', async () => {
+  it('no rows are lost or duplicated when the lease is lost, the worker is killed or a Trino node dies', async () => {
     const table = changingTable(fixture, 'falhas');
     await table.take(load(300));
     const expire = () =>

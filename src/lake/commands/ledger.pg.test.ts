@@ -36,7 +36,7 @@ it("shows the ledger's planned and missing intervals, as a table and as JSON", a
   expect(await lastro('--source', 'nothing', '--json')).toBe('[]\n');
 });
 
-it('exits with 1 from --check if windows are missing, and with 2 on invalid arguments', async () => {
+it('the ledger command exits with 1 if --check finds missing time windows, and with 2 on invalid arguments', async () => {
   await expect(lastro('--check')).rejects.toMatchObject({
     exitCode: 1,
     message: '2 windows failed or are missing',

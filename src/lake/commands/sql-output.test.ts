@@ -21,7 +21,7 @@ const written = async (
 };
 
 describe('JSON output', () => {
-  it('writes all batches as one array of objects, or an empty array', async () => {
+  it('JSON output writes all batches of rows as one array of objects, or as an empty array if there are no rows', async () => {
     const text = await written(
       writeJson,
       [[1, 'a']],
@@ -52,7 +52,7 @@ describe('JSON output', () => {
 });
 
 describe('CSV output', () => {
-  it('follows RFC 4180, writing null as an empty field and quoting an empty string', async () => {
+  it('CSV output follows RFC 4180, writing null as an empty field and quoting an empty string', async () => {
     expect(
       await written(writeCsv, [
         [1, 'a,b'],
@@ -83,7 +83,7 @@ describe('table output', () => {
     expect(text).toContain('a\\u001b]0;owned\\u0007\\u009b2J\\r\\nb\\u202ec');
   });
 
-  it('prints all rows, including those after the first rows that set the column widths', async () => {
+  it('table output prints all rows, not only the first rows that determine the column widths', async () => {
     const page = Array.from({ length: 700 }, (_, n): SqlValue[] => [n, 'x']);
     expect((await written(writeTable, page, page, page)).split('\n')).toHaveLength(2_103);
   });

@@ -22,7 +22,7 @@ const sql = (...args: string[]) =>
   });
 
 describe('lastro sql --output', () => {
-  it('keeps an existing file if the query fails', async () => {
+  it('keeps an existing --output file if the query fails', async () => {
     const file = join(folder, 'x.csv');
     await writeFile(file, 'n\n1\n2\n');
     await expect(sql('--output', file, `SELECT nada FROM '${file}'`)).rejects.toThrow(/nada/);
@@ -30,7 +30,7 @@ describe('lastro sql --output', () => {
     expect((await readdir(folder)).filter((name) => name !== 'home')).toEqual(['x.csv']);
   });
 
-  it('can overwrite the file that the query reads', async () => {
+  it('--output can overwrite the file that the query reads', async () => {
     const file = join(folder, 'x.csv');
     await writeFile(file, 'n\n1\n2\n');
     await sql('--output', file, `SELECT n * 10 AS n FROM '${file}'`);
@@ -93,7 +93,7 @@ describe('lastro sql over files', () => {
     ['windows-1252.csv', '*', [['Açougue Irmãos', 'São Paulo']]],
     ['texto-unicode.csv', '*', [['Açougue Irmãos', 'São Paulo']]],
     ['../planilha/aba-oculta.xlsx', 'contrato', [['DEZ-1']]],
-  ])('reads %s', async (name, columns, expected) => {
+  ])('`lastro sql` reads the expected values from the file %s', async (name, columns, expected) => {
     expect(await rows(`SELECT ${columns} FROM '${fixtures}sql/${name}'`)).toEqual(expected);
   });
 

@@ -35,7 +35,7 @@ const numbers: AthenaResult = {
 };
 
 describe('the Athena client', () => {
-  it('waits for the query, reads all pages and omits the header row', async () => {
+  it('the Athena client waits for a query to finish, reads all result pages and omits the header row', async () => {
     const { athena, engine } = await open(numbers);
     expect((await all(engine)).flatMap(({ rows }) => rows)).toEqual([[1], ['9007199254740993'], [null], [4]]);
     expect(athena.calls[0]).toMatchObject({

@@ -33,7 +33,7 @@ const where = async (condition: string): Promise<Condition[] | undefined> =>
   (await pruned(`SELECT * FROM n.t WHERE ${condition}`))[0];
 
 describe('file pruning conditions', () => {
-  it('extracts comparisons of a column with constants of its own type', async () => {
+  it("extracts file pruning conditions from comparisons of a column with constants of the column's type", async () => {
     expect(
       await where("id >= 5 AND 9 > ID AND area IN ('A', 'B') AND valor = 1.5 AND valor < -0.05"),
     ).toEqual([
@@ -80,11 +80,11 @@ describe('file pruning conditions', () => {
     ['a field inside a column', 'dados.id = 5'],
     ['a column that the table does not have', 'other = 5'],
     ['a try_cast', "dia = TRY_CAST('2026-01-01' AS DATE)"],
-  ])('does not prune on %s', async (_, condition) => {
+  ])('does not prune files on a condition with %s', async (_, condition) => {
     expect(await where(condition)).toEqual([]);
   });
 
-  it('assigns a condition to the table reference that it names, and drops it if ambiguous', async () => {
+  it('assigns a pruning condition to the table that it refers to, and drops the condition if the reference is ambiguous', async () => {
     expect(
       await pruned(
         "SELECT * FROM n.a x JOIN n.b ON x.id = b.id LEFT JOIN n.c AS c ON true WHERE x.id = 1 AND b.id = 2 AND c.id = 3 AND area = 'A'",
@@ -105,7 +105,7 @@ describe('file pruning conditions', () => {
     expect(await pruned('SELECT * FROM n.a t(area, id) WHERE id = 1')).toEqual([[]]);
   });
 
-  it('applies a condition only within its own SELECT, across subqueries, CTEs and unions', async () => {
+  it('applies a pruning condition only within its own SELECT in a query with subqueries, CTEs and unions', async () => {
     expect(
       await pruned(
         'WITH c AS (SELECT * FROM n.a WHERE id = 1) SELECT * FROM c WHERE id = 2 UNION ALL SELECT * FROM n.b WHERE id = 3 AND EXISTS (SELECT 1 FROM n.c WHERE id = 4)',

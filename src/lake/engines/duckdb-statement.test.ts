@@ -25,7 +25,7 @@ describe('parseStatement', () => {
     ['SELECT * FROM ordens JOIN t AT (VERSION => 1) ON true', ['.ordens', '.t']],
     ["SELECT * FROM '/etc/passwd'", ['./etc/passwd']],
     ['WITH c AS (FROM ordens) SELECT * FROM C', ['.ordens']],
-  ])('accepts %s and finds its tables', async (sql, expected) => {
+  ])('accepts the query %s and finds its tables', async (sql, expected) => {
     expect((await names(sql)).toSorted()).toEqual(expected);
   });
 
@@ -107,7 +107,7 @@ describe('parseStatement', () => {
     'SHOW ALL TABLES',
     'SELECT $1',
     'SELECT ? FROM n.t',
-  ])('rejects %s', async (sql) => {
+  ])('rejects the SQL statement %s', async (sql) => {
     await expect(parseStatement(connection, sql)).rejects.toThrow(QueryError);
   });
 
@@ -119,7 +119,7 @@ describe('parseStatement', () => {
 });
 
 describe('time travel', () => {
-  it('parses AT with a snapshot id beyond 2^53, a time or a branch', async () => {
+  it('parses a time travel AT clause with a snapshot id beyond 2^53, a timestamp or a branch', async () => {
     const found = await tables(
       "SELECT * FROM n.a AT (VERSION => 9007199254740993) JOIN n.b x AT (VERSION => '12') ON true JOIN n.c AT (TIMESTAMP => TIMESTAMP '2026-01-31 10:00:00') ON true JOIN n.d AT (TIMESTAMP => '2026-01-31T10:00:00-03:00') ON true",
     );

@@ -5,7 +5,7 @@ const names = ['ordens.ordens_arquivadas', 'kconnect.events', 'other.events', 'a
 const resolve = (namespace: string, table: string): string => resolveTable(names, { namespace, table });
 
 describe('resolveTable', () => {
-  it('matches namespace and name, ignoring case if that is unambiguous', () => {
+  it('resolves a table by namespace and name, ignoring case if the match is unambiguous', () => {
     expect(resolve('kconnect', 'events')).toBe('kconnect.events');
     expect(resolve('KConnect', 'EVENTS')).toBe('kconnect.events');
     expect(resolve('a.b', 'Ordens')).toBe('a.b.Ordens');

@@ -28,7 +28,7 @@ const numbers: TrinoResult = {
 };
 
 describe('the Trino client', () => {
-  it('reads all pages without losing digits, and sends the catalog and the UTC time zone', async () => {
+  it('the Trino client reads all result pages without losing digits, and sends the catalog name and the UTC time zone', async () => {
     const { trino, engine } = await open(numbers);
     const batches = await all(engine);
     expect(batches.flatMap(({ rows }) => rows)).toEqual([[1], [2], ['9007199254740993'], [4]]);
@@ -143,7 +143,7 @@ describe("Trino's types and times", () => {
     ['2018-11-04 12:00:00 America/Sao_Paulo', 'timestamp(0) with time zone', '2018-11-04T14:00:00Z'],
     ['2026-01-31 10:00:00.123456789', 'timestamp(9)', '2026-01-31T10:00:00.123456789'],
     ['1969-12-31 23:59:59.999999', 'timestamp(6)', '1969-12-31T23:59:59.999999'],
-  ])('converts %s of type %s to ISO 8601', (text, type, expected) => {
+  ])('converts the timestamp %s of the Trino type %s to ISO 8601', (text, type, expected) => {
     expect(trinoTimestamp(text, type)).toBe(expected);
   });
 });

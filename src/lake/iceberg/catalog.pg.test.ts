@@ -34,7 +34,7 @@ const catalogs: { name: string; open: () => Catalog }[] = [
 
 for (const { name, open } of catalogs) {
   describe(`catalog: ${name}`, () => {
-    it('swaps a metadata pointer only if it has the expected value', async () => {
+    it("swaps a table's metadata pointer only if the pointer has the expected value", async () => {
       const catalog = open();
       const table = parseTableName('a.b_c');
       expect(await catalog.load(table)).toBeNull();
@@ -55,7 +55,7 @@ for (const { name, open } of catalogs) {
       expect(await catalog.load(table)).toBeNull();
     });
 
-    it('lets exactly one of several concurrent swaps win', async () => {
+    it("exactly one of several concurrent swaps of a table's metadata pointer succeeds", async () => {
       const catalog = open();
       const table = parseTableName('race.t');
       await catalog.swap(table, { from: null, to: 's3://x/0' });
@@ -80,7 +80,7 @@ for (const { name, open } of catalogs) {
 }
 
 describe('JDBC catalog', () => {
-  it('stores the same rows as Java’s JdbcCatalog', async () => {
+  it('the JDBC catalog stores the same rows as Java’s JdbcCatalog', async () => {
     const catalog = jdbcCatalog({ db: database.pool });
     const table = parseTableName('um.dois.tres');
     await catalog.swap(table, { from: null, to: 's3://x/1' });
@@ -165,7 +165,7 @@ describe('Glue catalog', () => {
     });
   });
 
-  it('rejects a swap inside a Postgres transaction', async () => {
+  it('the Glue catalog rejects a metadata pointer swap inside a Postgres transaction', async () => {
     const catalog = openGlue();
     const tx = { inTransaction: true } as Tx;
     await expect(catalog.swap(parseTableName('a.b'), { from: null, to: 'x' }, tx)).rejects.toThrow(

@@ -45,7 +45,7 @@ describe('the readers of a table', () => {
     ['silver.*', 'lake', 'admin', 'admin'],
     ['silver.*', 'lake', 'areas:CRD01', crd01],
   ] as const)(
-    'a policy entry %s with readers %s, for a table that declares the readers %s, gives %j',
+    'a policy entry %s with readers %s, on a table that declares readers %s, resolves to the readers %j',
     (entry, readers, declared, expected) => {
       const policy = policyOf('silver.a', { [entry]: { readers } }, { 'silver.a': table(declared) });
       expect(policy.readers).toEqual(expected);
@@ -77,23 +77,23 @@ describe('a history, quarantine or bronze table', () => {
       'silver.a_historico': table('lake', properties),
     });
 
-  it('is admin-only if its silver table is, unless its own policy entry allows more readers', () => {
+  it('a history table is admin-only if its silver table is, unless its own policy entry allows more readers', () => {
     const closed = { 'silver.a': { readers: 'admin' } } as const;
     expect(history(closed).readers).toBe('admin');
     expect(history({ ...closed, 'silver.a_historico': { readers: 'lake' } }).readers).toBe('lake');
   });
 
-  it('is admin-only if its silver table is, even if it declares areas as its readers', () => {
+  it('a history table is admin-only if its silver table is, even if the history table declares areas as its readers', () => {
     const tables = { 'silver.a': table('admin'), 'silver.a_historico': table('areas:CRD01') };
     expect(policyOf('silver.a_historico', {}, tables).readers).toBe('admin');
   });
 
-  it('is not made readable by a namespace-wide policy entry to areas that cannot read its silver table', () => {
+  it('a namespace-wide policy entry does not open a bronze table to areas that cannot read the matching silver table', () => {
     const tables = { 'silver.a': table('areas:CRD01'), 'bronze.a': table('undeclared') };
     expect(policyOf('bronze.a', { 'bronze.*': { readers: 'lake' } }, tables).readers).toEqual(crd01);
   });
 
-  it('is admin-only if its policy entry filters rows by a different column than its silver table does', () => {
+  it('a history table is admin-only if its policy entry filters rows by a different column than its silver table does', () => {
     const filtered = { 'silver.a': { area: 'area', ...masksCpf } };
     const policy = history({ ...filtered, 'silver.a_historico': { area: 'filial' } });
     expect([policy.readers, protectionOf(policy, 'cpf')]).toEqual(['admin', 'masked']);
@@ -103,7 +103,7 @@ describe('a history, quarantine or bronze table', () => {
     });
   });
 
-  it('allows the same access purposes as its silver table, unless its own policy entry lists some', () => {
+  it('a history table allows the same access purposes as its silver table, unless its own policy entry lists purposes', () => {
     const source = { 'silver.a': { ...masksCpf, purposes: ['fraude', 'auditoria'] } };
     expect(history(source).purposes).toEqual(['fraude', 'auditoria']);
     expect(history({ ...source, 'silver.a_historico': { purposes: ['fraude'] } }).purposes).toEqual([
@@ -111,7 +111,7 @@ describe('a history, quarantine or bronze table', () => {
     ]);
   });
 
-  it('inherits no restrictions if it belongs to an unrelated writer and only its name matches', () => {
+  it('a table that is named like a history table but has an unrelated writer inherits no restrictions from the silver table', () => {
     expect(history({ 'silver.a': { readers: 'admin' } }, { [ownerProperty]: 'load' }).readers).toBe('lake');
   });
 });
@@ -135,19 +135,19 @@ describe('a SQL model whose source table has changed since the model was built',
   };
   const masked = { 'silver.a': masksCpf };
 
-  it('hides the copy of a column that was dropped from a table with masks', () => {
+  it('a SQL model hides its copy of a column that was dropped from a source table with masks', () => {
     const tables = { 'silver.a': table('lake') };
     expect(copyOf('silver.a:nome', masked, tables)).toEqual(['lake', 'hidden']);
     expect(copyOf('silver.a:filial', masked, tables)).toEqual(['lake', undefined]);
   });
 
-  it('becomes admin-only if a dropped source table declared personal columns, and stays readable otherwise', () => {
+  it('a SQL model becomes admin-only if a dropped source table declared personal columns, and stays readable otherwise', () => {
     expect(copyOf('silver.a:cpf', {}, {}, ['silver.a'])).toEqual(['admin', 'hidden']);
     expect(copyOf('silver.a:cpf', {}, {})).toEqual(['lake', undefined]);
   });
 
   it.each(['silver.a_quarantine:raw', 'silver.a_historico:cpf', 'bronze.a:corpo', 'silver.a:hash_linha'])(
-    'does not reveal its copy of %s once that table is dropped',
+    'a SQL model hides its copy of the source column %s once the source table is dropped',
     (origin) => {
       expect(copyOf(origin, masked, {})).toEqual(['admin', 'hidden']);
     },

@@ -87,7 +87,7 @@ describe('a table that only some areas may read', () => {
     return { ...builtIn, builtIn, tables: { ...builtIn.tables, 'silver.vendas': entry } };
   };
 
-  it('shows no rows in Trino to the groups of other areas', async () => {
+  it('a table limited to some bank departments (areas) shows no rows in Trino to the groups of other departments', async () => {
     const inAll = "contains(current_groups(), 'areas-all')";
     const isReader = `${inAll} OR contains(current_groups(), 'area-CRD01')`;
     expect(trinoRules(await filtering(), restricted, 'lake').tables.slice(1, 3)).toMatchObject([
@@ -99,7 +99,7 @@ describe('a table that only some areas may read', () => {
     ]);
   });
 
-  it('gets Lake Formation filters for those areas only', async () => {
+  it('a table limited to some bank departments (areas) gets Lake Formation filters for those departments only', async () => {
     const options = { account: '123456789012', areas: ['CRD01', 'CRD02'] };
     const filters = lakeFormationFilters(await filtering(), restricted, options);
     expect(

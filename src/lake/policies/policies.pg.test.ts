@@ -129,7 +129,7 @@ describe('a reader of one area', () => {
     `SET lock_configuration = false`,
     `PRAGMA show_tables`,
     `ATTACH 'x.db'`,
-  ])('leaks no hidden data through %s', async (sql) => {
+  ])('the query %s leaks no hidden data to a reader limited to one bank department (area)', async (sql) => {
     const words = await learned(sql.replace(':first', firstVersion));
     const asked = words.startsWith('refused') ? sql : '';
     for (const secret of [ownCpf, otherCpf, 'ord_2', 'CRD02', '.parquet'])

@@ -200,7 +200,7 @@ describe('a column of percentages', () => {
   it.each([
     ['12,5', '12,5%'],
     ['12,5%', '12,5'],
-  ])("a table's first load stops if one file has %s and another has %s", async (...values) => {
+  ])("a table's first load stops if a column holds %s in one file and %s in another", async (...values) => {
     const files = await Promise.all(values.map((value) => t.file(`${count++}.txt`, `id;taxa\n1;${value}\n`)));
     await expect(t.lastro(['load', ...files, '--table', 'f.both'])).rejects.toThrow(/% sign.*'taxa=double'/);
   });
@@ -210,7 +210,7 @@ describe('lastro table rollback', () => {
   const back = (table: string, { snapshotId }: LoadSummary) =>
     t.lastro(['table', 'rollback', table, '--to', snapshotId ?? '']);
 
-  it('restores the columns, their order and the recipe', async () => {
+  it("`table rollback` restores a table's columns, their order and the load recipe", async () => {
     const first = await put('f.back', '1;10;20;25/03/2026\n', '--columns', 'id,a,b,dia');
     await alter('f.back', '--drop-column', 'a', '--date-order', 'mdy');
     await alter('f.back', '--rename', 'b=c', '--type', 'b=double');
@@ -222,14 +222,14 @@ describe('lastro table rollback', () => {
     ]);
   });
 
-  it('removes the conventions that a later load added to the recipe', async () => {
+  it('`table rollback` removes the format conventions that a later load added to the recipe', async () => {
     const first = await put('f.taught', 'id,dia\n1,2026-03-01\n');
     await put('f.taught', 'id,dia\n2,03/04/2026\n', '--date-order', 'mdy');
     await back('f.taught', first);
     await expect(put('f.taught', 'id,dia\n3,05/04/2026\n')).rejects.toThrow('--date-order');
   });
 
-  it('does not undo the rename of a personal column', async () => {
+  it('`table rollback` refuses to undo the rename of a personal column', async () => {
     const first = await put('f.masked', 'id;cliente\n1;Ana\n');
     await alter('f.masked', '--rename', 'cliente=nome');
     await put('f.masked', 'id;cliente\n2;Bia\n', '--personal', 'nome');

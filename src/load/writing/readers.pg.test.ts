@@ -41,7 +41,7 @@ const readersDuringCommit = async (table: string, ...args: string[]): Promise<st
   }
 };
 
-it('sets the readers when every file is already loaded, except in a dry run', async () => {
+it('--readers changes who may read a table even if every file is already loaded, except in a dry run', async () => {
   await t.load(first, 'r.repeated', '--readers', 'lake');
   await t.load(first, 'r.repeated', '--readers', 'admin', '--dry-run');
   expect((await t.load(first, 'r.repeated')).notices).toEqual([]);
@@ -86,7 +86,7 @@ it("sets a new table's readers only after its first commit, so that a killed loa
   expect(await readersOf('r.created')).toBe('lake');
 });
 
-it('keeps the readers through a rollback, and when the table is then created with other types', async () => {
+it('a table keeps its list of readers after its loads are rolled back, and after it is re-created with other column types', async () => {
   const opened = await t.load(first, 'r.undone', '--readers', 'lake');
   const closed = await t.load(second, 'r.undone', '--key', 'id', '--readers', 'areas:A');
   for (const { runId } of [closed, opened]) await t.lastro(['load', 'rollback', runId ?? '']);

@@ -145,14 +145,14 @@ describe('a company with more holding companies than the lookup limit', () => {
   const last = numbers.at(-1) as number;
   const ruleFor = (n: number) => ({ ...signers({ diretor: 1 }), for: cnpjNumber(n) });
 
-  it('requires a review if the quorum depends on a holding company beyond the limit', async () => {
+  it('requires a review if the quorum depends on a holding company beyond the limit on holding company lookups', async () => {
     const holding = company(last, of('diretor', 'H'), [signers({ diretor: 1 })]);
     expect(await whoSigns(company(1, firms(...numbers), [partner]), [...vacant, holding])).toBe(
       'needs_review',
     );
   });
 
-  it('a closed company cannot sign for a holding company that is beyond the limit but named in another record', async () => {
+  it('a closed company cannot sign for a holding company that is beyond the lookup limit but named in another record', async () => {
     const others = [
       ...vacant,
       company(10, firms(last), [ruleFor(last)]),

@@ -108,7 +108,7 @@ describe('a change over HTTP', () => {
     expect(preview?.findings.map(({ code }) => code)).toContain('empty_group');
   });
 
-  it('analyses a change to a large company in a thread', async () => {
+  it('analyses a mandate change for a company with many representatives in a worker thread', async () => {
     const people = Array.from({ length: 30 }, (_, n) => person(100 + n, `Pessoa ${n}`));
     const cnpj = await stored(3, { people });
     expect((await page(cnpj)).body.signing.map(({ total }) => total)).toEqual([30, 435, 435]);
@@ -129,7 +129,7 @@ describe('a change over HTTP', () => {
     expect((await reject(await desk.own('mandates:read'))).body).toMatchObject({ status: 'rejected' });
   });
 
-  it("validates a change like a file, and limits it to the caller's areas", async () => {
+  it("validates a change proposed over HTTP by the same rules as a mandates file, and limits the change to the caller's areas", async () => {
     const bad = company(5, { people: [{ ...ana, cpf: '1' }], documents: ['../key.pem'] });
     expect((await propose({ companies: [bad] })).body.violations).toMatchObject([
       { pointer: '/records/companies/0/people/0/cpf' },
@@ -145,7 +145,7 @@ describe('a change over HTTP', () => {
 });
 
 describe("a company's page", () => {
-  it('shows who can sign what, and what expires in the next 90 days', async () => {
+  it("a company's page shows who can sign what, and what expires in the next 90 days", async () => {
     const people = [
       ana,
       { ...bia, until: inDays(30) },
@@ -171,7 +171,7 @@ describe("a company's page", () => {
     );
   });
 
-  it('shows the mandate as of a past day', async () => {
+  it("a company's page shows the mandate as of a past day", async () => {
     const cnpj = await stored(11);
     await desk.db.query(
       `UPDATE versoes_mandato SET vigente_desde = now() - interval '10 days' WHERE chave = $1`,
@@ -210,7 +210,7 @@ describe("a company's page", () => {
     expect((await page(cnpj)).status).toBe(404);
   });
 
-  it("lets a company's representative only view its page and upload documents", async () => {
+  it("lets a company's representative view the company's page and upload documents, but nothing else", async () => {
     const cnpj = await stored(13);
     const { token } = await mintToken({
       issuer: desk.sandbox.issuer,
@@ -270,7 +270,7 @@ describe('erasure and retention', () => {
     return (await desk.db.query(`SELECT (${counts.join(' + ')})::int AS n`, [text])).rows[0].n;
   };
 
-  it('keeps a person who is in office, and otherwise erases every trace of them', async () => {
+  it('erasure keeps a person who is still in office, and removes every trace of a person who is not', async () => {
     const gone = person(30, 'Dora Única', 'diretor', { email: 'dora@example.com' });
     await desk.apply({
       companies: [company(30, { people: [ana, gone] })],

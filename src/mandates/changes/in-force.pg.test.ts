@@ -42,7 +42,7 @@ const newcomer = {
 describe('the first record of a company', () => {
   const { cnpj } = demo('joint').company;
 
-  it("compares a company's first record with the partner's signers", async () => {
+  it("compares a company's first stored mandate with the signers that the partner system lists", async () => {
     const [preview] = (await propose({ companies: [{ ...newcomer, cnpj }] }, await person('ana', 'CRD02')))
       .records;
     expect(preview).toMatchObject({ comparedWith: 'source', gains: ['Nuno Reis'], isWhole: true });
@@ -50,7 +50,7 @@ describe('the first record of a company', () => {
     expect(preview.findings[0].code).toBe('replaces_source');
   });
 
-  it('reports that a first record replaces nothing if the partner does not know the company', async () => {
+  it("reports that a company's first stored mandate replaces nothing if the partner system does not know the company", async () => {
     const change = await propose(
       { companies: [{ ...newcomer, cnpj: cnpjNumber(1) }] },
       await person('ana', 'CRD02'),
@@ -58,7 +58,7 @@ describe('the first record of a company', () => {
     expect(change.records[0]).toMatchObject({ comparedWith: 'nothing', loses: [], findings: [] });
   });
 
-  it('a dry run reports that a first record could not be compared if the partner system is down, or that orders will not read it', async () => {
+  it("a dry run reports if a company's first mandate cannot be compared (partner system down) or will not be read by orders", async () => {
     const dryRun = async (env: object) =>
       (
         await runCommand(registerMandates, ['mandates', 'apply', '-', '--dry-run'], {
@@ -125,7 +125,7 @@ describe('a change of an area', () => {
     [{ product: 'outro' }, true],
     [{ maxAmount: '999.00', evidenceRetentionDays: 4000, active: false, minGuarantors: 1 }, false],
     [{ name: 'Outro nome' }, false],
-  ])('the area change %j is classified as loosening: %s', async (edit, loosens) => {
+  ])('classifies the area change %j as loosening a restriction: %s', async (edit, loosens) => {
     await desk.apply({ areas: [area] });
     const change = await propose({ areas: [{ ...area, ...edit }] }, await person('ana', 'JUR01'));
     expect(change.records[0].parameters.map(({ name }) => name).sort()).toEqual(Object.keys(edit).sort());
@@ -162,7 +162,7 @@ describe('the preview of a first record', () => {
     ['a ceiling', { people: [{ ...nuno, upTo: '100.00' }] }, [...guarantee, 'open_account']],
     ['a required approval', { rules: [{ ...rule, needs: ['conselho'] }] }, [...guarantee, 'open_account']],
   ])(
-    "shows the powers that are gained by dropping %s from the partner's mandate",
+    "the preview of a company's first stored mandate shows the powers gained by dropping %s from the partner's mandate",
     async (_, theirs, powers) => {
       const keys = ['open_account', ...guarantee].map((key) => ({ key, name: key }));
       const domains = async () => responseOf('domains', { powers: keys }, now);
@@ -172,11 +172,11 @@ describe('the preview of a first record', () => {
     },
   );
 
-  it("is incomplete if the partner's mandate is invalid", async () => {
+  it("the preview of a company's first stored mandate is marked incomplete if the partner system's mandate is invalid", async () => {
     expect(await preview('companies', record, serving({}, { groups: [] }))).toMatchObject({ isWhole: false });
   });
 
-  it("requires an approver from another area if the partner systems with the area's parameters are down", async () => {
+  it("an area's first stored record needs an approver from another area if the partner systems with its parameters are down", async () => {
     const area = { id: 'NOVA1', name: 'Nova' };
     expect(await preview('areas', area, { domains: down, parameters: down })).toMatchObject({
       comparedWith: 'unavailable',

@@ -23,7 +23,7 @@ it.each<[object, string]>([
   [jointly({ quantos: 0 }), 'with.quantos'],
   [jointly({ quantos: 1.5 }), 'with.quantos'],
   [jointly({}), 'with.quantos'],
-])('refuses the rule %j at %s', (rule, field) => {
+])('rejects the signing rule %j with an error at the field %s', (rule, field) => {
   const people = [{ cpf: cpfNumber(1), name: 'Ana', role: 'diretor' }];
   const company = { cnpj: cnpjNumber(1), name: 'Aurora', people, rules: [{ power: '*', ...rule }] };
   expect(refusedFields('companies', company)).toEqual([`rules.0.${field}`]);
@@ -34,6 +34,9 @@ it.each([
   ['100.00', '100.00', []],
   ['99.00', '100.00', []],
   ['100.00', undefined, []],
-])('checks an area with amounts from %s to %s', (minAmount, maxAmount, refused) => {
-  expect(refusedFields('areas', { id: 'JUR01', name: 'Jurídico', minAmount, maxAmount })).toEqual(refused);
-});
+])(
+  'accepts an area with minimum amount %s and maximum amount %s only if the minimum does not exceed the maximum',
+  (minAmount, maxAmount, refused) => {
+    expect(refusedFields('areas', { id: 'JUR01', name: 'Jurídico', minAmount, maxAmount })).toEqual(refused);
+  },
+);

@@ -25,7 +25,7 @@ const upload = (token: string, owner: string): Promise<Response> =>
   });
 
 describe('reading records other than companies', () => {
-  it('the catalog lists stored keys in place of built-in ones, each with its current version', async () => {
+  it("the catalog lists a stored power in place of the built-in power with the same key, and gives each power's current version", async () => {
     const renamed = { key: 'issue_credit_note', name: 'Emitir CCB' };
     await desk.apply({ powers: [renamed, { key: 'sell', name: 'Vender' }] });
     const { body } = await desk.call<{ powers: object[]; canNotify: boolean }>(
@@ -117,7 +117,7 @@ describe('proposing records', () => {
       '/records/companies/0/rules/0/exceptPowers/1',
     ],
     ['an unknown section', { records: { empresas: [company(1)] } }, '/records/empresas'],
-  ])('refuses a change with %s', async (_, change, pointer) => {
+  ])('refuses a proposed mandate change with %s', async (_, change, pointer) => {
     expect(await propose(change)).toMatchObject({ status: 422, body: { violations: [{ pointer }] } });
   });
 
@@ -185,14 +185,14 @@ describe('a review answer that is stored for reuse', () => {
     ['staff who may not read orders', [], false, false],
     ['the client', null, true, false],
   ])(
-    "appears on the company's page only for those who may see its area's reviews: %s",
+    "a stored review answer appears on the company's page only for users who may see the reviews of the answer's area: %s",
     async (_, areas, isClient, sees) => {
       const answer = { outcome: 'holds', power: 'sign_credit_contract', until, maxCents: 10_000_000 };
       expect(await keptFor(areas, isClient)).toMatchObject(sees ? [answer] : []);
     },
   );
 
-  it('is revoked after a restore only if the answer that replaced it was lost', async () => {
+  it('after a database restore, a stored review answer is revoked only if the answer that replaced it was lost', async () => {
     const [{ id }] = await keptFor(null);
     const replacedBy = async (by: string) => {
       const entry = {

@@ -30,7 +30,7 @@ describe('a spreadsheet of representatives', () => {
   const csv = (...rows: string[]) =>
     Buffer.from(['CNPJ;CPF;Nome;Função;Até;Alçada;Agência', ...rows].join('\r\n'), 'latin1');
 
-  it('updates the listed people and keeps the rest', async () => {
+  it('a spreadsheet import updates the representatives that it lists, and keeps all others', async () => {
     const cnpj = await stored(20, { people: [{ ...ana, email: 'ana@example.com' }, bia] });
     const file = join(desk.home, 'diretores.csv');
     await writeFile(

@@ -22,7 +22,7 @@ it.each<[string, string, object]>([
   ['quotas', '1500', { weight: 1_500 }],
   ['quotas', '1.500.000', { weight: 1_500_000 }],
   ['ressalva', 'Só câmbio', { reservations: ['Só câmbio'] }],
-])('reads the %s cell %j', async (title, cell, expected) => {
+])('reads a spreadsheet cell in the column %s with the value %j', async (title, cell, expected) => {
   expect((await respond(withCell(title, cell))).people).toEqual([{ ...ana, ...expected }, bia]);
 });
 

@@ -78,7 +78,7 @@ const verify = async (file: Buffer): Promise<string> => {
 };
 
 describe('a past day', () => {
-  it('a day before the first version has no `stored` view, and its `known` view lists the signers whose dates cover it', async () => {
+  it("a day before a mandate's first version has no `stored` view, and its `known` view lists the signers in office that day", async () => {
     expect((await page(cnpj, `?day=${past}`)).status).toBe(404);
     expect(await signers(cnpj, `?day=${past}&reading=known`)).toEqual(['=Bia Lins', 'Ana Prado']);
     expect(await signers(cnpj, `?day=${inDays(-5)}&reading=known`)).toEqual(['Ana Prado']);
@@ -117,7 +117,7 @@ describe('a past day', () => {
     expect(await signers(company.cnpj, `?day=${past}&reading=known`)).toEqual(['Ana Prado']);
   });
 
-  it('refuses a future birth date, and still opens a record that has one', async () => {
+  it('refuses a future birth date, but still returns a stored person record that already has such a date', async () => {
     const person = { cpf: cpfNumber(21), name: 'Eva Dias' };
     const body = { records: { people: [{ ...person, born: inDays(2) }] }, reason: 'Cadastro.' };
     expect((await desk.call('POST', '/v1/mandates/changes', { as: staff, body })).body).toMatchObject({

@@ -140,7 +140,7 @@ it.each<[string, 'people' | 'rules', object[][], object[]]>([
     [[{ ...rule, from: '2020-01-01', upTo: '1.00' }], [{ ...rule, from: '2020-01-01' }]],
     [{ ...rule, from: '2020-01-01', upTo: '1.00' }],
   ],
-])('in the view of a past instant, %s', (_, list, versions, expected) => {
+])("in a company's mandate as known at a past instant, %s", (_, list, versions, expected) => {
   const [base, ...later] = versions.map(
     (items) => ({ cnpj: '11222333000181', name: 'A', [list]: items }) as Company,
   );

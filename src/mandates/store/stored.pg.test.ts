@@ -70,12 +70,15 @@ describe('a supporting document', () => {
     ['MM\0*', 'image/tiff'],
     ['RIFF\0\0\0\0WEBP', 'image/webp'],
     ['RIFF\0\0\0\0WAVE', 'refused'],
-  ])('content that starts with %j is %s, whatever its name', (head, type) => {
-    const found = inspectDocument(Buffer.from(head, 'latin1'), 'ata.pdf');
-    expect('problem' in found ? 'refused' : found.mediaType).toBe(type);
-  });
+  ])(
+    'a supporting document that starts with %j is classified as %s, whatever its file name',
+    (head, type) => {
+      const found = inspectDocument(Buffer.from(head, 'latin1'), 'ata.pdf');
+      expect('problem' in found ? 'refused' : found.mediaType).toBe(type);
+    },
+  );
 
-  it('is refused above 20 MB', () => {
+  it('a supporting document larger than 20 MB is refused', () => {
     expect(inspectDocument(Buffer.alloc(maxDocumentBytes + 1, '%PDF-'), 'a.pdf')).toHaveProperty('problem');
   });
 
@@ -89,7 +92,7 @@ describe('a supporting document', () => {
     expect(await readRecord(db, 'companies', cnpjNumber(1))).toBeNull();
   });
 
-  it('is stored with its change, and is not served once its content differs', async () => {
+  it('a supporting document is stored with its mandate change, and is not served if its content no longer matches its hash', async () => {
     await apply('companies', company(2), { document: await file('ata.pdf', pdfOf('ata')) });
     const [{ sha256 }] = await listDocuments(db, cnpjNumber(2));
     expect(await readContent(store, sha256)).toEqual(pdfOf('ata'));
@@ -121,7 +124,7 @@ describe('confirming records after a restore', () => {
   const isUnconfirmed = async () =>
     (await readPowersAsKnown(db, { company: cnpj, power: 'open_account', at: new Date() }))?.isUnconfirmed;
 
-  it('confirms nothing if any given key is not an unconfirmed record, and otherwise confirms the named records or all', async () => {
+  it('confirming records after a restore accepts a list of keys or `all`, and confirms nothing if a listed record is not unconfirmed', async () => {
     await stored(5);
     await stored(4, { people: [{ cnpj: holding, name: 'Empresa 5', role: 'diretor' }] });
     await lose('companies', holding);
@@ -160,14 +163,14 @@ describe('erasing a person', () => {
     ['may still be in office', 11, { afterTerm: 'unconfirmed' }, ['in_office']],
     ['stayed until a past day', 12, { afterTerm: 'stays', afterTermUntil: '2021-01-01' }, []],
   ])(
-    'keeps a director whose term has ended only while they remain in office: a director who %s',
+    'erasure keeps a director whose term has ended only while they remain in office: a director who %s',
     async (_, n, term, grounds) => {
       await stored(n, { people: [director(n, { ...left, ...term })] });
       expect((await erase(n)).kept.map(({ ground }) => ground)).toEqual(grounds);
     },
   );
 
-  it("keeps a former director's document if a signing rule also cites it", async () => {
+  it('erasing a former director keeps their supporting document if a signing rule also cites that document', async () => {
     const document = 'shared.pdf';
     await writeFile(join(folder, document), pdfOf('shared'));
     const cnpj = await stored(17, {
@@ -178,7 +181,7 @@ describe('erasing a person', () => {
     expect(await listDocuments(db, cnpj)).toHaveLength(1);
   });
 
-  it("keeps a person whom another person's record names", async () => {
+  it("erasure keeps a person who is named in another person's record", async () => {
     await apply('people', {
       cpf: cpfNumber(13),
       name: 'Rui',
@@ -203,16 +206,19 @@ describe('erasing a person', () => {
         facts: { aval: `De ${name}` },
       }),
     ],
-  ])('does not erase %s that names the person, until the record drops it', async (_, n, naming) => {
-    const { name } = director(n);
-    const cnpj = await stored(n, naming(name));
-    expect((await erase(n)).kept).toEqual([{ record: cnpj, ground: 'named_by_others' }]);
-    await stored(n, { people: [] });
-    expect((await erase(n)).kept).toEqual([]);
-    expect(
-      (await db.query('SELECT FROM versoes_mandato WHERE strpos(conteudo, $1) > 0', [name])).rowCount,
-    ).toBe(0);
-  });
+  ])(
+    "erasure keeps a person who is named in the text of %s, until that text is removed from the company's record",
+    async (_, n, naming) => {
+      const { name } = director(n);
+      const cnpj = await stored(n, naming(name));
+      expect((await erase(n)).kept).toEqual([{ record: cnpj, ground: 'named_by_others' }]);
+      await stored(n, { people: [] });
+      expect((await erase(n)).kept).toEqual([]);
+      expect(
+        (await db.query('SELECT FROM versoes_mandato WHERE strpos(conteudo, $1) > 0', [name])).rowCount,
+      ).toBe(0);
+    },
+  );
 });
 
 it('an import does not overwrite a revocation that is stored while the file is read', async () => {

@@ -162,7 +162,7 @@ describe('the work list', () => {
     expect(await plan(14)).toBe(1);
   });
 
-  it('names the right person after an erasure has rewritten the record', async () => {
+  it("the work list still names the right person after an erasure has rewritten the company's record", async () => {
     await eraseFromMandates(desk.db, cpfNumber(6), {
       by: 'dpo',
       reference: 'LGPD-1',

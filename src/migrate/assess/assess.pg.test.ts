@@ -152,7 +152,7 @@ describe('a database with ordinary features', () => {
     ]);
   });
 
-  it('keeps defaults and computed columns', async () => {
+  it('a migration keeps column defaults and computed columns', async () => {
     expect(await rows('INSERT INTO p.boleto (id, valor) VALUES (3, 10) RETURNING multa, total')).toEqual([
       { multa: '2.0000', total: '12.0000' },
     ]);
@@ -169,7 +169,7 @@ describe('a database with ordinary features', () => {
     );
   });
 
-  it('keeps checks and filtered indexes', async () => {
+  it('a migration keeps check constraints and filtered indexes', async () => {
     await expect(
       rows("INSERT INTO p.ficha (id, cep, uf, nome) VALUES (3, 'ABC', 'SP', 'x')"),
     ).rejects.toThrow('ck_ficha_cep');
@@ -198,7 +198,7 @@ describe('a database with ordinary features', () => {
     });
   });
 
-  it('repeats the copy despite old rows that violate a check, a new source table and a manually written view', async () => {
+  it('a migration can be run again despite old rows that violate a check constraint, a new source table and a manually written view', async () => {
     await fixture.server.run(
       'UPDATE dbo.Taxa SET Valor = 16 WHERE Id = 2; CREATE TABLE dbo.tmp_x (Id int NULL)',
     );
@@ -228,7 +228,7 @@ describe('a database with ordinary features', () => {
     ).toEqual(['dbo.Agencia', 'dbo.tmp_carga', 'dbo.tmp_x']);
   });
 
-  it('fails to count an ntext column, as SQL Server does', async () => {
+  it('the simulated SQL Server rejects COUNT_BIG on an ntext column, as the real server does', async () => {
     const count = withSqlServer(fixture.server.url, undefined, (server) =>
       server.query('SELECT COUNT_BIG([Texto]) FROM [dbo].[Ata]'),
     );
@@ -242,7 +242,7 @@ describe('a database with ordinary features', () => {
   });
 });
 
-it('refuses a login that cannot see everything, in every command', () =>
+it('every migration command refuses a SQL Server login that cannot see everything in the source database', () =>
   withMigration(
     `CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Nome varchar(9) NULL DEFAULT 'x', Cpf char(11) MASKED WITH (FUNCTION = 'default()') NULL);
      CREATE TABLE dbo.Cartao (Id int PRIMARY KEY, Numero char(16) ENCRYPTED WITH (ENCRYPTION_TYPE = RANDOMIZED) NULL);

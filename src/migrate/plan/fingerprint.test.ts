@@ -45,7 +45,7 @@ const model: SourceModel = {
   views: [{ schema: 'dbo', name: 'v', columns, definition: null }],
 };
 
-it('accepts a plan of version 0.2 as long as its own tables are unchanged', () => {
+it('accepts a migration plan made by Lastro 0.2 as long as the source tables in that plan are unchanged', () => {
   const { plan } = designMigration(model, { name: 'p' });
   const released = {
     ...plan,

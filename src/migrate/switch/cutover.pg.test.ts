@@ -44,7 +44,7 @@ describe('the equality proof', () => {
       await cutover();
     }));
 
-  it('fails before the freeze on untracked changes in either database, and repairs them on the next attempt', () =>
+  it('a cutover fails before the freeze if either database has untracked changes, and the next attempt repairs the differences', () =>
     withCutover(tracked, async ({ server, target, cutover, hooks }) => {
       await server.pool.query(
         "ALTER TABLE dbo.cobranca DISABLE TRIGGER track; UPDATE dbo.cobranca SET nome = 'Joao' WHERE id = 1",
@@ -94,7 +94,7 @@ describe('the freeze', () => {
       },
     ));
 
-  it('reports a write to the source that happens after the proof', () =>
+  it('a cutover reports a write to the source that happens after source and target were proven equal', () =>
     withCutover(tracked, async ({ server, cutover, when }) => {
       when('switch', /./, () => server.run('DELETE FROM dbo.Cobranca WHERE Id = 1'));
       await expect(cutover()).rejects.toThrow(/dbo.Cobranca changed .* THE TARGET LACKS THOSE WRITES/);
@@ -124,7 +124,7 @@ describe('the freeze', () => {
       ),
   );
 
-  it('refuses a cutover from a replica, but copies it without change tracking', () =>
+  it("refuses a cutover from a replica, but copies the replica's data without change tracking", () =>
     withCutover(tracked, async ({ server, migrate, plan, cutover }) => {
       await server.run("UPDATE dbo.Cobranca SET Situacao = 'P'");
       await server.pool.query('UPDATE sys.state SET is_replica = true');
@@ -134,25 +134,27 @@ describe('the freeze', () => {
     }));
 });
 
-longTest('retries queries after a deadlock, and copies a key whose case changed', () =>
-  withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
-    await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");
-    // SQL Server's change tracking records a single key for `abc` and `ABC`, so the simulated server's extra
-    // entry is deleted.
-    await server.pool.query(
-      `DO $$ BEGIN EXECUTE format('DELETE FROM sys.changes_%s WHERE codigo = ''abc''', 'dbo.antiga'::regclass::oid); END $$`,
-    );
-    for (const query of [
-      /LEFT JOIN \[dbo\]\.\[Cobranca/,
-      /COUNT_BIG\(\[/,
-      /FROM \[dbo\]\.\[vAntiga/,
-      /\[Cobranca\] ORDER BY/,
-    ])
-      when(undefined, query, () => Promise.reject(new StandInError(1205, 'Transaction was deadlocked')));
-    await migrate('run', plan);
-    await migrate('validate', plan);
-    expect((await target.pool.query('SELECT codigo FROM p.antiga')).rows).toEqual([{ codigo: 'ABC' }]);
-  }),
+longTest(
+  'retries queries after a deadlock, and copies a row whose primary key changed only in letter case',
+  () =>
+    withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
+      await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");
+      // SQL Server's change tracking records a single key for `abc` and `ABC`, so the simulated server's extra
+      // entry is deleted.
+      await server.pool.query(
+        `DO $$ BEGIN EXECUTE format('DELETE FROM sys.changes_%s WHERE codigo = ''abc''', 'dbo.antiga'::regclass::oid); END $$`,
+      );
+      for (const query of [
+        /LEFT JOIN \[dbo\]\.\[Cobranca/,
+        /COUNT_BIG\(\[/,
+        /FROM \[dbo\]\.\[vAntiga/,
+        /\[Cobranca\] ORDER BY/,
+      ])
+        when(undefined, query, () => Promise.reject(new StandInError(1205, 'Transaction was deadlocked')));
+      await migrate('run', plan);
+      await migrate('validate', plan);
+      expect((await target.pool.query('SELECT codigo FROM p.antiga')).rows).toEqual([{ codigo: 'ABC' }]);
+    }),
 );
 
 it('writes a rollback script that keeps values, triggers and constraints as they are', () =>

@@ -132,7 +132,7 @@ describe('rollback of the copy', () => {
     }),
   );
 
-  it('removes the copy after a run was killed', async () => {
+  it('a rollback removes the copied tables after a migration run was killed', async () => {
     const fixture = await openCrashFixture({ rows: 30 });
     try {
       expect(await runAndDie(fixture, 1)).toBe(true);
@@ -143,14 +143,14 @@ describe('rollback of the copy', () => {
     }
   });
 
-  it('keeps the copy if this installation has no record of the migration', () =>
+  it('a rollback keeps the copied tables if this installation has no record of the migration', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await migrate('run', plan);
       await target.pool.query('TRUNCATE migrations CASCADE');
       await expect(migrate('rollback', plan)).rejects.toThrow('This installation has no migration p');
     }));
 
-  it('keeps the copy while objects outside the plan depend on it', () =>
+  it('a rollback keeps the copied tables while objects outside the migration plan depend on them', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await migrate('run', plan);
       await target.pool.query(`
@@ -176,7 +176,7 @@ longTest("refuses a rollback while another table's default uses the sequence of 
   }),
 );
 
-it('removes nothing if --out is given before the cutover', () =>
+it('a rollback with --out fails and removes nothing if no cutover has taken place', () =>
   withCutover(source, async ({ migrate, plan, target }) => {
     await expect(migrate('rollback', plan, '--out', join(plan, 'changes.sql'))).rejects.toMatchObject({
       exitCode: 1,

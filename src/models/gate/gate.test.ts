@@ -5,7 +5,7 @@ import { gate } from './gate.ts';
 const evaluation = { ...smallEvaluation, recent: { expected: 100, real: 104, error: 9 } };
 const better = { auc: [0.74, 0.78], difference: 0.04, error: 0.01 } as const;
 
-test('passes a significantly better version, and a first version with no champion', () => {
+test('the promotion gate passes a model version that is significantly better than the champion, and a first version', () => {
   expect(gate({ evaluation, againstChampion: better })).toEqual([]);
   expect(gate({ evaluation, againstChampion: null })).toEqual([]);
 });

@@ -211,41 +211,47 @@ describe('live decisions', () => {
   });
 });
 
-longTest('changes a model that requires two people only after a second person approves', async () => {
-  const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
-  await desk.define(declaration);
-  await desk.model('train', 'dupla', '--as-of', '2025-06-01');
-  const as = (by) => ({ by, reason: `by ${by}`, at: new Date(), despiteObjections: true });
-  const promote = async (number, by) => {
-    const version = await findVersion(desk.db, 'dupla', String(number));
-    return transaction(desk.db, (tx) => requestPromotion(desk.parts.orders, tx, version, as(by)));
-  };
-  const cutOff = (score, by) => transaction(desk.db, (tx) => requestCutOff(tx, 'dupla', score, as(by)));
-  const post = (token) =>
-    desk.call('POST', '/v1/models/dupla/promote', { as: token, body: { version: 1, reason: 'x' } });
+longTest(
+  'a change to a model that requires two-person approval takes effect only after a second person approves',
+  async () => {
+    const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
+    await desk.define(declaration);
+    await desk.model('train', 'dupla', '--as-of', '2025-06-01');
+    const as = (by) => ({ by, reason: `by ${by}`, at: new Date(), despiteObjections: true });
+    const promote = async (number, by) => {
+      const version = await findVersion(desk.db, 'dupla', String(number));
+      return transaction(desk.db, (tx) => requestPromotion(desk.parts.orders, tx, version, as(by)));
+    };
+    const cutOff = (score, by) => transaction(desk.db, (tx) => requestCutOff(tx, 'dupla', score, as(by)));
+    const post = (token) =>
+      desk.call('POST', '/v1/models/dupla/promote', { as: token, body: { version: 1, reason: 'x' } });
 
-  expect(await desk.model('promote', 'dupla', '1', '--reason', 'x')).toEqual({
-    model: 'dupla',
-    status: 'requested',
-  });
-  expect((await desk.model('promote', 'dupla', '1', '--reason', 'again')).status).toBe('requested');
-  expect((await post(await desk.token('CRD01', 'models:write'))).body).toMatchObject({
-    champion: { number: 1 },
-    pending: [],
-  });
-  expect((await desk.model('show', 'dupla')).history[0].reason).toMatch(/requested by .*: again/);
+    expect(await desk.model('promote', 'dupla', '1', '--reason', 'x')).toEqual({
+      model: 'dupla',
+      status: 'requested',
+    });
+    expect((await desk.model('promote', 'dupla', '1', '--reason', 'again')).status).toBe('requested');
+    expect((await post(await desk.token('CRD01', 'models:write'))).body).toMatchObject({
+      champion: { number: 1 },
+      pending: [],
+    });
+    expect((await desk.model('show', 'dupla')).history[0].reason).toMatch(/requested by .*: again/);
 
-  expect([await cutOff(500, 'ana'), await cutOff(510, 'bia'), await cutOff(510, 'ana')]).toEqual([
-    'requested',
-    'requested',
-    'applied',
-  ]);
+    expect([await cutOff(500, 'ana'), await cutOff(510, 'bia'), await cutOff(510, 'ana')]).toEqual([
+      'requested',
+      'requested',
+      'applied',
+    ]);
 
-  // Removing the two-person rule from the definition does not bypass it.
-  await desk.define({ ...portfolioModel('dupla', { nota: 'number', restricao: 'number' }), promote: 'gate' });
-  expect(await desk.model('train', 'dupla', '--as-of', '2025-12-01')).toMatchObject({
-    objections: [],
-    role: 'challenger',
-  });
-  expect([await promote(2, 'ana'), await promote(2, 'bia')]).toEqual(['requested', 'applied']);
-});
+    // Removing the two-person rule from the definition does not bypass it.
+    await desk.define({
+      ...portfolioModel('dupla', { nota: 'number', restricao: 'number' }),
+      promote: 'gate',
+    });
+    expect(await desk.model('train', 'dupla', '--as-of', '2025-12-01')).toMatchObject({
+      objections: [],
+      role: 'challenger',
+    });
+    expect([await promote(2, 'ana'), await promote(2, 'bia')]).toEqual(['requested', 'applied']);
+  },
+);

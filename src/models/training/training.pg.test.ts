@@ -64,7 +64,7 @@ describe('a scorecard with a declared special code', () => {
     });
   });
 
-  test('leaves out a random column of 150 values, and shows the IV and the reason', async () => {
+  test('training excludes a random column with 150 distinct values, and shows its information value (IV) and the reason', async () => {
     const text = await desk.text('show', 'raros', '1');
     expect(text).toMatch(/excluded loja \(IV 0\.\d+\): it predicts no better than chance/);
     expect(text).toMatch(/restricao \(IV 0\.3\d+\)/);
@@ -86,7 +86,7 @@ describe('a scorecard with a declared special code', () => {
     expect((await desk.model('reproduce', 'raros', '1')).found).toBe(version.versionId);
   });
 
-  test('scores a table as the API does, and replaces the rows on a second run', async () => {
+  test("batch scoring gives a table's rows the same scores as the API, and a second run replaces the scored rows", async () => {
     const from = 'SELECT * FROM credito.carteira';
     await desk.model(
       'score',
@@ -178,7 +178,7 @@ describe('a scorecard with a declared special code', () => {
 });
 
 longTest(
-  'detects an undeclared code, honours manual bins and trends, and does not train on protected attributes',
+  'training detects an undeclared special code, honours manual bins and trends, and does not use protected attributes',
   async () => {
     const { binsOf, artefact } = await train(
       portfolioModel(
@@ -269,7 +269,7 @@ describe('the `lastro model new` command', () => {
     return { ...created, evaluation, report };
   };
 
-  test('writes an example that runs end to end, without groups', async () => {
+  test('`model new` writes an example model that runs end to end without any `groups`', async () => {
     const { report } = await runAsGenerated('exemplo');
     expect(report.alerts).toEqual([]);
   });

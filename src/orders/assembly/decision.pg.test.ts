@@ -215,7 +215,7 @@ describe('the result message', () => {
       return body.messages.find((message) => message.orderKey === orderKey);
     });
 
-  it('includes the verdict, reasons, parties, people and certificate in the message', async () => {
+  it("an order's result message includes the verdict, reasons, parties, people and certificate", async () => {
     const order = await desk.decide(orderOf('some_reserved', { contractId: 'CT-1' }));
     const party = order.parties[0];
     expect(await messageOf(order.orderKey)).toEqual({
@@ -258,7 +258,7 @@ describe('the result message', () => {
     });
   });
 
-  it("includes each party's certificate if there are several parties", async () => {
+  it("the result message of an order with several parties includes each party's certificate", async () => {
     const guarantor = { type: 'company', document: demo('alone').company.cnpj };
     const order = await desk.decide(orderOf('joint', { guarantors: [guarantor] }));
     const message = (await messageOf(order.orderKey)) as { parties: { certificate: string }[] };
@@ -267,7 +267,7 @@ describe('the result message', () => {
     );
   });
 
-  it('includes the failure reason of an order without quorum', async () => {
+  it('the result message of an order without quorum includes the failure reason', async () => {
     const order = await desk.decide(orderOf('forbidden'));
     expect(await messageOf(order.orderKey)).toMatchObject({
       verdict: 'no_quorum',

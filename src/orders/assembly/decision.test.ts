@@ -104,7 +104,7 @@ const record = (document: string, change: Partial<CivilRecord> = {}): CivilRecor
 const seventeen = { birthdays: { sixteenth: past, eighteenth: future } };
 
 describe('a company', () => {
-  it("waits for the powers partner if the quorum engine rejects the company's signing powers as invalid", async () => {
+  it("an order waits for the powers partner if the quorum engine rejects the company's signing powers as invalid", async () => {
     expect(await company(directors({ person: 'somebody else' }))).toMatchObject({
       verdict: 'undetermined',
       wait: { reason: 'waiting_partner', partner: 'powers' },
@@ -118,13 +118,13 @@ describe('a company', () => {
     ['needs assistance', { capacity: 'assisted' }, 'undetermined'],
     ['has no capacity on record', { capacity: null }, 'quorum'],
   ])(
-    "gets the verdict that its director's legal capacity implies, if her civil record says that she %s",
+    "a company gets the verdict that its director's legal capacity implies, if her civil record says that she %s",
     async (_, change, verdict) => {
       expect((await company({}, { records: [record('ana', change)] })).verdict).toBe(verdict);
     },
   );
 
-  it("has no quorum if the platform requires account access and the operator registry does not list the company's director", async () => {
+  it('a company has no quorum if the platform requires account access and the operator registry does not list its director', async () => {
     const terms = { requiresRegistry: true };
     const operator = { active: true, accountAccess: true };
     expect((await company({}, { terms }, [{ document: 'ana', ...operator }])).verdict).toBe('quorum');
@@ -138,7 +138,7 @@ describe('a company', () => {
     [1, 'quorum'],
     [2, 'undetermined'],
   ])(
-    'whose order names no requester, where one alternative excludes the requester and another needs %i director(s), is decided as %s',
+    'if one signing alternative excludes the requester and another needs %i director(s), an order with no requester is decided as %s',
     async (min, verdict) => {
       const other = { id: 'other', requires: [{ group: 'diretor', min }] };
       expect(
@@ -151,7 +151,7 @@ describe('a company', () => {
     [900, 'quorum'],
     [901, 'no_quorum'],
   ])(
-    'whose mandatory signer has no role and has used %i of a limit of 1000 is decided as %s',
+    "if a mandatory signer without a role has used %i of a monthly limit of 1000, the company's verdict is %s",
     async (month, verdict) => {
       const limit = { kind: 'period_limit', period: 'month', maxCents: 1_000, usedCents: null } as const;
       const powers = { ...anaWith(limit), groups: [], rules: [rule({ id: 'ana', mandatory: ['ana'] })] };
@@ -160,7 +160,7 @@ describe('a company', () => {
     },
   );
 
-  it("is not asked to sign if its director's term of office ends between the decision and the notification", async () => {
+  it("no request to sign is sent if the director's term of office ends between the decision and the notification", async () => {
     const decision = await company(directors({ person: 'ana', to: future }), { records: [record('ana')] });
     const order = { areaId: 'CRD01', terms: { notifyParticipants: true } } as OpenOrder;
     // Without a partner or a database, an attempt to send would throw.
@@ -178,7 +178,7 @@ describe("a reviewer's answer", () => {
     ['stated', {}],
     ['open', { amountCents: null, openAmount: true }],
   ])(
-    "lifts or confirms a free-text restriction on a signer if the order's amount is %s",
+    "a reviewer's answer lifts or confirms a free-text restriction on a signer if the order's amount is %s",
     async (_, request) => {
       const doubt = { kind: 'other', text: 'Depende do conselho.' } as const;
       const answer = {
@@ -204,7 +204,7 @@ describe("a reviewer's answer", () => {
     ['ended', past, 'no_quorum'],
     ['renewed', '2019-01-01T03:00:00Z', 'undetermined'],
   ] as const)(
-    'that a term of office was %s, referring to the term that ended at %s, gives the verdict %s',
+    'if a reviewer answers "%s" about the term of office that ended at %s, the verdict is %s',
     async (outcome, to, verdict) => {
       const member = { person: 'ana', to: past, extension: { status: 'unconfirmed' } } as const;
       const about = aboutTerm('diretor', { ...member, to });
@@ -213,7 +213,7 @@ describe("a reviewer's answer", () => {
     },
   );
 
-  it("settles a fact that a rule depends on only while the fact's text is unchanged", async () => {
+  it("a reviewer's answer settles a fact that a rule depends on only while the fact's text is unchanged", async () => {
     const fact = { id: 'ata', holds: null };
     const rules = [rule({ ...director, needs: ['ata'] })];
     const answer = { kind: 'fact', party: 0, fact: 'ata', outcome: 'holds', about: aboutFact(fact) } as const;
@@ -227,7 +227,7 @@ describe("a reviewer's answer", () => {
     ['ana', 'quorum'],
     ['a person who has left', 'undetermined'],
   ])(
-    'that interprets a clause as requiring the signature of %s gives the verdict %s',
+    'if a reviewer interprets a clause as requiring the signature of %s, the verdict is %s',
     async (person, verdict) => {
       const clause: Rule = { id: 'clause', version: 1, power: 'sign', coverage: 'unknown' };
       const alternatives = [{ id: 'a', mandatory: [person] }];
@@ -283,7 +283,7 @@ describe("a guarantor after a reviewer's answer about her spouse or legal assist
     ['the source now says that she is single', {}, 'maritalStatus', ['ana']],
     ['the source now names another spouse', marriedTo('caio'), 'unlisted', []],
   ])(
-    'gets the verdict and signers that match her current civil record if %s',
+    'after a review, a guarantor gets the verdict and signers that match her current civil record if %s',
     async (_, change, doubt, signers) => {
       const { verdict, parties } = await guarantor([record('ana', change)], namesBia(doubt));
       expect(verdict).toBe(signers.length > 0 ? 'quorum' : 'undetermined');
@@ -291,12 +291,12 @@ describe("a guarantor after a reviewer's answer about her spouse or legal assist
     },
   );
 
-  it('stays undetermined if the civil record of the spouse named by the reviewer says that the spouse cannot sign', async () => {
+  it("a guarantor's verdict stays undetermined if the spouse named by the reviewer cannot sign according to the civil record", async () => {
     const records = [record('ana', { marriage: null }), record('bia', { capacity: 'represented' })];
     expect((await guarantor(records, namesBia('maritalStatus'))).verdict).toBe('undetermined');
   });
 
-  it('has no quorum if the reviewer confirms that the spouse cannot be asked to sign', async () => {
+  it('a guarantor has no quorum if the reviewer confirms that her spouse cannot be asked to sign', async () => {
     const answer = {
       kind: 'reservation',
       party: 0,

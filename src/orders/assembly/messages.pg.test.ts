@@ -59,7 +59,7 @@ const pulled = async (orderKey: string): Promise<{ id: string; type: string } | 
 
 // Deliveries are polled periodically, so these tests run concurrently to share the wait.
 describe.concurrent('the result of an order', () => {
-  it('delivers the same message through the API, the webhook and SQS', async () => {
+  it('delivers the same order result message through the API, the webhook and SQS', async () => {
     const order = await desk.decide(orderOf('alone', { callbackUrl: hookOf('same') }));
     const [call] = await receivedBy('same', 1);
     const message = await eventually('the message', () => pulled(order.orderKey));

@@ -57,7 +57,7 @@ it.each([
   [true, 'quorum'],
   [null, 'quorum'],
   [false, 'undetermined'],
-])('decides a sole representative with alive=%s as %s', (alive, verdict) => {
+])('a sole representative with alive=%s leads to the verdict %s', (alive, verdict) => {
   expect(verdictOf(inputOf([contactOf(alive)]))).toBe(verdict);
 });
 

@@ -175,7 +175,7 @@ describe('an order on hold for an exhausted period limit that the order never re
     expect(await holdOf(second)).toBeNull();
   });
 
-  it('rechecks the order at midnight, when a new period may begin', async () => {
+  it('an order held for an exhausted period limit is rechecked at midnight, when a new period may begin', async () => {
     const { second } = await withSecondOverLimit([]);
     const { rows } = await desk.db.query('SELECT tentar_em FROM reconferencias WHERE envelope_id = $1', [
       second.orderKey,

@@ -210,7 +210,7 @@ describe('open orders after a mandate change', () => {
     expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'held', 'redecided', 'signed']);
   });
 
-  it('completes an order on a correction if the other signer signed meanwhile', async () => {
+  it("completes an order once a signer's mistaken removal is corrected, if the other signer signed meanwhile", async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -229,7 +229,7 @@ describe('open orders after a mandate change', () => {
     expect((await desk.sign(order, 'A')).signingState).toBe('signed');
   });
 
-  it('keeps the decision if none of its inputs changed', async () => {
+  it("keeps an open order's decision after a mandate change if none of the decision's inputs changed", async () => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [{ ...P, email: 'new@empresa.example' }] });
@@ -285,7 +285,7 @@ describe('open orders after a mandate change', () => {
     expect((await desk.sign(early, 'A', signedAt)).signingState).toBe('signed');
   });
 
-  it('still expires an order that is on hold', async () => {
+  it('an order that is on hold still expires', async () => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [revoked] });

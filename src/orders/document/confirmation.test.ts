@@ -23,6 +23,6 @@ it.each<[string, Partial<Confirmation>, RegExp]>([
   ['without a quorum', { verdict: 'no_quorum', signingState: null }, /não pode ser assinada$/],
   ['decided again', { superseded: true }, /^Decisão substituída: não assine/],
   ['outdated', {}, /^Decisão vencida: não assine/],
-])('the public page states first that an order is %s', (_, change, text) => {
+])('the public verification page states in its first line that an order is %s', (_, change, text) => {
   expect(confirmationFacts({ ...unsignable, ...change })[0]?.[1]).toMatch(text);
 });

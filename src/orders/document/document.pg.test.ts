@@ -103,7 +103,7 @@ describe('offline verification with only the public keys', () => {
     });
   });
 
-  it('the signature of a certificate can be checked without its input', async () => {
+  it("a certificate's signature can be verified without the input of the decision that it certifies", async () => {
     const { code, out } = await verifyElsewhere('order.jws', attachmentOf(pdf, 'comprovante.jws') ?? '');
     expect([code, out.split(':')[0]]).toEqual([0, 'AUTHENTIC']);
   });
@@ -179,7 +179,7 @@ it("includes a review's hash in the certificate, and shows the reviewed restrict
 });
 
 describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
-  it('extracts the summary from the first page and the annex from the second', () => {
+  it("poppler extracts the summary from the first page of an order's PDF and the annex from the second", () => {
     const [first, second] = pagesOf(pdf);
     for (const text of [
       'Contratar operação de crédito',
@@ -192,7 +192,7 @@ describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
     expect(second).toMatch(/^Anexo: registro técnico/);
   });
 
-  it('accepts the signature as PAdES over the whole document', async () => {
+  it("poppler accepts the signature of an order's PDF as a PAdES signature over the whole document", async () => {
     await writeFile(join(elsewhere, 'signed.pdf'), pdf);
     const { stdout } = spawnSync('pdfsig', ['-nocert', join(elsewhere, 'signed.pdf')], { encoding: 'utf8' });
     for (const text of ['ETSI.CAdES.detached', 'Total document signed', 'Signature is Valid'])
@@ -201,7 +201,7 @@ describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
 });
 
 describe('the public verification page', () => {
-  it('confirms a document without showing company or people', async () => {
+  it("the public verification page confirms an order's document without showing the company or any person", async () => {
     const page = await check(order, 'text/html');
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
     for (const text of [order.orderKey, 'a ordem pode ser assinada', '31/12/2099'])
@@ -233,7 +233,7 @@ describe('the public verification page', () => {
     expect(pages.join(' ')).not.toMatch(/pode ser assinad|Quem assina:/);
   });
 
-  it("returns 404 for a wrong code or another order's code", async () => {
+  it("the public verification page returns 404 for a wrong verification code or another order's code", async () => {
     const code = codeOf(order.certificate ?? '').replace(/.$/, (last) => (last === '0' ? '1' : '0'));
     expect((await check(order, undefined, code)).status).toBe(404);
     expect((await check({ ...order, orderKey: 'ord_00000000000000000000000000' })).status).toBe(404);

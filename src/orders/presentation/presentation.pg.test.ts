@@ -145,13 +145,13 @@ const checkRenderers = async (order: OrderView, request: object, withPdf: boolea
 
 describe('signers in the presentation, PDF and notifications', () => {
   it.each(cases.map((one, index) => ({ ...one, index })))(
-    "names exactly the decision's combinations: $name",
+    'the presentation, PDF and notifications name exactly the signer combinations of the decision: $name',
     async ({ request, index }) => {
       await checkRenderers(await desk.decide(request), request, isLong || index % 6 === 0);
     },
   );
 
-  it("names exactly the decision's signer combinations for random orders that use quorum contract version 2", {
+  it('the presentation, PDF and notifications name exactly the decided signer combinations of random orders (quorum contract version 2)', {
     timeout: 900_000,
   }, async () => {
     const random = newRandom(30);

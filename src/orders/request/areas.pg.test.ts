@@ -58,12 +58,12 @@ describe("an area's rules for orders (standards)", () => {
     expect(declared.map(({ key }) => key)).toEqual(['sign_receipt_term']);
   });
 
-  it('responds with 403 for another area and 404 for an unknown one', async () => {
+  it("a request for an area's rules gets 403 if the token is for another area, and 404 if the area is unknown", async () => {
     expect((await standards('CRD01', await desk.token('CRD02', 'orders:read'))).status).toBe(403);
     expect((await standards('XXX99', await desk.token('*', 'orders:read'))).status).toBe(404);
   });
 
-  it('responds with 503 instead of 404 while the partner is unavailable', async () => {
+  it("a request for an area's rules gets 503 instead of 404 while the parameters partner is unavailable", async () => {
     desk.sandbox.faults.add({ partner: 'parameters', kind: 'error' });
     try {
       const { status, body } = await standards('CTA01', await desk.token('CTA01', 'orders:read'));

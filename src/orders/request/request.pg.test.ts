@@ -131,7 +131,7 @@ describe('validation errors', () => {
       expect(answer.text).not.toContain(secret);
   });
 
-  it('reports a root violation if the body is not an object', async () => {
+  it('reports a violation at the root JSON pointer if the request body is not an object', async () => {
     for (const body of ['[]', '"order"', '12', 'null', 'true'])
       expect(pointersOf(await post(body))).toEqual(['']);
   });
@@ -205,7 +205,7 @@ describe('untrusted text', () => {
     ['emoji and combining marks', 'Contrato nº 7 👩‍👩‍👧 e\u0301'],
     ['right-to-left and zero-width', '\u202eabc\u200b'],
     ['placeholders', '$1 %s {{x}} \\ " \''],
-  ])('stores text unchanged: %s', async (_, contractId) => {
+  ])("stores unusual text in an order's contract id and metadata unchanged: %s", async (_, contractId) => {
     const { status, body } = await desk.call('POST', '/v1/orders', {
       body: orderOf('alone', { contractId, metadata: { [contractId.slice(0, 20)]: contractId } }),
     });
@@ -232,7 +232,7 @@ describe('untrusted text', () => {
     expect(pointersOf(answer)).toEqual(['/contractId', '/metadata']);
   });
 
-  it('treats names of Object.prototype members as ordinary keys', async () => {
+  it('treats names of Object.prototype members as ordinary JSON keys in an order', async () => {
     const metadata = {
       constructor: { prototype: { admin: true } },
       toString: 1,
@@ -285,7 +285,7 @@ describe('ambiguous JSON bodies', () => {
 });
 
 describe('a body with thousands of violations', () => {
-  it('reports only the first hundred violations', async () => {
+  it('reports only the first hundred violations of a body that has thousands', async () => {
     const long = 'n'.repeat(60);
     const bad = `{"areaId":"CRD01","metadata":{"${long}":[${'"\\u0000",'.repeat(12_000)}1]}}`;
     const answer = await post(bad);

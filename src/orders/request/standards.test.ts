@@ -51,13 +51,13 @@ describe("an area's rules for orders (standards)", () => {
       ({ pointer }) => pointer,
     );
 
-  it('accept an open amount, and a natural-person requester with no declared signers', () => {
+  it("an area's rules accept an order with an open amount, and a natural-person requester with no declared signers", () => {
     expect(refusals({ openAmount: true })).toEqual([]);
     const own = { power: 'sign', requester: person };
     expect(checkStandards(own, { ...area, requesterTypes: ['person'] }, domains)).toEqual([]);
   });
 
-  it('refuse an unknown area', () => {
+  it('an order for an unknown bank department (area) is refused', () => {
     expect(checkStandards(request, null, domains)).toMatchObject([{ pointer: '/areaId' }]);
   });
 
@@ -84,7 +84,7 @@ describe("an area's rules for orders (standards)", () => {
       '/signing/0/party',
     ],
     ['two sets of rules for one company', { signing: [signing, signing] }, {}, '/signing/1'],
-  ])('refuse %s', (_, change, parameters, pointer) => {
+  ])("an area's rules refuse an order with %s", (_, change, parameters, pointer) => {
     expect(refusals(change, parameters)).toEqual([pointer]);
   });
 });
@@ -112,7 +112,7 @@ describe('declared rules', () => {
       withPeople({ id: ana, reservations: [{ kind: 'suspend' }] }),
       '/people/0/reservations/0/kind',
     ],
-  ])('are refused with %s', async (_, change, pointer) => {
+  ])('the signing rules declared in an order are refused if the order has %s', async (_, change, pointer) => {
     expect(await checkDeclaredSigning({ ...request, ...change })).toMatchObject([
       { pointer: `/signing/0${pointer}` },
     ]);

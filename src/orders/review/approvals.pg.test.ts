@@ -67,7 +67,7 @@ describe('a signer restriction, reported by a partner, that requires board appro
     };
   };
 
-  it('shows the reviewer of the next order the earlier answer and its supporting document', async () => {
+  it('the reviewer of a later order sees the earlier answer to the same question, and its supporting document', async () => {
     const first = await needsBoard();
     const document = await attach(first, 'primeira');
     const settlement = await lifted(first);
@@ -168,7 +168,7 @@ describe('the two-person rule for stored answers', () => {
     [900_000, 21],
     [null, 22],
   ])(
-    "applies a stored answer's amount limit of %s, which exceeds the reviewed amount, only after a second person approves it",
+    "a stored review answer's amount limit of %s, above the reviewed amount, applies only after a second person approves it",
     async (upToCents, n) => {
       const cnpj = await company(n);
       const orderOfCents = (amountCents: number) => placed(ofSandbox(cnpj, { amountCents }));

@@ -39,18 +39,21 @@ const waitingOrder = async (key: string, change: object = {}): Promise<OrderView
 const personOf = (order: OrderView) => order.parties[0]?.people[0]?.id ?? 'nobody';
 
 describe('undetermined orders', () => {
-  it.each(undeterminedCases())('waits and reports the reason: $name', async ({ request, reason: why }) => {
-    const order = await desk.until((await desk.place(request)).orderKey, isWaiting);
-    expect(order).toMatchObject({
-      status: 'processing',
-      verdict: 'undetermined',
-      failureReason: null,
-      waiting: { reason: why, partner: why === 'waiting_partner' ? 'powers' : null },
-      decidedAt: null,
-      certificate: null,
-    });
-    expect(order.timeline.map(({ type }) => type)).toEqual(['order_created', 'waiting']);
-  });
+  it.each(undeterminedCases())(
+    'an undetermined order waits and reports the reason: $name',
+    async ({ request, reason: why }) => {
+      const order = await desk.until((await desk.place(request)).orderKey, isWaiting);
+      expect(order).toMatchObject({
+        status: 'processing',
+        verdict: 'undetermined',
+        failureReason: null,
+        waiting: { reason: why, partner: why === 'waiting_partner' ? 'powers' : null },
+        decidedAt: null,
+        certificate: null,
+      });
+      expect(order.timeline.map(({ type }) => type)).toEqual(['order_created', 'waiting']);
+    },
+  );
 });
 
 describe('deciding after a review', () => {

@@ -91,11 +91,11 @@ describe('an order spreadsheet', () => {
       ['123456797 1,00 document:ambiguous', 'person 99000020166 1,00', '191000104 1,00'],
     ],
     ['Empresa;Valor\nPadaria;1', ['1,00 document:no-column']],
-  ])('does not guess ambiguous values in %j', async (text, expected) => {
+  ])('does not guess ambiguous values in the order spreadsheet %j', async (text, expected) => {
     expect(lines(await read(text))).toEqual(expected);
   });
 
-  it('rounds a formula only as the cell shows it', async () => {
+  it("rounds a spreadsheet amount only if its cell's number format displays it rounded", async () => {
     const rows = [
       ['CNPJ', 'Valor'],
       [191, { value: 1000 / 3, format: '#,##0.00' }],

@@ -245,7 +245,7 @@ describe('a signature that may have been given for another order', () => {
     expect((await send(await newOrder(), again)).body.signingState).toBe('signed');
   });
 
-  it('an undated signature needs a confirmation, even with a new timestamp', async () => {
+  it('a signature whose claimed time has no time zone counts only after a person confirms it, even if a timestamp is added later', async () => {
     const orderKey = await newOrder();
     const old = signPdf(contract, ana, { at: inDays(-300), local: true });
     for (const pdf of [old, timestampPdf(old, authority.tsa, inDays(0))])
@@ -259,7 +259,7 @@ describe('a timestamp that was added later', () => {
     return timestampPdf(signPdf(signPdf(contract, ana, { at }), bia, { at }), authority.tsa, inDays(0));
   };
 
-  it('a later timestamp does not make signatures from before the order count', async () => {
+  it('a signature made before the order was created does not count, even if a timestamp is added later', async () => {
     const { body } = await send(await newOrder(), stampedLater(-3));
     expect(body.signedDocument.standings).toEqual(['before_order', 'before_order']);
   });
@@ -286,7 +286,7 @@ it('stores the verification result of a PDF that has a NUL and an unpaired surro
 describe('a signature check without an order', () => {
   const act = { company: cnpjNumber(0), power: 'sign_credit_contract', amount: '100.00' };
 
-  it('the signature check route returns the authority, and rejects an unknown power or an incomplete act', async () => {
+  it('the signature check route reports whether the signers have enough authority, and rejects an unknown power or missing parameters', async () => {
     const as = await desk.own('mandates:read');
     const check = (query: Record<string, string>) =>
       desk.upload(`/v1/signatures/check?${new URLSearchParams(query)}`, as, signPdf(contract, ana));

@@ -60,7 +60,7 @@ describe('orders past stableUntil', () => {
     expect(outdated).toEqual([true, false, false]);
   });
 
-  it('a reminder decides again and leaves out the person whose term has ended', async () => {
+  it('sending a reminder re-decides the order and leaves out a signer whose term of office has ended', async () => {
     const orderKey = await timed.decide(declaredOrder({ ana: { to: onDay(1) }, bia: {} }, 1));
     expect(asked()).toEqual(['ana', 'bia']);
     goTo(2);
@@ -89,7 +89,7 @@ describe('orders past stableUntil', () => {
     });
   });
 
-  it('a notification that was delayed is not sent under the old decision', async () => {
+  it('a delayed notification is not sent to a signer whose term of office has ended in the meantime', async () => {
     timed.state.onNotify = () => Promise.reject(new Error('down'));
     await timed.decide(declaredOrder({ ana: { to: onDay(1) }, bia: {} }, 1));
     timed.state.onNotify = async () => {};

@@ -6,7 +6,7 @@ import { isExcludedByDate, powersOf } from './powers.ts';
 it.each([
   ['with a start date excludes a signer by date', { from: '2026-06-01T03:00:00Z' }, true],
   ['without dates does not show when the signer lost the power', {}, false],
-])('a prohibition %s', (_, dates, isDated) => {
+])('a rule that prohibits signing %s', (_, dates, isDated) => {
   const rule = { version: 1, power: 'sign', coverage: 'complete' } as const;
   const rules: Rule[] = [
     { ...rule, id: 'alone', alternatives: [{ id: 'a', mandatory: ['ana'] }] },

@@ -98,7 +98,7 @@ describe('withdrawal', () => {
   });
 
   it.each(['withdraw', 'signatures', 'revalidate'])(
-    '%s needs the write scope and the area',
+    "an order's %s route requires the write scope and access to the order's area",
     async (action) => {
       const { orderKey } = await desk.decide(orderOf('alone'));
       const body = { withdraw: { reason: 'Engano.' }, signatures: signedBy(demo('alone').cpf('dono')) }[
@@ -156,7 +156,7 @@ describe('signatures', () => {
       expect(refusal(await post(orderKey, action))).toEqual([409, 'signed']);
   });
 
-  it('requires signatures from every party, and keeps the limit charged once signed', async () => {
+  it("an order requires signatures from every party, and still counts against the signer's monthly limit once signed", async () => {
     const guarantors = [{ type: 'company', document: demo('alone').company.cnpj }];
     const { orderKey } = await desk.decide(orderOf('monthly_limit', { amountCents: 100, guarantors }));
     const { body } = await post(orderKey, 'signatures', signedBy(demo('monthly_limit').cpf('diretor')));
@@ -231,7 +231,7 @@ describe('a reminder', () => {
 });
 
 describe('revalidate', () => {
-  it("keeps the superseded decision in the order's history, and changes nothing while a partner is down", async () => {
+  it('revalidating an order keeps the superseded decision in its history, and changes nothing while a partner is down', async () => {
     const before = await desk.decide(orderOf('valid_mandate'));
     const { body: after } = await post(before.orderKey, 'revalidate');
     expect(after.certificate).not.toBe(before.certificate);

@@ -30,7 +30,7 @@ const partnersOf = (connection, ask?, metrics = new Registry()) => {
 };
 
 describe('an adapter', () => {
-  it('retries each request of an adapter, and replays its evidence without the adapter', async () => {
+  it('each HTTP request of an adapter is retried separately, and the recorded responses can be replayed without the adapter', async () => {
     await using gateway = await startGateway((_, response) =>
       response
         .writeHead(gateway.seen.length === 2 ? 503 : 200, { 'content-type': 'application/json' })
@@ -87,7 +87,7 @@ describe('an adapter', () => {
     expect(failure.message).not.toContain('529');
   });
 
-  it("follows only links below the connection's URL", async () => {
+  it('an adapter can follow only links below the base URL of its connection', async () => {
     await using gateway = await startGateway();
     const following = (link: string) =>
       partnersOf({ url: `${gateway.url}/v1` }, (_, http) => http.get(link).then(() => null)).powers(
@@ -120,7 +120,7 @@ describe('the conformance suite', () => {
       ({ check }) => check,
     );
 
-  it('flags an adapter that treats any 404 as "not found"', async () => {
+  it('the conformance suite flags an adapter that treats any 404 as "not found"', async () => {
     const ask = async (_, http) =>
       (await http.get('/a', { allow: [404] })).status === 404 ? null : Promise.reject(new Error('x'));
     expect(await checks('powers', asked, ask, { status: 404, body: '{"errors":[{"code":"X"}]}' })).toEqual([
@@ -128,7 +128,7 @@ describe('the conformance suite', () => {
     ]);
   });
 
-  it('flags an adapter that treats a missing list as empty and puts a CPF in its URL', async () => {
+  it('the conformance suite flags an adapter that treats a missing list as empty and puts a CPF in its URL', async () => {
     const ask = async (_, http) => (await http.get(`/people/${cpf}`)).json.people ?? [];
     const body = JSON.stringify({
       people: [{ document: cpf, name: 'A', email: null, phone: null, alive: null }],
@@ -139,7 +139,7 @@ describe('the conformance suite', () => {
     ]);
   });
 
-  it('flags a notification adapter that omits the idempotency key and returns a random result', async () => {
+  it('the conformance suite flags a notification adapter that omits the idempotency key and returns a random result', async () => {
     const ask = (_, http) => http.post('/send', {}).then(() => ({ id: crypto.randomUUID(), channel: null }));
     expect(await checks('notify', { idempotencyKey: 'key-1' }, ask, { status: 200, body: '{}' })).toEqual([
       'deterministic',

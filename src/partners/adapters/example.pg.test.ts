@@ -50,7 +50,7 @@ it('an order fails if the partner does not know the company, and waits for a rev
   expect((await desk.until(orderKey, isWaiting)).waiting).toMatchObject({ reason: 'needs_review' });
 });
 
-it('passes `lastro partner check` with the example adapter', async () => {
+it('the example adapter passes `lastro partner check`', async () => {
   const { stdout } = await runCommand(register, ['partner', 'check'], { pool: desk.db, env: partner.env });
   expect(stdout).toBe('ok    powers, example 1 (3 requests)\nok    powers, example 2 (1 request)\n');
 });

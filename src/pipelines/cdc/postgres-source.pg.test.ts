@@ -176,7 +176,7 @@ describe('pgLogicalSource', () => {
     await dropSlot();
   });
 
-  it('keeps every type without loss', async () => {
+  it('the logical replication source reads values of every column type without loss', async () => {
     await source.run(
       `ALTER TABLE ${table} ADD b boolean, ADD d date, ADD t timestamp, ADD z timestamptz, ADD y bytea, ADD j jsonb, ADD a int[], ADD f double precision, ADD u uuid, ADD i interval, ADD n numeric(38, 10)`,
     );
@@ -267,7 +267,7 @@ describe('replication slot', () => {
     await dropSlot();
   });
 
-  it('needs only the REPLICATION and SELECT privileges', async () => {
+  it('the logical replication source needs only the REPLICATION and SELECT privileges', async () => {
     await source.run(
       `CREATE ROLE leitor_${table} LOGIN REPLICATION PASSWORD 'segredo'; GRANT SELECT ON ${table} TO leitor_${table};
        INSERT INTO ${table} VALUES (1, 'a', 1)`,
@@ -289,7 +289,7 @@ describe('replication slot', () => {
     await dropSlot();
   });
 
-  it('requires a primary key and a publication that covers all changes of the table', async () => {
+  it('the logical replication source requires a primary key and a publication that covers all changes of the table', async () => {
     const read = (publication: string, of: string = table): Promise<unknown> =>
       readWindow(pgLogicalSource({ urlFrom: 'SOURCE_URL', table: of, publication }), null);
     await expect(read('none')).rejects.toThrow(`CREATE PUBLICATION "none" FOR TABLE "public"."${table}"`);
@@ -336,7 +336,7 @@ describe('pgCursorSource', () => {
     ]);
   });
 
-  it('fails if any row has a null cursor value', async () => {
+  it('pgCursorSource fails if any row has a null value in the cursor column', async () => {
     await source.run(`INSERT INTO ${table} VALUES (1, 'n', 0, NULL)`);
     await expect(readWindow(cursor(), null)).rejects.toThrow('em is null in 1 rows');
   });

@@ -149,7 +149,7 @@ describe('changes table', () => {
     await database.drop();
   });
 
-  it('stores the changes of a run once, even if the run is repeated', async () => {
+  it('stores the row changes between two snapshots once, even if the pipeline run is repeated', async () => {
     const deps = { lake: lake.lake, session };
     const stage = async () => {
       await diff(

@@ -58,7 +58,7 @@ afterAll(async () => {
 });
 
 describe('pipeline run --dry-run', () => {
-  it('previews only the first windows with --limit', async () => {
+  it('a dry run with --limit previews only that many windows', async () => {
     const all = await preview();
     expect(all?.windows.length).toBeGreaterThan(2);
     expect(await preview('--limit', '2')).toMatchObject({
@@ -68,7 +68,7 @@ describe('pipeline run --dry-run', () => {
     });
   });
 
-  it('previews the rebuild with --rebuild', async () => {
+  it('a dry run with --rebuild lists the windows that would be rebuilt', async () => {
     expect((await preview())?.rebuild).toEqual([]);
     expect((await preview('--rebuild'))?.rebuild).toMatchObject([
       { cadence: 'daily', from: expect.stringContaining('2024-01-01') },
@@ -78,7 +78,7 @@ describe('pipeline run --dry-run', () => {
     expect(stdout).not.toContain('model changed');
   });
 
-  it('previews no windows and no rebuild with --layer gold', async () => {
+  it('a dry run with --layer gold previews no windows and no rebuild', async () => {
     expect(await preview('--layer', 'gold', '--rebuild')).toMatchObject({
       windows: [],
       calls: 0,

@@ -317,7 +317,7 @@ it('aligns daily windows with the days of the time zone', async () => {
   ]);
 });
 
-it('finds the windows of a rolled-back run among thousands of earlier ones', async () => {
+it('a pipeline rollback finds the windows of the undone run among thousands of earlier windows', async () => {
   const pipeline = make('antiga');
   fixture.setClock('2024-01-02T02:00:00Z');
   const [window] = (await fixture.run(pipeline)).windows;

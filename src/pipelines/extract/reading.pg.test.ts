@@ -62,7 +62,7 @@ describe('rows removed during pagination', () => {
   };
   const pages = { path: '/?o={offset}', pagination: { kind: 'offset', size: 3 } } as const;
 
-  it('detects moved rows by the overlapping record of offset pages, and rereads the whole window', async () => {
+  it('detects rows that moved between offset pages, using a record that both pages should share, and rereads the whole window', async () => {
     api = shrinking(1, byOffset);
     const { windows } = await fixture.run(make('deslocada', pages));
     expect(windows).toMatchObject([{ state: 'done', report: { records: 7, added: 7 } }]);
@@ -206,7 +206,7 @@ it('compacts small files, even during a merge, and can still rebuild silver', as
   expect(await fixture.rows('silver.miuda', 'sum(valor) AS soma')).toEqual([{ soma: '6' }]);
 });
 
-it('applies a rate limit across windows', async () => {
+it("applies a source's rate limit across all the windows of a run", async () => {
   api = () => jsonResponse([]);
   const pipeline = make(
     'devagar',

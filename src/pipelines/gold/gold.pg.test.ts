@@ -96,7 +96,7 @@ it('refuses to overwrite a table owned by Lastro, another pipeline or another en
   );
 });
 
-it('restricts new tables unless their definition names the readers, and keeps the access of older tables', async () => {
+it('a new table is restricted to administrators unless its definition names the readers, and older tables keep their access', async () => {
   const engine = await fixture.deps.engine();
   const reads = async (policies: Policies, area: string, table: string): Promise<boolean> => {
     const reader = {

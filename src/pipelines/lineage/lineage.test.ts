@@ -48,7 +48,7 @@ describe('pipeline lineage', () => {
     ]);
   });
 
-  it('omits only the gold tables with invalid SQL', async () => {
+  it('the lineage omits a gold table whose SQL is invalid, and keeps the other gold tables', async () => {
     const gold = [{ name: 'quebrada', sql: 'SELEKT 1 FROM silver.outra', key: ['um'] }];
     const found = await pipelineLineage(session.connection, [series, definePipeline({ ...other, gold })]);
     expect(found.flatMap(({ layer, name }) => (layer === 'gold' ? [name] : []))).toEqual([

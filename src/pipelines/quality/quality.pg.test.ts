@@ -89,7 +89,7 @@ it('runs checks on uncommitted rows', async () => {
   ]);
 });
 
-it('stores results and failing rows once per run, atomically with the commit of the caller', async () => {
+it("stores quality check results and failing rows once per run, atomically with the caller's commit", async () => {
   const check = async (runId: string, day: string): Promise<StagedQuality> => {
     const report = await runChecks(
       { query: (await openEngine()).query, clock: () => new Date(`${day}T12:00:00Z`) },

@@ -116,7 +116,7 @@ describe('built-in pipelines on a real Trino', () => {
     expect(rows).toBeGreaterThan(5_000);
   });
 
-  it('computes min_by and max_by over dates per group, which failed on Trino 368', () =>
+  it('Trino and DuckDB agree on min_by and max_by over dates per group, a query that failed on Trino 368', () =>
     same(
       'SELECT year(data) AS ano, min_by(venda, data) AS primeira, max_by(venda, data) AS ultima FROM silver.bcb_ptax GROUP BY year(data)',
     ));

@@ -46,15 +46,21 @@ it.each([
   [long.subarray(4), 'int', '1000'],
   [Buffer.from([0xff]), 'text', '0xff'],
   [Buffer.from('ab'), 'hex', '0x6162'],
-])('decodes a key according to its format (case %#)', async (key, keyFormat, expected) => {
-  expect(String((await decodeRecord({ key, value: null }, { keyFormat, registry })).key)).toBe(expected);
-});
+])(
+  "decodes a Kafka record's key according to the configured key format (case %#)",
+  async (key, keyFormat, expected) => {
+    expect(String((await decodeRecord({ key, value: null }, { keyFormat, registry })).key)).toBe(expected);
+  },
+);
 
 it.each([
   [{ auth: undefined }, 'status 401'],
   [{ url: `${server.url}/wrong` }, 'status 404'],
-])('throws instead of quarantining if the registry is misconfigured: %j', async (change, cause) => {
-  const broken = openSchemaRegistry({ ...server.connection, ...change });
-  await expect(decodeRecord({ key: null, value: avroLimit }, { registry: broken })).rejects.toThrow(cause);
-  await broken.close();
-});
+])(
+  'decoding a record throws instead of quarantining it if the Schema Registry connection is misconfigured: %j',
+  async (change, cause) => {
+    const broken = openSchemaRegistry({ ...server.connection, ...change });
+    await expect(decodeRecord({ key: null, value: avroLimit }, { registry: broken })).rejects.toThrow(cause);
+    await broken.close();
+  },
+);

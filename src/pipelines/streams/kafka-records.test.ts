@@ -44,7 +44,7 @@ const offsets = (...from: Parameters<typeof committedRecords>): [number[], numbe
   return [records.map(({ offset }) => Number(offset)), Number(next)];
 };
 
-it('starts inside a batch, and skips the gap that compaction left at the end of a batch', () => {
+it('reading can start at an offset inside a record batch, and skips the offsets that compaction removed from the end of a batch', () => {
   const compacted = batch(10, 2, { lastOffsetDelta: 9 });
   expect(offsets({ records: [batch(4, 6), compacted], abortedTransactions: null }, 7n)).toEqual([
     [7, 8, 9, 10, 11],

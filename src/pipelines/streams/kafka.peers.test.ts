@@ -105,7 +105,7 @@ it('counts the events that the broker deleted before they were read', async () =
   expect(rows).toEqual([{ lost: '15' }]);
 });
 
-it('names the topic and brokers if the topic does not exist', async () => {
+it('the error for a Kafka topic that does not exist names the topic and the brokers', async () => {
   await expect(take('nowhere', 1)).rejects.toThrow(
     `cannot read topic nowhere from ${broker.address}: Unknown topic nowhere.`,
   );

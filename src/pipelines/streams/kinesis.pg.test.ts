@@ -102,7 +102,7 @@ it('resumes at the same position after an expired iterator or throttling', async
   expect(await fixture.rows('bronze.busy', 'count(DISTINCT documento) AS n')).toEqual([{ n: '40' }]);
 });
 
-it('reads a recreated stream from the start, and names a stream that does not exist', async () => {
+it('reads a recreated Kinesis stream from the start, and reports a missing stream by name', async () => {
   await kinesis.createStream('again', 1);
   await put('again', 0, 10);
   await take('again', 10);

@@ -42,7 +42,7 @@ it('creates columns for fields whose names are reserved, empty or equal in SQL',
   expect(await answers.rows('silver.nomes', 'id, nome')).toContainEqual({ id: '2', nome: 'h' });
 });
 
-it('quarantines the original record if it repeats a member with different values', async () => {
+it('quarantines a record, with its original text, if it repeats a JSON key with different values', async () => {
   const pipeline = answers.make('dois', false);
   await answers.survives(pipeline, '[{"id":1,"a":1,"a":2},{"id":2,"a":1,"a":1}]');
   expect(await reasons(pipeline)).toEqual(['linha a valor_repetido']);

@@ -42,7 +42,7 @@ describe('parseExact', () => {
     );
   });
 
-  it('truncates a document that is nested too deeply', () => {
+  it('parseExact truncates a JSON document that is nested too deeply', () => {
     const text = `${'['.repeat(50_000)}1${']'.repeat(50_000)}`;
     expect(jsonText(parseExact(text))).toContain('nested deeper than');
   });

@@ -150,7 +150,7 @@ describe('HTTP responses', () => {
     await expect(get({}, gateway.url)).rejects.toMatchObject({ kind });
   });
 
-  it("fails at the connection's timeout if the server never responds", async () => {
+  it("a request fails after the connection's timeout if the server never responds", async () => {
     await using gateway = await startGateway(() => {});
     await expect(get({ timeoutMs: 50 }, gateway.url, { timeoutMs: 600_000 })).rejects.toMatchObject({
       kind: 'timeout',
@@ -176,9 +176,12 @@ it.each([
   ['https://a.example/hooks/..%2fadmin', false],
   ['https://a.example:8443/hooks', false],
   ['http://a.example/hooks', false],
-])('isBelow for %s and the base https://a.example/hooks/ returns %s', (address, expected) => {
-  expect(isBelow('https://a.example/hooks/', new URL(address))).toBe(expected);
-});
+])(
+  'isBelow, which checks whether the URL %s is under https://a.example/hooks/, returns %s',
+  (address, expected) => {
+    expect(isBelow('https://a.example/hooks/', new URL(address))).toBe(expected);
+  },
+);
 
 describe('webhooks', () => {
   const [shared, old, next] = ['a', 'b', 'c'].map((letter) => `whsec_${btoa(letter.repeat(24))}`);
@@ -215,7 +218,7 @@ describe('webhooks', () => {
   });
 });
 
-it('ServiceNow keeps working after its token expires', async () => {
+it('requests to ServiceNow keep working after the OAuth token expires', async () => {
   await using gateway = await startGateway();
   const serviceNow = configuredServiceNow(configOf({ servicenow: { url: gateway.url, auth: gateway.auth } }));
   await probeServiceNow(serviceNow);

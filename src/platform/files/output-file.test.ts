@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-it('keeps the existing file while the work runs and after it fails', async () => {
+it('keeps the existing output file while its replacement is being written, and if the writing fails', async () => {
   const failing = produceOutputFile(file, async (temporary) => {
     await writeFile(temporary, 'half');
     expect(await readFile(file, 'utf8')).toBe('old');
@@ -34,14 +34,14 @@ it('replaces the target of a symbolic link and keeps its permissions', async () 
   expect((await stat(file)).mode & 0o777).toBe(0o640);
 });
 
-it('fails with EEXIST and keeps the existing file if replace is false', async () => {
+it('writeOutputFile fails with EEXIST and keeps the existing file if the replace option is false', async () => {
   await expect(writeOutputFile(file, 'new', { replace: false })).rejects.toMatchObject({ code: 'EEXIST' });
   await writeOutputFile(join(folder, 'other.csv'), 'new', { replace: false });
   expect(await readFile(file, 'utf8')).toBe('old');
   expect(await readdir(folder)).toEqual(['other.csv', 'out.csv']);
 });
 
-it('rejects an unusable path before the work starts', async () => {
+it('rejects an unusable output path before any content is produced', async () => {
   const produce = vi.fn();
   await expect(produceOutputFile(join(folder, 'no/x.csv'), produce)).rejects.toThrow('folder does not exist');
   await expect(produceOutputFile(folder, produce)).rejects.toThrow('it is a folder');

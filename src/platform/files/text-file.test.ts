@@ -15,7 +15,7 @@ describe('decodeText', () => {
     ['windows-1252', false],
     ['cp850', false],
     ['macintosh', false],
-  ] as const)('reads %s (byte order mark: %s)', (encoding, addBOM) => {
+  ] as const)('decodeText detects and decodes the encoding %s (byte order mark: %s)', (encoding, addBOM) => {
     expect(decodeText(iconv.encode(text, encoding, { addBOM }), 'x')).toBe(text);
   });
 
@@ -23,24 +23,27 @@ describe('decodeText', () => {
     expect(decodeText(iconv.encode('“R$” – €\rx\r\n', 'windows-1252'), 'x')).toBe('“R$” – €\nx\r\n');
   });
 
-  it('names the line at which encodings are mixed', () => {
+  it('the error for a file with mixed encodings names the line where the encoding changes', () => {
     const bytes = Buffer.concat([Buffer.from(text), Buffer.from(text, 'latin1')]);
     expect(() => decodeText(bytes, 'x.yml')).toThrow('x.yml, line 3: the file mixes UTF-8 with another');
   });
 });
 
 describe('openDecoder', () => {
-  it.each(['utf-8', 'utf-16le', 'windows-1252'] as const)('reads %s wherever the chunks end', (encoding) => {
-    const long = `${'x'.repeat(600)}${text}`;
-    const bytes = iconv.encode(long, encoding);
-    for (let cut = bytes.length - 90; cut < bytes.length; cut++) {
-      const decoder = openDecoder('x');
-      expect(decoder.write(bytes.subarray(0, cut)) + decoder.write(bytes.subarray(cut)) + decoder.end()).toBe(
-        long,
-      );
-      expect(decoder.encoding).toBe(encoding);
-    }
-  });
+  it.each(['utf-8', 'utf-16le', 'windows-1252'] as const)(
+    'openDecoder decodes %s text correctly wherever the input is split into chunks',
+    (encoding) => {
+      const long = `${'x'.repeat(600)}${text}`;
+      const bytes = iconv.encode(long, encoding);
+      for (let cut = bytes.length - 90; cut < bytes.length; cut++) {
+        const decoder = openDecoder('x');
+        expect(
+          decoder.write(bytes.subarray(0, cut)) + decoder.write(bytes.subarray(cut)) + decoder.end(),
+        ).toBe(long);
+        expect(decoder.encoding).toBe(encoding);
+      }
+    },
+  );
 });
 
 it('rejects a missing file, and endless input', async () => {

@@ -231,18 +231,21 @@ describe("the issuer's keys", () => {
   });
   afterAll(() => new Promise((resolve) => server.close(resolve)));
 
-  it.each(['away', 'broken'] as const)('retries key discovery after the issuer was %s', async (trouble) => {
-    const remote = openAuthentication({ issuer: address, audience });
-    const token = `Bearer ${await sign(claims, { iss: address })}`;
-    answer = trouble;
-    // The token may be valid but cannot be verified, so the response is 503 and not 401.
-    expect(await refusal(token, remote)).toMatchObject({
-      type: 'unavailable',
-      headers: { 'retry-after': '5' },
-    });
-    answer = 'discovery';
-    expect(await remote(token)).toMatchObject({ clientId: 'area-CRD01' });
-  });
+  it.each(['away', 'broken'] as const)(
+    "retries discovery of the issuer's signing keys after the issuer was %s",
+    async (trouble) => {
+      const remote = openAuthentication({ issuer: address, audience });
+      const token = `Bearer ${await sign(claims, { iss: address })}`;
+      answer = trouble;
+      // The token may be valid but cannot be verified, so the response is 503 and not 401.
+      expect(await refusal(token, remote)).toMatchObject({
+        type: 'unavailable',
+        headers: { 'retry-after': '5' },
+      });
+      answer = 'discovery';
+      expect(await remote(token)).toMatchObject({ clientId: 'area-CRD01' });
+    },
+  );
 
   it('rejects tokens within a minute after the issuer removes their signing key, and uses cached keys for ten minutes while the issuer is down', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
@@ -279,12 +282,12 @@ describe("the issuer's keys", () => {
     expect(await remote(`Bearer ${await sign()}`)).toMatchObject({ clientId: 'area-CRD01' });
   });
 
-  it('reports unavailable, not an invalid token, if the JWKS endpoint is unreachable', async () => {
+  it('authentication reports "unavailable", not an invalid token, if the JWKS endpoint is unreachable', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: 'http://127.0.0.1:9/keys' });
     expect(await refusal(`Bearer ${await sign()}`, remote)).toMatchObject({ type: 'unavailable' });
   });
 
-  it('reports unavailable, not an invalid token, if the JWKS endpoint responds with 503', async () => {
+  it('authentication reports "unavailable", not an invalid token, if the JWKS endpoint responds with 503', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
     answer = 'away';
     expect(await refusal(`Bearer ${await sign()}`, remote)).toMatchObject({ type: 'unavailable' });

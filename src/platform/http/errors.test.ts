@@ -120,7 +120,7 @@ describe('error responses', () => {
     });
 
     it.each(['{"document": 52998224725 x}', '{"document" "52998224725"}', '{52998224725: 1}'])(
-      'does not quote an unparseable body: %s',
+      'the error response does not quote a request body that cannot be parsed: %s',
       async (body) => {
         const { text } = await post(body);
         expect(text).not.toContain('52998');

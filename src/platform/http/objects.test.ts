@@ -65,7 +65,7 @@ const rawStatus = (path: string): Promise<{ status: number; body: string }> =>
   });
 
 describe('signed links', () => {
-  it('serves the object with its type, name and length, and does not log the link', async () => {
+  it('a signed link serves its object with the content type, file name and length, and the link is not logged', async () => {
     const path = await link('reports/a/1.csv', { expiresInSeconds: 60, filename: 'ordens de março.csv' });
     const answer = await fetch(`${url}${path}`);
     expect(answer.status).toBe(200);
@@ -97,17 +97,20 @@ describe('signed links', () => {
     ['bytes=4-2', 200, '0123456789', null],
     ['bytes=0-1,4-5', 200, '0123456789', null],
     ['lines=1-2', 200, '0123456789', null],
-  ])('responds to the Range header %s', async (range, status, text, contentRange) => {
-    const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
-    const answer = await fetch(`${url}${path}`, { headers: { range } });
-    expect([answer.status, answer.headers.get('content-range')]).toEqual([status, contentRange]);
-    const body = await answer.text();
-    if (text !== undefined) expect(body).toBe(text);
-    const { headers } = await fetch(`${url}${path}`, { headers: { range, 'if-range': '"another"' } });
-    expect(headers.get('content-length')).toBe('10');
-  });
+  ])(
+    'a signed link returns the expected status and bytes for the Range header %s',
+    async (range, status, text, contentRange) => {
+      const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
+      const answer = await fetch(`${url}${path}`, { headers: { range } });
+      expect([answer.status, answer.headers.get('content-range')]).toEqual([status, contentRange]);
+      const body = await answer.text();
+      if (text !== undefined) expect(body).toBe(text);
+      const { headers } = await fetch(`${url}${path}`, { headers: { range, 'if-range': '"another"' } });
+      expect(headers.get('content-length')).toBe('10');
+    },
+  );
 
-  it('rejects a link that has expired, was altered or names a missing object', async () => {
+  it('rejects a signed link that has expired, was altered or names a missing object', async () => {
     const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
     now = new Date(now.getTime() + 60_000);
     const late = await fetch(`${url}${path}`);
@@ -155,7 +158,7 @@ describe('signed links', () => {
 });
 
 describe('requestedRange', () => {
-  it('clamps a range to the object, ignores a reversed one, and rejects one past the end', () => {
+  it("requestedRange clamps a byte range to the object's size, ignores a reversed range, and rejects one past the end", () => {
     fc.assert(
       fc.property(fc.nat(2_000), fc.nat(2_000), fc.integer({ min: 1, max: 1_000 }), (first, last, size) => {
         try {

@@ -72,7 +72,7 @@ describe('the portal', () => {
   });
 
   it.each(['/portal/', '/portal/ordens', '/portal/ordens/ord_1?x=1', '/portal/index.html'])(
-    'serves the index for %s, with revalidation on every request',
+    "serves the portal's index.html for %s, and makes browsers revalidate it on every request",
     async (path) => {
       const answer = await raw(path);
       expect(answer).toMatchObject({
@@ -86,7 +86,7 @@ describe('the portal', () => {
     },
   );
 
-  it('sets a CSP that allows only its own scripts, the API and the issuer', async () => {
+  it("the portal's Content-Security-Policy allows only the portal's own scripts, the API and the token issuer", async () => {
     const { headers } = await raw('/portal/');
     const policy = String(headers['content-security-policy']).split('; ');
     expect(policy).toContain("default-src 'none'");

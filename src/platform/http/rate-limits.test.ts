@@ -69,7 +69,7 @@ const things = '/v1/things';
 const good = 'one orders:read';
 
 describe('limits per client', () => {
-  it('counts a client across IP addresses and reports its quota in the RateLimit headers', async () => {
+  it("counts a client's requests from all IP addresses against one limit, and reports its quota in the RateLimit headers", async () => {
     const ask = await open();
     const first = await ask(things, { token: good });
     expect(first.headers).toMatchObject({
@@ -151,7 +151,7 @@ describe('limits per IP address', () => {
     expect((await ask('/nothing')).statusCode).toBe(429);
   });
 
-  it('counts IPv6 addresses by their /64 network', async () => {
+  it('IPv6 addresses in the same /64 network share one rate limit', async () => {
     const ask = await open({ limits: { refused: 1 } });
     expect((await ask(things, { address: '2001:db8:1:2::1' })).statusCode).toBe(401);
     expect((await ask(things, { address: '2001:db8:1:2:ffff::9' })).statusCode).toBe(429);

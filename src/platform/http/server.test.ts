@@ -59,7 +59,7 @@ describe('the HTTP server', () => {
     ['a refusal', () => post('{"name":"x"}', { authorization: '' }), 401],
     ['a compressed body', () => post('{"name":"x"}', { 'content-encoding': 'gzip' }), 415],
   ])(
-    'sends security headers, a request id and Cache-Control: no-store (case: %s)',
+    'every response has security headers, a request id and Cache-Control: no-store (case: %s)',
     async (_, ask, expected) => {
       const { headers, status } = await ask();
       expect(status).toBe(expected);
@@ -125,7 +125,7 @@ describe('the HTTP server', () => {
     await bytes.close();
   });
 
-  it('ends keep-alive connections with Connection: close instead of a reset', async () => {
+  it('at shutdown, the server ends keep-alive connections with Connection: close instead of a reset', async () => {
     const ending = await open();
     const port = new URL(await ending.listen({ host: '127.0.0.1', port: 0 })).port;
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
@@ -144,7 +144,7 @@ describe('the HTTP server', () => {
     await ending.close();
   });
 
-  it('does not wait for unused connections when it closes', async () => {
+  it('the server does not wait for unused connections when it closes', async () => {
     const ending = await open();
     const port = Number(new URL(await ending.listen({ host: '127.0.0.1', port: 0 })).port);
     const opened = once(ending.server, 'connection');
@@ -161,7 +161,7 @@ describe('the HTTP server', () => {
     await waiting.close();
   });
 
-  it('reports readiness only if its dependencies are available, and liveness regardless', async () => {
+  it('the server reports readiness only if its dependencies are available, and liveness regardless', async () => {
     expect(await call('/livez')).toMatchObject({ status: 200 });
     expect(await call('/readyz')).toMatchObject({ status: 200 });
     const why = 'password authentication failed for user "lastro" at 10.0.0.7';

@@ -12,7 +12,7 @@ const schema = z.strictObject({
   own: z.string().regex(/^x$/, 'expected an x'),
 });
 
-it('reports all violations at once, each with what was expected', () => {
+it('reports all schema violations at once, each with a message that says what was expected', () => {
   const value = { name: 'n', amount: '5', rate: 'x', kind: 'c', mail: '@', list: ['', ''], more: 1 };
   expect(
     readBySchema(schema, value).violations.map(({ pointer, message }) => `${pointer} ${message}`),

@@ -141,7 +141,7 @@ describe('identity provider presets', () => {
   it.each([
     ['another app client', { token_use: 'access', client_id: 'other', sub: 'other' }, 'found other'],
     ['an ID token', { token_use: 'id', aud: '5client', sub: uuid }, 'not an access token'],
-  ])('cognito: refuses %s', async (_, claims, reason) => {
+  ])('the Cognito preset refuses an unsuitable token: %s', async (_, claims, reason) => {
     await expect(principalOf(claims, { preset: 'cognito', audience: '5client' })).rejects.toThrow(reason);
   });
 
@@ -158,7 +158,7 @@ describe('identity provider presets', () => {
 describe('without an identity file', () => {
   const signedIn = { aud, azp: 'portal', sub: uuid, auth_time: 1, scope: 'orders:read admin' };
 
-  it("the portal's tokens are granted no scopes, by cookie or as bearer, unless OIDC_FILTERS_SCOPES is set", async () => {
+  it("without an identity file, the portal's tokens (cookie or bearer) are granted no scopes unless OIDC_FILTERS_SCOPES is set", async () => {
     expect((await principalOf(signedIn)).scopes.size).toBe(0);
     expect(
       (await principalOf({ ...signedIn, azp: undefined }, undefined, { session: true })).scopes.size,
@@ -245,7 +245,7 @@ describe('the identity file', () => {
 });
 
 describe('signing key rotation', () => {
-  it('accepts a new key at once, and does not flood the issuer for unknown key ids', async () => {
+  it('accepts a token signed with a newly rotated key at once, and does not flood the issuer with requests for unknown key ids', async () => {
     const authenticate = openAuthentication({ issuer: second.url, audience: aud });
     const claims = { aud, client_id: 'motor' };
     await authenticate(`Bearer ${await second.token(claims)}`);
@@ -267,9 +267,12 @@ it.each<[string, JWTPayload]>([
   ['auth0', { sub: 'auth0|65', nonce: 'n' }],
   ['keycloak', { sub: uuid, azp: aud, typ: 'ID' }],
   ['cognito', { sub: uuid, token_use: 'id' }],
-])('refuses an ID token of %s that has the audience of the API (case %#)', async (preset, claims) => {
-  await expect(principalOf({ aud, ...claims }, { preset })).rejects.toThrow('it is not an access token');
-});
+])(
+  "refuses an ID token from the provider %s even if it has the API's audience (case %#)",
+  async (preset, claims) => {
+    await expect(principalOf({ aud, ...claims }, { preset })).rejects.toThrow('it is not an access token');
+  },
+);
 
 it.each<JWTPayload>([{ nonce: 'n' }, { at_hash: 'h', azp: aud }, { typ: 'ID' }, { token_use: 'id' }])(
   'refuses an ID token with %o if no identity provider preset is configured',
@@ -291,14 +294,14 @@ describe('the preset for the Dex identity provider', () => {
   const entry = { preset: 'dex', roles, audience: [aud, 'portal'] };
 
   it.each<JWTPayload>([{ aud }, { aud: [aud, 'cli'], azp: 'cli' }, { aud: ['portal', 'cli'], azp: 'cli' }])(
-    'accepts an access token with %j that was issued to a client other than the portal',
+    'the Dex preset accepts an access token with %j that was issued to a client other than the portal',
     async (claims) => {
       expect(hasScope(await principalOf({ ...token, ...claims }, entry), 'orders:read')).toBe(true);
     },
   );
 
   it.each<JWTPayload>([{ aud: 'portal' }, { aud: [aud, 'portal'], azp: 'portal' }, { aud, c_hash: 'h' }])(
-    'refuses a bearer token with %j',
+    'the Dex preset refuses a bearer token with the claims %j, because it is not an access token',
     async (claims) => {
       await expect(principalOf({ ...token, ...claims }, entry)).rejects.toThrow('not an access token');
     },
@@ -316,7 +319,7 @@ it.each<[object, JWTPayload]>([
   expect(hasScope(principal, 'orders:read')).toBe(true);
 });
 
-it('accepts an access token that repeats the nonce', async () => {
+it('accepts an access token into which the issuer copied the nonce claim of the sign-in', async () => {
   const principal = await principalOf({ aud, azp: 'web', sub: uuid, nonce: 'n', scope: 'orders:read' });
   expect(hasScope(principal, 'orders:read')).toBe(true);
 });

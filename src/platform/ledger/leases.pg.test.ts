@@ -132,7 +132,7 @@ describe('assertFence', () => {
       await tx.query('INSERT INTO lake_commits (token) VALUES ($1)', [String(fence.token)]);
     });
 
-  it('rejects commits under a replaced, released or unknown lease', async () => {
+  it('assertFence rejects a commit under a lease that was taken over, was released or does not exist', async () => {
     const zombie = await take(newName());
     await expire(zombie.name);
     await commit(zombie); // expired, but still valid: nobody else has held the lease
@@ -167,7 +167,7 @@ describe('assertFence', () => {
     expect((await next)?.token).toBe(2n);
   });
 
-  it('allows concurrent commits and renewals by the same holder', async () => {
+  it('a lease holder can run several commits and a lease renewal concurrently', async () => {
     const fence = await take(newName());
     await transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);
@@ -251,7 +251,7 @@ describe('withLease', () => {
     expect(await readLease(database.pool, name)).toBeUndefined();
   });
 
-  it("aborts the work when the lease is lost, and does not release the new holder's lease", async () => {
+  it("withLease aborts its callback when the lease is lost, and does not release the new holder's lease", async () => {
     const name = newName();
     const seen = await withLease(
       { pool: database.pool, name, holder: 'ana', ttlMs: 60 },
@@ -271,7 +271,7 @@ describe('withLease', () => {
     expect(await readLease(database.pool, name)).toMatchObject({ holder: 'rui' });
   });
 
-  it("aborts the work if the database is unreachable for the lease's TTL", async () => {
+  it("withLease aborts its callback if the database is unreachable for the lease's TTL", async () => {
     const name = newName();
     let isUnavailable = false;
     const pool = new Proxy(database.pool, {
@@ -288,7 +288,7 @@ describe('withLease', () => {
     expect(String(reason)).toContain('no response from the database for 60 ms');
   });
 
-  it("propagates the caller's abort, and does not start if already aborted", async () => {
+  it("withLease passes the caller's abort on to its callback, and does not run the callback if the caller has already aborted", async () => {
     const name = newName();
     const outer = new AbortController();
     const options = { pool: database.pool, name, holder: 'ana', ttlMs: 60_000, signal: outer.signal };

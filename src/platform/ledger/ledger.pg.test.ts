@@ -65,7 +65,7 @@ describe('plan', () => {
     ]);
   });
 
-  it('rejects the whole plan if a window is empty or overlaps, and names the window', async () => {
+  it('planning adds no intervals if one window is empty or overlaps another, and the error names that window', async () => {
     const { source } = await planned(days(1));
     const overlapping = [...days(5), { from: new Date('2026-01-01T12:00:00Z'), to: day(3) }];
     const attempt = inTx((tx) => plan(tx, { pipeline: 'archive', source, windows: overlapping }));
@@ -274,7 +274,7 @@ describe('findHoles', () => {
 });
 
 describe('frontier', () => {
-  it('returns the end and watermark of the initial unbroken sequence of done windows', async () => {
+  it('frontier returns the end time and watermark of the initial unbroken sequence of completed windows', async () => {
     const { source, intervals } = await planned(days(1, 2, 4, 5));
     const fence = await take();
     const finish = async (n: number): Promise<void> => {

@@ -66,12 +66,12 @@ const states = async () => {
 };
 
 describe('message deliveries', () => {
-  it('plans no deliveries without a callback URL or a queue', async () => {
+  it('a message gets no deliveries if it has neither a callback URL nor a queue', async () => {
     await post(null);
     expect([planned, await states()]).toEqual([[], []]);
   });
 
-  it('plans one delivery per channel, keyed by order so that they run in sequence', async () => {
+  it("a message gets one delivery job per channel, keyed by the order's id so that one order's deliveries run in sequence", async () => {
     await post('https://example.com/hook', 'https://sqs.example/queue');
     expect(planned).toEqual([
       { messageId: 'msg_1', channel: 'webhook', key: 'ord_1:webhook' },
@@ -139,7 +139,7 @@ describe('failed deliveries', () => {
     ]);
   });
 
-  it('fails permanently if retention has deleted the message', async () => {
+  it('a delivery fails permanently if the retention job has deleted its message', async () => {
     await database.pool.query('DELETE FROM mensagens');
     await expect(run('webhook')).rejects.toThrow(PermanentJobError);
   });

@@ -33,7 +33,7 @@ const get = async <Body>(path: string, as = staff): Promise<Body> => {
 };
 const post = <Body>(path: string, body: object, as = staff) => desk.call<Body>('POST', path, { as, body });
 
-it("lists a receiver's dead deliveries, and resends them once it is back", async () => {
+it("lists a receiver's dead deliveries, and resends them once the receiver is back", async () => {
   for (const key of ['alone', 'half']) await desk.decide(orderOf(key, { callbackUrl: target }));
   await eventually('both deliveries to be given up', async () => {
     const { items } = await get<{ items: Receiver[] }>('/v1/receivers');

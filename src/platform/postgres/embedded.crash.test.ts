@@ -16,7 +16,7 @@ afterAll(() => rm(home, { recursive: true, force: true }));
 const start = (): Promise<EmbeddedPostgres> => startEmbeddedPostgres({ home, durable: false });
 
 it.each(Array.from({ length: 30 }, (_, n) => 4 * n))(
-  'restarts the server for a client that arrives %i ms after the last client left, and keeps it running while in use',
+  'the embedded server restarts for a client that arrives %i ms after the last client left, and keeps running while in use',
   async (ms) => {
     const leaving = await start();
     const [, coming] = await Promise.all([leaving.stop(), sleep(ms).then(start)]);

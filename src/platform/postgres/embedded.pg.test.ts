@@ -210,7 +210,7 @@ describe('start-up conditions', () => {
     expect(await readdir(home)).toEqual([`postgres.new-${process.ppid}`]);
   });
 
-  it('works under a folder that only its owner may enter', async () => {
+  it('the embedded server starts under a folder that only its owner may enter', async () => {
     await mkdir(home, { mode: 0o700 });
     await chmod(folder, 0o700);
     const server = await start();

@@ -83,7 +83,7 @@ describe('a database that is copied to another server', () => {
     expect(rows.map(({ sequencia }) => Number(sequencia))).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('starts a new epoch if copied rows have future transaction ids', async () => {
+  it('starts a new transaction-id epoch if rows copied from another server have future transaction ids', async () => {
     await moved.query('UPDATE mensagens SET transacao = (5::bigint << 48) + 7 WHERE mensagem_id = $1', [
       'm5',
     ]);
@@ -92,7 +92,7 @@ describe('a database that is copied to another server', () => {
     expect((await read(moved)).ids.at(-1)).toBe('m6');
   });
 
-  it('starts only one new epoch when several processes start at once', async () => {
+  it('starts only one new transaction-id epoch when several processes start at once', async () => {
     await moved.query("UPDATE epocas SET servidor = 'another/1'");
     const found = await Promise.all([ensureEpoch(moved), ensureEpoch(moved), ensureEpoch(moved)]);
     expect(found.toSorted()).toEqual([7, undefined, undefined]);

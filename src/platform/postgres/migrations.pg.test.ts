@@ -68,7 +68,7 @@ describe('migrate', () => {
     expect(rows).toEqual([{ uma: true, tres: false }]);
   });
 
-  it('refuses a database of a newer version', async () => {
+  it('refuses a database that a newer Lastro version has migrated', async () => {
     await migrate(database.pool, [...shipped, first]);
     await expect(migrate(database.pool, shipped)).rejects.toThrow(/newer lastro: it has .*9001_made_up\.sql/);
   });
@@ -84,7 +84,7 @@ describe('migrate', () => {
     ]);
   });
 
-  it('refuses a file that was altered after it was applied', async () => {
+  it('refuses a migration file that was altered after it was applied', async () => {
     await migrate(database.pool, [...shipped, first]);
     const altered = migration(9001, 'CREATE TABLE outra (n integer)');
     await expect(migrate(database.pool, [...shipped, altered])).rejects.toThrow(

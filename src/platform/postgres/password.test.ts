@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { iamToken, passwordFrom } from './password.ts';
 
 describe('Amazon RDS IAM tokens', () => {
-  it("matches the AWS SDK's token for the same credentials, address and time", () => {
+  it("a generated RDS IAM token matches the AWS SDK's token for the same credentials, address and time", () => {
     const token = iamToken(
       {
         host: 'desk.cluster-abc.sa-east-1.rds.amazonaws.com',

@@ -159,7 +159,7 @@ describe.skipIf(!pgbouncer)('behind PgBouncer (needs pgbouncer)', () => {
     ['pool_mode = transaction'],
     ['pool_mode = transaction', 'server_round_robin = 1'],
     ['pool_mode = statement'],
-  ])('refuses to start with %s %s', async (...settings) =>
+  ])('Lastro refuses to start behind a PgBouncer that is configured with %s %s', async (...settings) =>
     expectRefused(
       await startPooler(...settings.filter((line) => typeof line === 'string')),
       'pool_mode = session',

@@ -121,7 +121,7 @@ describe('the audit trail', () => {
     expect(await readdir(join(home, 'store/audit/seals'))).toHaveLength(3);
   });
 
-  it('creates no seal if nothing was appended', async () => {
+  it('creates no seal if no row was appended to the audit trail', async () => {
     expect(await seal()).toBe(0);
     await append(1);
     await seal();

@@ -72,14 +72,14 @@ describe.each([
   ['WEBHOOK_SECRET', 'webhook-secret'],
   ['PERSON_ID_KEY', 'person-id-key'],
   ['LINK_SECRET', 'link-secret'],
-] as const)('loss of the file that holds %s', (name, file) => {
+] as const)('an installation that has lost the secret file for %s', (name, file) => {
   const path = (): string => join(folder, 'one', file);
   const start = async (): Promise<string> =>
     name === 'CERTIFICATE_KEYS'
       ? (await keysOf(machine('one'))).kid
       : installationSecret(machine('one'), database.pool, name);
 
-  it('does not regenerate a lost secret file, and works once it is restored', async () => {
+  it('a lost secret file is not regenerated, and the secret loads again once the file is restored', async () => {
     const first = await start();
     const backup = await readFile(path());
     await rm(path());
@@ -105,7 +105,7 @@ describe.each([
 });
 
 describe('signing key rotation', () => {
-  it('requires every process to have all keys that have been used for signing', async () => {
+  it('after a signing key rotation, every process must have all keys that have been used for signing', async () => {
     const given = await newSecrets();
     const before = machine('two', given);
     await keysOf(before);

@@ -95,7 +95,7 @@ describe('loadSigningKeys', () => {
 });
 
 describe('rotation', () => {
-  it('signs with the new key, verifies with all keys, and discards the old private keys', async () => {
+  it('after a key rotation, the new key signs, all keys verify, and the old private keys are discarded', async () => {
     const old = await loadSigningKeys({ path });
     const before = await signJws({ keys: old, type: 't' }, 'before');
     const rotated = await rotateSigningKeys(path);
@@ -135,7 +135,7 @@ describe('rotation', () => {
 });
 
 describe('JWS', () => {
-  it('signs deterministically', async () => {
+  it('signing the same payload twice with the same key produces the same JWS', async () => {
     const keys = await loadSigningKeys({ path });
     expect(await signJws({ keys, type: 't' }, 'text')).toBe(await signJws({ keys, type: 't' }, 'text'));
   });

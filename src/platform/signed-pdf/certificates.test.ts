@@ -149,7 +149,7 @@ describe('signing time', () => {
     expect((await check(pdf())).code).toBe(code);
   });
 
-  it('a trusted timestamp replaces the claimed time', async () => {
+  it('a trusted timestamp replaces the signing time that the signer claims', async () => {
     const [at, stamp] = [inDays(-30), inDays(-20)];
     const timeOf = async (options: SignOptions) => {
       const [one] = (await check(signed(helena, options))).signatures;
@@ -181,7 +181,7 @@ describe('revocation', () => {
     ['of the CA', 'revoked', {}, crlOf(root, { revoked: [{ identity: ca, at: inDays(-3) }] })],
     ['of the timestamp authority', 'bad_timestamp', stamped(-20), revoking(tsa)],
     ['of someone else', 'valid', {}, revoking(person())],
-  ])('a revocation %s gives the signature the code %s', async ([, code, options, crl]) => {
+  ])('a certificate revocation %s gives the signature the result code %s', async ([, code, options, crl]) => {
     expect((await check(signed(helena, options), withLists(crlOf(ca), crl))).code).toBe(code);
     expect((await check(withCrls(signed(helena, options), [crl]))).code).toBe(code);
   });

@@ -135,7 +135,7 @@ describe('changes after a signature', () => {
     ]);
   });
 
-  it('supplying a previously missing object after signing counts as a change', async () => {
+  it('adding a referenced but missing PDF object after signing counts as a change to the signed PDF', async () => {
     const pdf = signPdf(
       contractPdf(undefined, { 3: objectOf(contract, 3).replace('4 0 R', '[4 0 R 99 0 R]') }),
       helena,
@@ -330,7 +330,7 @@ describe('the whole file', () => {
       () => Array.from({ length: 151 }).reduce<Buffer>((pdf) => updatePdf(pdf, {}), once),
     ],
     ['a stream that expands too far', 'limit_exceeded', bomb],
-  ])('a file with this defect (%s) gets the code %s', async ([, code, pdf]) => {
+  ])('a PDF with this defect (%s) gets the result code %s', async ([, code, pdf]) => {
     expect((await check(pdf())).code).toBe(code);
   });
 });

@@ -34,7 +34,7 @@ describe('signed links', () => {
     expect(verifySignedPath(other, link)).toBe('invalid');
   });
 
-  it('rejects a link lifetime of zero or more than a week', async () => {
+  it("rejects a signed link's lifetime if it is zero or more than a week", async () => {
     await expect(signer('a', { expiresInSeconds: 0 })).rejects.toThrow(RangeError);
     await expect(signer('a', { expiresInSeconds: 8 * 24 * 3600 })).rejects.toThrow(RangeError);
   });

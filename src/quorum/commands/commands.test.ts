@@ -70,12 +70,12 @@ const lastro = (args: string[], stdin: string, begun: (child: ChildProcess) => v
   });
 
 describe('the quorum command as a process', () => {
-  it('exits with the code documented in the help', async () => {
+  it('the quorum command exits with the code that its help documents', async () => {
     const text = await readFile(example('reservations'), 'utf8');
     expect((await lastro(['lint'], text)).code).toBe(1);
   });
 
-  it('exits quietly when its output pipe is closed', async () => {
+  it('the quorum command exits quietly when its output pipe is closed', async () => {
     const lines = `${JSON.stringify(newCase())}\n`.repeat(1_000);
     const { code, err } = await lastro(['decide', '--ndjson'], lines, ({ stdout }) =>
       stdout?.once('data', () => stdout.destroy()),
@@ -88,7 +88,7 @@ describe('quorum decide', () => {
   const input = newCase({ signed: ['p2'], context: { name: 'ação \u{1f600}' } });
   const answer = canonicalJson(decide(input));
 
-  it('prints canonical JSON for a case on standard input or in a file', async () => {
+  it('`quorum decide` prints the decision as canonical JSON for a case on standard input or in a file', async () => {
     const text = JSON.stringify(input, null, 2);
     expect(await quorum(['decide'], text)).toEqual({ code: 0, out: `${answer}\n`, err: '' });
     expect(await quorum(['decide', await put('case.json', text)])).toMatchObject({ out: `${answer}\n` });
@@ -113,7 +113,7 @@ describe('quorum decide', () => {
     });
   });
 
-  it('prints one result per input line, in order, including for invalid lines', async () => {
+  it('`quorum decide` prints one result per input line, in order, including for invalid lines', async () => {
     const line = JSON.stringify(input);
     const other = JSON.stringify(newCase());
     const bad = Buffer.from([0x7b, 0xff, 0x7d, 0x0a]);
@@ -136,7 +136,7 @@ describe('quorum decide', () => {
     expect(err).toBe('lastro: 4 invalid; see the violations in the output\n');
   });
 
-  it('streams many lines', async () => {
+  it('`quorum decide --ndjson` prints a decision for each of 300 input lines', async () => {
     const { out } = await quorum(['decide', '--ndjson'], `${JSON.stringify(input)}\n`.repeat(300));
     expect(out).toBe(`${answer}\n`.repeat(300));
   });
@@ -148,7 +148,7 @@ describe('quorum decide', () => {
 });
 
 describe('quorum explain', () => {
-  it('explains a file in Portuguese, and standard input in English', async () => {
+  it('`quorum explain` explains a case from a file in Portuguese, and a case from standard input in English', async () => {
     const names = await put('names.json', { p1: 'Ana Lima', p2: 'Bruno Sá', p4: 'Davi Reis', p5: 'Eva Luz' });
     expect(await quorum(['explain', example('quorum'), '--names', names])).toEqual({
       code: 0,
@@ -254,7 +254,7 @@ describe('quorum replay', () => {
     });
   });
 
-  it('lists the changed cases and prints a summary', async () => {
+  it('`quorum replay` lists the changed cases and prints a summary', async () => {
     const text = JSON.stringify(JSON.parse(await readFile(example('many-combinations'), 'utf8')));
     const one = JSON.parse(text);
     const [rule] = one.rules;
@@ -312,7 +312,7 @@ describe('quorum replay', () => {
 describe('quorum forecast', () => {
   const at = '2026-04-01T00:00:00-03:00';
 
-  it('lists the cases that lose quorum, with date, cause and remedy', async () => {
+  it('`quorum forecast` lists the cases that lose quorum, with date, cause and remedy', async () => {
     const text = await readFile(example('term-ended'), 'utf8');
     const kept = JSON.stringify({
       ...JSON.parse(text),
@@ -331,7 +331,7 @@ describe('quorum forecast', () => {
     );
   });
 
-  it('reads a folder of cases and prints JSON', async () => {
+  it('`quorum forecast` reads a folder of cases and prints JSON', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lastro-forecast-'));
     await writeFile(join(folder, 'acme.json'), await readFile(example('term-ended')));
     await writeFile(join(folder, 'notes.txt'), 'not a case');
@@ -348,7 +348,7 @@ describe('quorum forecast', () => {
 });
 
 describe('quorum new', () => {
-  it('lists the templates, creates rules from one, and shows who could sign', async () => {
+  it('`quorum new` lists the rule templates, creates rules from a template, and shows who could sign', async () => {
     expect((await quorum(['new'])).out).toContain('em-conjunto\n  Sempre em conjunto');
     const { out } = await quorum([
       'new',

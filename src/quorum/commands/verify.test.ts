@@ -66,7 +66,7 @@ const headlines: Record<string, string> = {
 };
 
 const itReports = (rows: Row[]): void =>
-  it.each(rows)('reports %s as %s', async (_, outcome, make) => {
+  it.each(rows)('verifying %s gives the result %s', async (_, outcome, make) => {
     const content = await make();
     const [json, report] = [await verify(content, '--json'), await verify(content)];
     expect(JSON.parse(json.text)).toMatchObject(
@@ -163,7 +163,7 @@ describe("an order's JSON", () => {
     ['an undecided party', withSecond({ certificate: null })()],
     ['a repeated key', withSecond({})().replace('{', '{"orderKey":"ord_2",')],
     ['a truncated text', withSecond({})().slice(0, -1)],
-  ])('exits with code 2 for %s', async (_, text) => {
+  ])("the verify command exits with code 2 if an order's JSON has %s", async (_, text) => {
     expect(await verify(text)).toEqual({ exit: 2, text: expect.stringContaining('a decided order') });
   });
 });
@@ -211,7 +211,7 @@ describe("an order's PDF", () => {
   it.each([
     ['refers to a missing object', /(\/EF <<\n\/F )\d+/, '$1999'],
     ['has no length', /\/Length/g, '/Size'],
-  ])('treats an attachment that %s as absent', async (_, from, to) => {
+  ])('treats a PDF attachment as absent if it %s', async (_, from, to) => {
     const pdf = await unsignedPdf({ 'a.txt': 'text' });
     expect([pdf, replaced(pdf, from, to)].map((file) => attachmentOf(file, 'a.txt'))).toEqual([
       'text',

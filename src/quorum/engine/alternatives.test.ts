@@ -10,7 +10,7 @@ describe('alternatives', () => {
     more: Partial<Alternative> = {},
   ): string[][] => decided({ groups, ...asking(mins, more) }).coalitions.minimal;
 
-  it('needs different people for each requirement, unless counting is cumulative', () => {
+  it('an alternative needs different people for each of its requirements, unless counting is cumulative', () => {
     expect(coalitions({ A: 1, B: 1 })).toEqual([
       ['p1', 'p2'],
       ['p1', 'p3'],
@@ -52,7 +52,7 @@ describe('alternatives', () => {
     ]);
   });
 
-  it('excludes the requester, and nobody if the requester is not among the people', () => {
+  it("an alternative can exclude the requester from signing, which has no effect if the requester is not among the case's people", () => {
     const excluding = { ...asking({ A: 1 }, { excludesRequester: true }), groups };
     expect(decided({ ...excluding, requester: 'p1' }).coalitions.minimal).toEqual([['p2']]);
     expect(decided({ ...excluding, requester: 'a stranger' }).coalitions.total).toBe(2);
@@ -94,7 +94,7 @@ describe('alternatives', () => {
     });
   });
 
-  it('reports the missing signatures and every cause, in order', () => {
+  it("reports an unsatisfied alternative's missing signatures, and lists in order every cause that makes it unsatisfiable", () => {
     const people = [eligible('p1'), blocked('p2'), eligible('p3'), eligible('p4')];
     const first = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) =>
       decided({ groups, people, requester: 'p1', ...asking(mins, more) }).alternatives[0];

@@ -67,7 +67,7 @@ describe('coalitions', () => {
 });
 
 describe('the smallest sets of fixes that would create a quorum (nearest)', () => {
-  it('lists the smallest sets of fixes first, each with every fix that its people need to become eligible', () => {
+  it('lists the smallest sets of fixes that would create a quorum first, each with every fix that its people need to be eligible', () => {
     const output = decided({
       ...asking({ A: 2 }),
       people: [
@@ -101,7 +101,7 @@ describe('the smallest sets of fixes that would create a quorum (nearest)', () =
     ]);
   });
 
-  it('lists at most five sets of fixes, and none if there is a coalition or no fix helps', () => {
+  it('lists at most five sets of fixes for a missing quorum, and none if a coalition exists or no fix helps', () => {
     const ids = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6'];
     const people = ids.map(blocked);
     const groups = [group('A', ...ids)];
@@ -111,7 +111,7 @@ describe('the smallest sets of fixes that would create a quorum (nearest)', () =
     expect(decided({ people, groups, rules: [] }).nearest).toEqual([]);
   });
 
-  it('lists fixes even if a rule forbids the act', () => {
+  it('lists the fixes that would make blocked signers eligible, even if a rule forbids the act', () => {
     const forbid = {
       id: 'f',
       version: 1,

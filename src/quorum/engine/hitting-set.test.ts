@@ -3,7 +3,7 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import { smallestHittingSetByTable } from './bitmask/table.ts';
 import { smallestHittingSet } from './hitting-set.ts';
 
-it('finds the same hitting-set size by search as by subset table', () => {
+it('the search and the subset table find the same size for the smallest hitting set', () => {
   const random = newRandom(1);
   for (let round = 0; round < 500; round++) {
     const people = 1 + random.below(10);

@@ -64,7 +64,7 @@ const shuffled = (input: QuorumInput, random: Random): QuorumInput => ({
 });
 
 describe('a decision', () => {
-  it('does not depend on the order of groups, members, people, rules, alternatives or pairs', () => {
+  it('a decision does not depend on the order of groups, members, people, rules, alternatives or notTogether pairs', () => {
     forCases((input, random) => {
       const [before, after] = [decide(input), decide(shuffled(input, random))];
       expect(ordered(after)).toEqual(ordered(before));
@@ -105,7 +105,7 @@ describe('a decision', () => {
     });
   });
 
-  it('never loses quorum when one more person becomes eligible', () => {
+  it('a case never loses quorum when one more person becomes eligible', () => {
     const rank = { no_quorum: 0, undetermined: 1, quorum: 2 };
     forCases((input) => {
       const before = decide(input);
@@ -120,7 +120,7 @@ describe('a decision', () => {
     });
   });
 
-  it("finds a coalition once all fixes of a suggested set are applied, and none if one person's fixes are left out", () => {
+  it("a case gains a coalition once all fixes of a suggested set are applied, but not if one person's fixes are left out", () => {
     let repaired = 0;
     forCases((input) => {
       for (const { repairs, coalition } of decide(input).nearest) {

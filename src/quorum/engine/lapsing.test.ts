@@ -33,10 +33,13 @@ describe.each(['quarter', 'half_year'])("a signer's amount limit per %s", (perio
   it.each([
     [5_000_000, 'quorum'],
     [5_000_001, 'no_quorum'],
-  ])('with %d cents already used in the period, returns %s', (usedCents, verdict) => {
-    const limit = { kind: 'period_limit', period, maxCents: 9_000_000, usedCents };
-    expect(decided({ reservations: [limit] }).verdict).toBe(verdict);
-  });
+  ])(
+    'if a signer has already used %d cents of their amount limit for the period, the verdict is %s',
+    (usedCents, verdict) => {
+      const limit = { kind: 'period_limit', period, maxCents: 9_000_000, usedCents };
+      expect(decided({ reservations: [limit] }).verdict).toBe(verdict);
+    },
+  );
 });
 
 describe('a fact with an expiry date', () => {

@@ -50,7 +50,7 @@ describe('large cases', () => {
     ]);
   });
 
-  it('reports the total as a lower bound if it exceeds 2^53 - 1', () => {
+  it('reports the number of coalitions as a lower bound if it exceeds 2^53 - 1', () => {
     const people = names('p', 500);
     const output = decided(
       newCase({ people: people.map(eligible), groups: [group('A', ...people)], ...onlyRule({ A: 250 }) }),
@@ -64,7 +64,7 @@ describe('large cases', () => {
     rules: [rule('r1', [{ id: 'a1', requires: requires(mins), ...more }])],
   });
 
-  it('gives an exact verdict for 500 people without pairs, even if overlapping groups prevent a quorum', () => {
+  it('gives an exact verdict for 500 people without notTogether pairs, even if overlapping groups prevent a quorum', () => {
     const people = names('p', 500);
     // Each group overlaps the next, and two extra groups have the same 10 people.
     const groups = Array.from({ length: 50 }, (_, i) => group(`g${i}`, ...people.slice(i * 10, i * 10 + 15)));
@@ -146,7 +146,7 @@ describe('large cases', () => {
 });
 
 describe('the bitmask engine and the engine for interchangeable people', () => {
-  it('gives the same decision with both engines for up to 26 people, whenever both are exact', () => {
+  it('the bitmask engine and the engine for interchangeable people decide alike for up to 26 people, whenever both are exact', () => {
     let exact = 0;
     for (let seed = 0; seed < 40; seed++) {
       const random = newRandom(seed);

@@ -149,7 +149,7 @@ const without = (one: LintSubject, { pointer }: Finding): LintSubject => {
 };
 
 describe('lint', () => {
-  it('reports an alternative as redundant or unsatisfiable only if removing it changes nothing', () => {
+  it('lint reports an alternative as redundant or unsatisfiable only if removing it changes no decision', () => {
     fc.assert(
       fc.property(
         subject,
@@ -171,7 +171,7 @@ describe('lint', () => {
     );
   });
 
-  it('reports quorum_ends if and only if some act loses its quorum within the days checked', () => {
+  it('lint reports quorum_ends if and only if some act loses its quorum within the days checked', () => {
     const samples = [
       '2026-06-15T12:00:00Z',
       '2026-06-19T00:00:00Z',

@@ -25,7 +25,7 @@ describe('cumulative counting with too many assignments to enumerate', () => {
     ['a mandatory person', { mandatory: [first] }, [], (set) => set.includes(first)],
     ['a pair', { notTogether: [[first, second]] }, [], (set) => !isInside([first, second], set)],
   ])(
-    'lists every set of five people that includes at least two managers, with %s',
+    'cumulative counting lists as a coalition every allowed set of five people with at least two managers, in a case with %s',
     (_, more, suspended, isAllowed) => {
       const { coalitions } = decided({
         people: ids.map((id) => (suspended.includes(id) ? blocked(id) : eligible(id))),
@@ -71,14 +71,17 @@ describe('thousands of coalitions', () => {
       2 * 2_380 - 210,
       17,
     ],
-  ])('counts the coalitions and tolerated absences of %s', (_, ranges, total, toleratedAbsences) => {
-    expect(decideRanges(ranges)).toMatchObject({
-      verdict: 'quorum',
-      coalitions: { total, totalExact: true },
-      toleratedAbsences,
-      inexact: [],
-    });
-  });
+  ])(
+    'counts the coalitions and the tolerated absences exactly if the rule requires these signers: %s',
+    (_, ranges, total, toleratedAbsences) => {
+      expect(decideRanges(ranges)).toMatchObject({
+        verdict: 'quorum',
+        coalitions: { total, totalExact: true },
+        toleratedAbsences,
+        inexact: [],
+      });
+    },
+  );
 
   it("reports the coalition total as a lower bound if each alternative's count is below 2^53 - 1 but their sum is not", () => {
     expect(
@@ -97,7 +100,7 @@ describe('a search that runs out of steps', () => {
   const decideWithin = (input: QuorumInput, limits: StepLimits): Decision =>
     decidePrepared(prepare(input), (problem) => decideByClasses(problem, limits));
 
-  it('is undetermined, not no_quorum, if it cannot tell whether uncertain people would suffice', () => {
+  it('the verdict is undetermined, not no_quorum, if the search runs out of steps before knowing whether uncertain people suffice', () => {
     const input = newCase({
       people: ['p1', 'p2', 'p3', 'p4'].map(uncertain),
       ...asking({ A: 2 }, { notTogether: [['p1', 'p2']] }),
@@ -106,7 +109,7 @@ describe('a search that runs out of steps', () => {
     expect(decideWithin(input, limits)).toMatchObject({ verdict: 'undetermined', reasons: ['too_complex'] });
   });
 
-  it('states nothing that the exact decision contradicts', () => {
+  it('a search that runs out of steps reports nothing that the exact decision contradicts', () => {
     const inexact = new Set<string>();
     for (let seed = 0; seed < 600; seed++) {
       const random = newRandom(seed);
@@ -164,7 +167,7 @@ describe('a search that runs out of steps', () => {
 });
 
 describe('version 2 beyond its work limits', () => {
-  it('is undetermined, not no_quorum, if uncertain shareholders have too many majorities to expand', () => {
+  it('the verdict is undetermined, not no_quorum, if uncertain shareholders can form too many majorities to enumerate', () => {
     const ids = names(24);
     const members = ids.map((person, i) => ({ person, weight: 50 + i }));
     const output = decided({
@@ -176,7 +179,7 @@ describe('version 2 beyond its work limits', () => {
     expect(output).toMatchObject({ verdict: 'undetermined', reasons: ['too_complex'], inexact: ['nearest'] });
   });
 
-  it('keeps no_quorum and marks the suggested fixes (nearest) as inexact if it cannot try every combination of them', () => {
+  it('the verdict stays no_quorum, and the suggested fixes (nearest) are marked inexact, if there are too many combinations to try', () => {
     const ids = names(500);
     const suspended = ids.slice(0, 4);
     const alternatives = names(200).map((id) => ({ id, requires: requires({ A: 'all' }) }));

@@ -49,21 +49,29 @@ describe('explain', () => {
     await expect(`${rows.join('\n')}\n`).toMatchFileSnapshot(new URL('rows.txt', folder).pathname);
   });
 
-  it.each(cases)('gives "%s" the same line structure in both languages', (name) => {
-    const input = read(name);
-    const output = decide(input);
-    const [portuguese = '', english = ''] = languages.map((language) => explain(input, output, { language }));
-    const outline = (text: string): string[] =>
-      linesOf(text).map((line) => /^(\s*(?:-|\d+\.)?)/.exec(line)?.[1] ?? '');
-    expect(outline(english)).toEqual(outline(portuguese));
-  });
+  it.each(cases)(
+    'the explanation of the case "%s" has the same line structure in Portuguese and English',
+    (name) => {
+      const input = read(name);
+      const output = decide(input);
+      const [portuguese = '', english = ''] = languages.map((language) =>
+        explain(input, output, { language }),
+      );
+      const outline = (text: string): string[] =>
+        linesOf(text).map((line) => /^(\s*(?:-|\d+\.)?)/.exec(line)?.[1] ?? '');
+      expect(outline(english)).toEqual(outline(portuguese));
+    },
+  );
 
-  it.each(cases)('lists every person of "%s" exactly once as eligible, blocked or uncertain', (name) => {
-    const input = read(name);
-    const text = explain(input, decide(input), { language: 'en' });
-    for (const { id } of input.people)
-      expect(linesOf(text).filter((line) => line === `- ${id}`)).toHaveLength(1);
-  });
+  it.each(cases)(
+    'the explanation of the case "%s" lists every person exactly once as eligible, blocked or uncertain',
+    (name) => {
+      const input = read(name);
+      const text = explain(input, decide(input), { language: 'en' });
+      for (const { id } of input.people)
+        expect(linesOf(text).filter((line) => line === `- ${id}`)).toHaveLength(1);
+    },
+  );
 
   it('never calls an undetermined case a refusal', () => {
     for (const name of cases) {
@@ -75,7 +83,7 @@ describe('explain', () => {
     }
   });
 
-  it('states that the computation reached its limit', () => {
+  it('the explanation says so if the quorum computation reached its work limit', () => {
     const input = read('many-combinations');
     const output: QuorumOutput = {
       ...decide(input),

@@ -34,7 +34,7 @@ describe('the presentation', () => {
     expect(explainInParts(input, decide(input), { language: 'pt-BR' }).presentation.headline).toBe(headline);
   });
 
-  it('describes a gap between two terms as a leave, and suggests no renewal', () => {
+  it("describes a gap between a person's two terms of office as a leave of absence, and suggests no renewal", () => {
     const { input, text } = explained('on-leave');
     expect(text).toContain('afastada até 15/03/2027');
     const groups = input.groups.map((group) => ({

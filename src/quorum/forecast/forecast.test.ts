@@ -46,7 +46,7 @@ describe('forecast', () => {
     expect(forecast(extended, { from, days: 90 })).toEqual({ outlook: 'kept' });
   });
 
-  it('reports when a successor restores the quorum, and a case that has no quorum now', () => {
+  it('the forecast reports the date on which a successor restores the quorum, and identifies a case that already has no quorum', () => {
     const successor = board({
       groups: [
         {

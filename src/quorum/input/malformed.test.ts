@@ -53,12 +53,15 @@ describe('a malformed version 2 case', () => {
       terms([2020, 2030], [2021, 2022], [2025, 2026]),
       ['/groups/0/members/1', '/groups/0/members/2'],
     ],
-  ])('is refused for %s, with violations only at the JSON pointers of that mistake', (_, more, pointers) => {
-    const violations = violationsOf({ ...newCase({ version: 2 }), ...more });
-    expect(violations.map(({ pointer }) => pointer)).toEqual(pointers);
-  });
+  ])(
+    'a version 2 case is refused for %s, with violations only at the JSON pointers of that mistake',
+    (_, more, pointers) => {
+      const violations = violationsOf({ ...newCase({ version: 2 }), ...more });
+      expect(violations.map(({ pointer }) => pointer)).toEqual(pointers);
+    },
+  );
 
-  it('is refused for a CPF in a notTogether pair, and the violations do not contain the CPF', () => {
+  it('a case with a CPF in a notTogether pair is refused, and the violations do not contain the CPF', () => {
     const violations = violationsOf({
       ...newCase(),
       ...withAlternative({ ...anyOne, notTogether: [['52998224725', 'p1']] }),

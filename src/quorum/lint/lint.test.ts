@@ -233,7 +233,7 @@ describe('lint of expiry dates', () => {
     );
   });
 
-  it('reports no error if another member remains, the membership is renewed, or it ends after the days checked', () => {
+  it('reports no error for an ending membership if another member remains, or if it is renewed or ends after the days checked', () => {
     const end = { person: 'p1', to: ending };
     const of = (...members: (string | Group['members'][number])[]): string[] =>
       short(lint(subject([rule('r')], [group('A', ...members)]), 30));
@@ -284,7 +284,7 @@ describe('lint of expiry dates', () => {
     );
   });
 
-  it('attributes a loss only to those simultaneous expiries that cause it', () => {
+  it('attributes a loss of quorum only to the expiries that cause it, even if others happen at the same time', () => {
     const groups = [group('A', { person: 'p1', to: ending }), group('B', { person: 'p2', to: ending })];
     expect(short(lint(subject([rule('r')], groups), 30))).toEqual([
       'error quorum_ends /groups/0/members/0/to',
@@ -303,7 +303,7 @@ describe('parseLintSubject', () => {
   const read = (value: unknown, more: { at?: string } = {}) =>
     parseLintSubject(typeof value === 'string' ? value : JSON.stringify(value), { now: at, ...more });
 
-  it('accepts only rules and groups, and derives the people from them', () => {
+  it('accepts a lint input that has only rules and groups, and derives the people from them', () => {
     const alternatives: Alternative[] = [{ id: 'a', mandatory: ['p9'], excludesRequester: true }];
     const parsed = read({ groups: [group('A', 'p1')], rules: [rule('r', { alternatives })] });
     expect(parsed).toMatchObject({ ok: true, subject: { at, people: [{ id: 'p1' }, { id: 'p9' }] } });
@@ -322,7 +322,7 @@ describe('parseLintSubject', () => {
     expect(read(whole, { at })).toMatchObject({ ok: true, subject: { at } });
   });
 
-  it('rejects the same input as a decision would, with pointers into the file', () => {
+  it('rejects a lint input that would be invalid in a quorum decision, with JSON pointers into the file', () => {
     expect(read({ groups: [], rules: [rule('r', { band: { minCents: 5, maxCents: 5 } })] })).toMatchObject({
       ok: false,
       violations: expect.arrayContaining([

@@ -55,7 +55,7 @@ describe('a case with more combinations than can be listed', () => {
   const apart = (one: string, other: string) => asking({ A: 2 }, { notTogether: [[one, other]] });
   const stored = { people: ids.map(eligible), groups: [group('A', ...ids)], ...apart('p148', 'p149') };
 
-  it('is reported as changed even if only unlisted signer combinations differ', () => {
+  it('a replayed case with too many signer combinations to list is reported as changed even if only unlisted ones differ', () => {
     const change = apart('p147', 'p149');
     expect(replayed(stored, change)).toMatchObject({
       effect: 'combinations',
@@ -64,7 +64,7 @@ describe('a case with more combinations than can be listed', () => {
     expect(replayCase(newCase(stored), newCase({ ...stored, ...change }))).toMatchObject({ isWhole: false });
   });
 
-  it("is reported as unchanged if the change only raises a rule's version and adds a rule for another power", () => {
+  it("a case with too many combinations to list replays as unchanged after a rule's version bump and a new rule for another power", () => {
     const rules = [
       ...stored.rules.map((one) => ({ ...one, version: 2 })),
       rule('r2', [{ id: 'a1', requires: requires({ B: 1 }) }], { power: 'pay' }),

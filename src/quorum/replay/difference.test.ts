@@ -19,7 +19,7 @@ describe('differencesOf', () => {
     ]);
   });
 
-  it('returns no differences exactly if the values are equal', () => {
+  it('finds no differences between two JSON values if and only if they are equal', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         expect(differencesOf(a, structuredClone(a))).toEqual([]);

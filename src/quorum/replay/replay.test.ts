@@ -138,7 +138,7 @@ describe('replay', () => {
     });
   });
 
-  it('gives the same results in order with worker threads, and reads only a few batches ahead', async () => {
+  it('a replay on worker threads gives the same results, in order, as one without them, and reads only a few batches ahead', async () => {
     const textOf = (index: number): string =>
       JSON.stringify(caseOf((index % 4) + 1, [rule((index % 3) + 1)], `ord_${index}`));
     let read = 0;
@@ -154,7 +154,7 @@ describe('replay', () => {
     expect(read).toBeLessThan(600 + 6 * 256);
   });
 
-  it('stops when its signal is aborted', async () => {
+  it('a replay stops when its abort signal fires', async () => {
     const abort = new AbortController();
     const cases = Array.from({ length: 600 }, () => caseOf(1, [rule(1)]));
     const taking = async (): Promise<void> => {
@@ -164,7 +164,7 @@ describe('replay', () => {
     await expect(taking()).rejects.toThrow(/abort/i);
   });
 
-  it('agrees with deciding the changed input directly', async () => {
+  it('a replay gives the same verdicts as deciding the original and the changed input directly', async () => {
     const input = caseOf(3, [rule(3)]);
     const change = { rules: [rule(2)] };
     const [result] = await run([input], change);

@@ -31,7 +31,7 @@ describe('templates', () => {
     },
   );
 
-  it('gives the same signers under contract version 1 for every template marked `declarable`', () => {
+  it('every template marked `declarable` gives the same signers when its rules are decided as version 1 input', () => {
     const declarable = listTemplates().filter((one) => one.declarable);
     expect(declarable).toHaveLength(12);
     for (const { id } of declarable) {
@@ -51,7 +51,7 @@ describe('templates', () => {
     }
   });
 
-  it('requires two people for the president together with another director', () => {
+  it('the template "president with another director" requires two different people, even if the president is also a director', () => {
     const { signers } = made('presidente-com-outro-diretor', {
       presidente: ['pres'],
       diretores: ['pres', 'ana', 'bia'],
@@ -62,7 +62,7 @@ describe('templates', () => {
     ]);
   });
 
-  it('lets one person sign up to and including the amount limit, and requires two above it', () => {
+  it('the amount-limit template lets one person sign up to and including the limit, and requires two people above it', () => {
     const { signers } = made('isoladamente-ate-o-limite', { administradores: ['ana', 'bia'], limite: 100 });
     expect(signers.map(({ range, coalitions }) => ({ range, coalitions }))).toEqual([
       { range: { minCents: 0, maxCents: 101 }, coalitions: [['ana'], ['bia']] },

@@ -25,7 +25,7 @@ describe('decideBody', () => {
     ['two lists of cases', `{"cases":[],"cases":[${valid}]}`, '/cases'],
     ['another key beside the cases', `{"cases":[${valid}],"limit":1}`, '/limit'],
     ['1,001 cases', `{"cases":[${'{},'.repeat(1_000)}{}]}`, '/cases'],
-  ])('refuses %s', (_, body, pointer) => {
+  ])('refuses a decision request body with %s', (_, body, pointer) => {
     expect(answer(body)).toMatchObject({ refused: [{ pointer }] });
   });
 

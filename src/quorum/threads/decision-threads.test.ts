@@ -124,7 +124,7 @@ it('keeps a thread free for other clients, and rejects a client whose queue is t
   expect((await ends).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
 
-it('aborts a request that exceeds the CPU limit and serves the next; closing the pool rejects pending requests, and the pool can be reused', async () => {
+it('the thread pool aborts a request over the CPU limit and serves the next, rejects pending requests on close, and can be reused', async () => {
   const strict = openDecisions({ most: 2, cpuSeconds: 0.1 });
   const stopped = strict.answer('one', endless);
   const behind = strict.answer('one', bytesOf(small));

@@ -75,7 +75,7 @@ describe('lastro restore --into', () => {
     expect(await stat(folder)).toMatchObject({ mode });
   });
 
-  it('removes only its own files after a failure, so that the restore can be repeated', async () => {
+  it('a failed restore removes only the files that it created, so that it can be repeated', async () => {
     const volume = join(root, 'store', volumeKey(backup, 0));
     const bytes = await readFile(volume);
     await rm(volume);

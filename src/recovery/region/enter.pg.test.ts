@@ -96,7 +96,7 @@ it('a standby region with no embedded database leaves an unclaimed lease to the 
   expect(await readHolder(store)).toBeUndefined();
 });
 
-it('the fence notices a database that turns read-only under an open connection', async () => {
+it('reading the region fence fails if the database turns read-only while the connection is open', async () => {
   const { pool, drop } = await testDatabase({ max: 1 });
   onTestFinished(drop);
   const fence = openDatabaseFence(pool, 'one');

@@ -35,7 +35,7 @@ describe('with an external database', () => {
   );
 
   it.each(['refused', 'silent'] as const)(
-    'keeps the active region working, and lets it add processes, while connections to the lease store are %s',
+    'the active region keeps working, and can start more processes, while connections to the lease store are %s',
     async (link) => {
       const { primary, standby } = withReplica(clock, 1);
       primary.start(3);
@@ -171,7 +171,7 @@ describe('with the embedded database', () => {
     },
   );
 
-  it('does not take the lease from a failed region that has unreplicated orders, until an operator accepts their loss', async () => {
+  it('no region takes the lease from a failed region that has unreplicated orders, until an operator accepts their loss', async () => {
     const { addRegion } = simulateRegions(clock, 9);
     const [one, next] = [addRegion('one'), addRegion('next')];
     const processes = one.start(1);

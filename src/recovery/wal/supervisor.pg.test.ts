@@ -4,7 +4,7 @@ import { testDatabase } from '../../../test/services/postgres.ts';
 import { isWalCopied } from './copy.ts';
 import { superviseWal } from './supervisor.ts';
 
-it('does not ask for the WAL position without a receiver, because Aurora rejects that call', async () => {
+it('the supervisor does not query the WAL position if there is no WAL receiver, because Aurora rejects that call', async () => {
   const { pool, url, drop } = await testDatabase();
   onTestFinished(drop);
   // Count the calls with sequences, which advance even if the statement fails.

@@ -24,22 +24,22 @@ describe('the synchronous commit policy', () => {
     expect(judged(times(9, { ...gone, waits: false, connected: null }))).toEqual(Array(9).fill(undefined));
   });
 
-  it('stops waiting for a receiver that has been disconnected for five seconds, also at process start', () => {
+  it('commits stop waiting for a WAL receiver that has been disconnected for five seconds, even if it was absent at process start', () => {
     expect(judged(times(7, gone)).indexOf('go on')).toBe(5);
     expect(judged([{ ...near, waits: true }, ...times(6, gone)]).indexOf('go on')).toBe(5);
   });
 
-  it('keeps waiting for a slow receiver that makes progress', () => {
+  it('commits keep waiting for a slow WAL receiver that makes progress', () => {
     const steps = judged(times(20, near).map((one, at) => ({ ...one, waits: true, stored: `0/${at >> 2}` })));
     expect(steps.every((step) => step === undefined)).toBe(true);
   });
 
-  it('keeps waiting during a short restart of the receiver', () => {
+  it('commits keep waiting for the WAL receiver while it briefly restarts', () => {
     const steps = judged([...times(3, gone), { ...near, waits: true }, ...times(4, gone)]);
     expect(steps.every((step) => step === undefined)).toBe(true);
   });
 
-  it('stops waiting for a connected but stalled receiver, and does not retry it for a minute', () => {
+  it('commits stop waiting for a connected but stalled WAL receiver, and do not wait for it again for a minute', () => {
     const slow = { ...near, waits: true };
     const steps = judged([...times(6, slow), ...times(70, near)]);
     expect(steps.indexOf('go on')).toBe(5);

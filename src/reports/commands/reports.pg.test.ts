@@ -113,7 +113,7 @@ describe('lastro report', () => {
     expect(followed.stdout).toContain('cancelled');
   });
 
-  it('creates nothing with --dry-run, and reports all violations', async () => {
+  it('`lastro report` creates nothing with --dry-run, and lists all violations of an invalid request', async () => {
     const count = async () => (await desk.db.query('SELECT FROM relatorios')).rowCount;
     const before = await count();
     expect(
@@ -132,7 +132,7 @@ describe('lastro report', () => {
     expect((await refused(['list', '--status', 'done'])).message).toContain('queued, running');
   });
 
-  it('leaves no output file if it is interrupted while the report keeps failing', async () => {
+  it('`lastro report` leaves no output file if the command is interrupted while the report keeps failing', async () => {
     const out = join(folder, 'never.csv');
     await desk.db.query(
       `ALTER TABLE relatorios ADD CONSTRAINT sabotage CHECK (status_relatorio <> 'concluido') NOT VALID`,

@@ -33,7 +33,7 @@ it.each([
   ['--document', '529.982.247-26', '--document: expected a valid CPF or CNPJ'],
   ['--area', 'CRD01 CRD02', '--area: expected the id of an area'],
   ['--subject', 'maria', 'matches several subjects'],
-])('refuses %s %s and stores nothing', async (option, value, message) => {
+])('refuses to withdraw a right given as %s %s, and stores nothing', async (option, value, message) => {
   const before = await readWithdrawals(database.pool);
   await expect(withdraw('portal', option, value)).rejects.toThrow(message);
   expect(await readWithdrawals(database.pool)).toEqual(before);
@@ -54,9 +54,12 @@ it('warns about an unknown API client and still stores the withdrawal of its rig
   expect((await readWithdrawals(database.pool)).map(({ id }) => id)).toContain(JSON.parse(stdout).id);
 });
 
-it.each(['--area', '--document'])('accepts the wildcard * for %s, as release 0.1.0 did', async (option) => {
-  expect(JSON.parse((await withdraw('portal', option, '*')).stdout).right.value).toBe('*');
-});
+it.each(['--area', '--document'])(
+  'withdrawing a right accepts the wildcard * for %s, as release 0.1.0 did',
+  async (option) => {
+    expect(JSON.parse((await withdraw('portal', option, '*')).stdout).right.value).toBe('*');
+  },
+);
 
 it('publishes the withdrawal of a right, and its reversal, to the journal', async () => {
   const unpublished = async () => (await database.pool.query('SELECT FROM journal_entries')).rowCount;

@@ -125,12 +125,12 @@ describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
     }
   });
 
-  it('waits for an engine that does not know the newest snapshot yet', async () => {
+  it('a report waits for a query engine that does not know the newest table snapshot yet', async () => {
     fixture.played.forget(1);
     expect((await produce(engine, area)).length).toBeGreaterThan(0);
   });
 
-  it('fails if the engine fails, instead of producing an empty report', async () => {
+  it('a report fails, instead of being empty, if the query engine fails', async () => {
     if (isTrino) fixture.trino.spoil(500);
     else fixture.athena.spoil({ status: 500, type: 'InternalServerException' }, ...internal);
     await expect(produce(engine, area)).rejects.toThrow(isTrino ? /returned 500/ : /InternalServer/);
@@ -163,7 +163,7 @@ describe('a report on any engine', () => {
   });
   afterAll(() => engine.close());
 
-  it('includes only the orders that the viewer may see', async () => {
+  it('a report includes only the orders that the viewer may see', async () => {
     const client = rows.find((row) => row.area_id === 'ARE01')?.cliente_requisitante_id ?? '';
     const wanted = (row: SourceRow): boolean =>
       row.cliente_requisitante_id === client || (row.cliente_participante_id?.includes(client) ?? false);
@@ -179,7 +179,7 @@ describe('a report on any engine', () => {
     expect(await produce(engine, request, { viewer: { ...everyone, areas: [] } })).toEqual([]);
   });
 
-  it('includes an order exactly once if it is archived while the report runs', async () => {
+  it('a report includes an order exactly once if the order is archived while the report runs', async () => {
     const [first] = rows.filter((row) => row.area_id === 'ARE01');
     if (!first) throw new Error('expected an order');
     const { arquivado_em: _, ...current } = first;

@@ -39,7 +39,7 @@ describe('the report engine setting', () => {
     expect(() => open({ REPORT_ENGINE: 'oracle' })).toThrow(/REPORT_ENGINE/);
   });
 
-  it('reads the archive through the configured engine instead of in this process', async () => {
+  it('reads the order archive through the configured report engine instead of in the Lastro process', async () => {
     await lake.create(archivedOrdersTable, archivedOrdersDefinition);
     const names = archivedOrdersDefinition.columns.map(({ name }) => name);
     const values = names.map((name) =>

@@ -49,7 +49,7 @@ const produce = async (
 };
 
 it.each(['csv', 'pdf'] as const)(
-  'order-trends as %s counts the orders of each month, area and status',
+  'the order-trends report in %s format counts the orders of each month, area and status',
   async (format) => {
     const produced = await produce({ kind: 'order-trends', format }, { ...everyone, areas: ['ARE01'] });
     const month = new Intl.DateTimeFormat('sv-SE', {
@@ -122,7 +122,7 @@ describe('produceReport', () => {
     expect(limited.rows).toBe(expected.length);
   });
 
-  it('filters by period and status, and uses the requested separator and byte order mark', async () => {
+  it('a report filters orders by period and status, and uses the requested separator and byte order mark', async () => {
     const [from, to] = ['2026-09-05T00:00:00.000Z', '2026-10-02T00:00:00.000Z'];
     const options = { separator: ';', bom: true } as const;
     const produced = await produce({ ...area, from, to, status: 'concluida', format: 'csv', options });
@@ -230,7 +230,7 @@ describe('produceReport', () => {
     expect(statusOf('ord_new')).toEqual(['em_assinatura']);
   });
 
-  it("prefers an archived order to the desk's copy, even if it has no version", async () => {
+  it("a report prefers an archived order to its copy in the desk's database, even if the archived order has no version", async () => {
     const desk = fixture.database.pool;
     await desk.query(
       `INSERT INTO envelopes (envelope_id, area_id, status_envelope, plataforma_id, meio_assinatura_id, poder,
@@ -294,7 +294,7 @@ describe('produceReport', () => {
     expect(await readdir(folder)).toEqual(['order-metadata.csv']);
   });
 
-  it('fails without crashing the process if the file cannot be written', async () => {
+  it('a report fails without crashing the process if its file cannot be written', async () => {
     const { connection } = fixture.session;
     await connection.run("CREATE OR REPLACE TEMP VIEW one_text AS SELECT 'x' AS texto");
     const file = {
@@ -309,7 +309,7 @@ describe('produceReport', () => {
     await expect(writeXlsx(file)).rejects.toThrow('ENOENT');
   });
 
-  it('leaves no file after a failure or cancellation', async () => {
+  it('a failed or cancelled report leaves no file', async () => {
     const folder = await mkdtemp(join(fixture.folder, 'file-'));
     const request = { ...area, format: 'csv', options: {} } as const;
     const input = { request, viewer: everyone, asOf };

@@ -68,7 +68,7 @@ describe('withdrawn rights', () => {
 });
 
 describe('a token with limited rights', () => {
-  it('denies a download to a token with fewer rights than the file was generated with', async () => {
+  it('denies a report download to a token that has fewer rights than were used to generate the report', async () => {
     const { body: done } = await ask(fresh({ unmasked: true }));
     await make(done);
     const narrow = await desk.token('CRD01', 'reports:read orders:review');
@@ -78,7 +78,7 @@ describe('a token with limited rights', () => {
     );
   });
 
-  it('rejects requests for unmasked data or another area without the right', async () => {
+  it('rejects a report request for unmasked data or for another bank department (area) if the token lacks that right', async () => {
     const as = await desk.token('CRD01', 'reports:read reports:write');
     for (const body of [
       fresh({ unmasked: true }),

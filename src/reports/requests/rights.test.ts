@@ -93,7 +93,7 @@ describe('withoutWithdrawnRights', () => {
 });
 
 describe('mayAccessFile', () => {
-  it('allows a file only to viewers who may see everything in it', () => {
+  it('allows access to a report file only to viewers who may see everything in it', () => {
     fc.assert(
       fc.property(viewers, viewers, (now, used) => {
         const mine = new Set(seen(now));

@@ -57,7 +57,7 @@ const asked = (body: object, as = admin) =>
   desk.call<SubjectReport>('POST', '/v1/reports/subject', { as, body });
 
 describe('the subject access report (LGPD, art. 18)', () => {
-  it('includes desk orders, archived orders and issued reports, with other people masked', async () => {
+  it("a subject access report includes the person's desk orders, archived orders and issued reports, with other people masked", async () => {
     const order = await desk.decide(
       orderOf('alone', { requester: { type: 'person', document: person }, requestedBy: person }),
     );
@@ -88,7 +88,7 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(await readdir(join(desk.home, 'tmp')).then((names) => names.length)).toBeLessThanOrEqual(1);
   });
 
-  it('requires an administrator, a valid CPF and a purpose, and does not echo invalid input', async () => {
+  it('a subject access report requires an administrator, a valid CPF and a purpose, and its errors do not echo invalid input', async () => {
     const area = await desk.token('CRD01', 'reports:read reports:write reports:unmasked');
     expect((await asked({ document: person, purpose }, area)).status).toBe(403);
     for (const body of [
@@ -102,12 +102,12 @@ describe('the subject access report (LGPD, art. 18)', () => {
     }
   });
 
-  it('rejects an administrator of only some areas', async () => {
+  it('refuses a subject access report to an administrator of only some bank departments (areas)', async () => {
     const ofArea = await desk.token('CRD01', 'admin');
     expect((await asked({ document: person, purpose }, ofArea)).status).toBe(403);
   });
 
-  it("audits the access under the person's opaque id, also from the CLI", async () => {
+  it("a subject access request is audited under the person's opaque id, even if it is made from the CLI", async () => {
     const run = await runCommand(register, ['report', 'subject', '-', '--purpose', purpose], {
       pool: desk.db,
       env: { LASTRO_HOME: desk.home },
@@ -125,7 +125,7 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(run.stderr).not.toContain(person);
   });
 
-  it('fails the whole request if any data source cannot be read', async () => {
+  it('a subject access request fails entirely if any data source cannot be read', async () => {
     const { store } = desk.parts.store;
     const files: string[] = [];
     for await (const { key } of store.list('')) if (key.endsWith('.parquet')) files.push(key);

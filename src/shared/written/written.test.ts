@@ -19,9 +19,12 @@ describe('numbers', () => {
     ['(11)', undefined, undefined],
     ['--1', undefined, undefined],
     ['.', undefined, undefined],
-  ])('reads %s as %s with a decimal point and %s with a comma', (text, point, comma) => {
-    expect([readNumber(text)?.['.'], readNumber(text)?.[',']]).toEqual([point, comma]);
-  });
+  ])(
+    'reads the number %s as %s if the decimal separator is a point, and as %s if it is a comma',
+    (text, point, comma) => {
+      expect([readNumber(text)?.['.'], readNumber(text)?.[',']]).toEqual([point, comma]);
+    },
+  );
 
   it('reads money amounts, treating a point or comma before three digits as a thousands separator', () => {
     expect(['25.000', '1250.5', 'R$ 1.250,50', '0,005', '7E+13'].map((text) => readCents(text))).toEqual([

@@ -88,7 +88,7 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-it('counts and lists the entries of all four kinds, and ignores a table that is merely named like a quarantine', async () => {
+it('counts and lists the entries of consolidation, load, stream and pipeline quarantines, and ignores a similarly named table', async () => {
   expect((await json('summary')).map(({ kind, table, entries }) => [kind, table, entries])).toEqual([
     ['consolidate', 'app.events', 1],
     ['load', 'app.rows', 1],
@@ -140,7 +140,7 @@ it.each([
   ['pipeline', '{"id":2,"rate":50}'],
   ['stream', '\xff\x00'],
   ['load', '["2","x\\u001b[2J"]'],
-])('shows the original content of a %s entry', async (kind, content) => {
+])('shows the original content of a quarantine entry of the kind %s', async (kind, content) => {
   const [entry] = await json('list', '--kind', kind);
   const { contentBase64, ...metadata } = await json('show', entry.id, '--table', entry.table);
   expect(metadata).toEqual(entry);

@@ -23,13 +23,13 @@ it("returns rows from a child process, and passes on DuckDB's errors", async () 
   await expect(ask('SELECT x')).rejects.toThrow('Binder Error');
 });
 
-it('kills a query that exceeds the memory limit with values that DuckDB does not count', async () => {
+it('kills a query that exceeds the memory limit through allocations that DuckDB does not track', async () => {
   await expect(
     ask("SELECT sum(length(repeat('x', 10000000 + i::INT))) FROM range(2000) t(i)"),
   ).rejects.toThrow('Out of Memory');
 });
 
-it('fails only the query if the child process cannot be started', async () => {
+it('only the query fails if its child process cannot be started', async () => {
   const { execPath } = process;
   process.execPath = join(folder, 'nothing');
   await expect(ask('SELECT 1').finally(() => (process.execPath = execPath))).rejects.toThrow('ENOENT');

@@ -25,7 +25,7 @@ describe('partition transforms', () => {
     ['string', 'iceberg', 1210000089],
     ['uuid', 'f79c3e09-677c-4bbd-a479-3f349cb785e7', 1488055340],
     ['binary', '00010203', -188683207],
-  ])('hashes %s %s as the spec says', (type, text, hash) => {
+  ])('hashes the %s value %s as the Iceberg specification requires', (type, text, hash) => {
     expect(murmur3(hashInput(type, sampleOf(type, text)))).toBe(hash);
   });
 
@@ -45,7 +45,7 @@ describe('partition transforms', () => {
     ['truncate[10]', 'decimal(9,2)', '-0.05', -10n],
     ['truncate[3]', 'string', 'iceberg', 'ice'],
     ['truncate[2]', 'string', '😀😀😀', '😀😀'],
-  ])('computes %s of %s %s as %s', (transform, type, text, expected) => {
+  ])('the partition transform %s maps the %s value %s to %s', (transform, type, text, expected) => {
     expect(applyTransform(transform, type, sampleOf(type, text))).toEqual(expected);
   });
 

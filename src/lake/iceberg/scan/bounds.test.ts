@@ -25,14 +25,14 @@ describe('binary encoding of bounds', () => {
     ['decimal(9,2)', '-0.01', 'ff'],
     ['decimal(9,2)', '1.28', '0080'],
     ['decimal(9,2)', '-1.28', '80'],
-  ])('encodes %s %s as %s', (type, text, expected) => {
+  ])('encodes a column bound of type %s and value %s as the bytes %s', (type, text, expected) => {
     const value = literalValue(type, type === 'boolean' ? text === 'true' : text);
     const bytes = encodeValue(type, value);
     expect(hex(bytes)).toBe(expected);
     expect(decodeValue(type, bytes)).toEqual(value);
   });
 
-  it('reads the short bounds of widened columns', () => {
+  it('decodes int and float bounds after their columns are widened to long and double', () => {
     expect(decodeValue('long', encodeValue('int', -5))).toBe(-5n);
     expect(decodeValue('double', encodeValue('float', 1.5))).toBe(1.5);
   });
@@ -49,7 +49,7 @@ describe('binary encoding of bounds', () => {
     expect(upperBound('binary', Buffer.alloc(17, 0xff))).toBeNull();
   });
 
-  it('never gives a bound that excludes the value', () => {
+  it('the lower and upper bounds computed for a value always include that value', () => {
     fc.assert(
       fc.property(anyText({ maxLength: 40 }), (text) => {
         const lower = Buffer.from(lowerBound('string', text));

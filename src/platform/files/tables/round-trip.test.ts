@@ -111,7 +111,7 @@ const read = async (bytes: Uint8Array): Promise<(readonly Value[] | string)[]> =
     .map(({ values, problem }) => problem?.message ?? values);
 };
 
-it('reads back a generated table in any convention, or rejects it as ambiguous', async () => {
+it('reads back a generated CSV table in any formatting convention, or rejects it as ambiguous', async () => {
   let ambiguous = 0;
   await fc.assert(
     fc.asyncProperty(tables, conventions, async ({ columns, rows }, convention) => {

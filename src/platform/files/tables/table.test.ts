@@ -44,7 +44,7 @@ describe('text files', () => {
     ],
     ['NUL and decomposed accents', 'a;b\nSa\u0303o\0;1\n', ['a|b', 'São|1']],
     ['nothing', '', ['']],
-  ])('reads %s', async (_, text, expected) => {
+  ])('reads the expected rows from delimited text with this content: %s', async (_, text, expected) => {
     expect(await lines(pasted(text))).toEqual(expected);
   });
 
@@ -60,7 +60,7 @@ describe('text files', () => {
     await expect(readTable(pasted(text))).rejects.toThrow(message);
   });
 
-  it('reports its assumptions about a file, and accepts overrides', async () => {
+  it('the table reader reports the format, encoding, separator and header line that it assumed, and accepts overrides', async () => {
     const source = pasted(Buffer.from('Relatório\n\nnome;valor\nJoão;1\nTotal;1\n', 'latin1'));
     expect((await readTable(source)).assumptions).toEqual({
       format: 'csv',

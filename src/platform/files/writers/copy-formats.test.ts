@@ -10,7 +10,7 @@ const clock = new Intl.DateTimeFormat('en', { timeZone: 'America/Sao_Paulo', tim
 const offsetOf = (at: number): string =>
   clock.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '';
 
-it("writes exact timestamps with Brasília's offset at the time", async () => {
+it('writes exact timestamps to CSV with the UTC offset that Brasília had at each instant', async () => {
   const instants = {
     '2026-08-01T02:00:00.123Z': '2026-07-31T23:00:00.123-03:00',
     '2018-12-25T01:30:00Z': '2018-12-24T23:30:00-02:00',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { openMetrics } from '../../metrics.ts';
 import { watchRefusedTokens } from './refused-tokens.ts';
 
-it('reports an IP address with many rejected tokens until a minute after they stop', async () => {
+it('a metric reports an IP address with many rejected tokens until a minute after the rejections stop', async () => {
   const metrics = openMetrics('test');
   let now = 600_000;
   const refused = watchRefusedTokens(metrics, () => now);

@@ -7,7 +7,7 @@ import { parseConfig } from '../../config.ts';
 import { readIdentity } from '../../identity/identity-file.ts';
 import { openIssuerClient } from './issuer.ts';
 
-it('fails refreshes fast for a short time after the issuer did not respond', async () => {
+it('token refreshes fail immediately for a short time after the issuer did not respond', async () => {
   let asked = 0;
   const server = createServer((request) => {
     asked++;

@@ -28,7 +28,7 @@ const ask = async ({ go }: PlainBrowser, path: string, options: Parameters<Plain
 };
 
 describe('signing in', () => {
-  it('returns the user to the page with an HttpOnly, SameSite=Strict cookie', async () => {
+  it('signing in returns the user to the original page and sets an HttpOnly, SameSite=Strict cookie', async () => {
     const ana = await signIn('ana.operadora');
     expect(ana.at).toBe('/portal/ordens?q=a');
     expect([...ana.cookies.keys()].filter((name) => name.startsWith('__Host-'))).toEqual([cookie]);
@@ -53,7 +53,7 @@ describe('signing in', () => {
     '//evil.example/portal/',
     '/\\evil.example/portal/',
     '/v1/orders',
-  ])('ignores the unsafe return address %s', async (returnTo) => {
+  ])('signing in ignores the unsafe return URL %s', async (returnTo) => {
     expect((await signIn('ana.operadora', returnTo)).at).toBe('/portal/');
   });
 
@@ -133,7 +133,7 @@ describe('requests with a session cookie', () => {
 });
 
 describe('signing out', () => {
-  it("ends only the current session, and returns the issuer's logout URL", async () => {
+  it("signing out ends only the current session, and returns the issuer's logout URL", async () => {
     const [one, other] = [await signIn('bruno.revisor'), await signIn('bruno.revisor')];
     const { body } = await ask(one, '/session/end', { json: {} });
     expect(body.location).toMatch(new RegExp(`^${desk.sandbox.issuer}/session/end\\?`));

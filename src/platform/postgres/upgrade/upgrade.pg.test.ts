@@ -79,7 +79,7 @@ const schemaOf = async (pool: pg.Pool): Promise<string[]> =>
   ).flat();
 
 describe('upgrading a 0.1.0 database', () => {
-  it('produces the same schema as a new database', async () => {
+  it('upgrading a 0.1.0 database produces the same schema as a new database has', async () => {
     const pool = await oldDatabase();
     expect(await upgrade(pool)).toContain('upgrade from 0.1.0');
     expect(await schemaOf(pool)).toEqual(await schemaOf(await newDatabase()));
@@ -87,7 +87,7 @@ describe('upgrading a 0.1.0 database', () => {
     expect(await upgrade(pool)).toEqual([]);
   });
 
-  it('leaves the database unchanged after a failure at any step, and upgrades once under concurrency', async () => {
+  it('an upgrade that fails at any step leaves the database unchanged, and two concurrent upgrades apply the changes only once', async () => {
     const pool = await oldDatabase();
     const before = await schemaOf(pool);
     for (const step of ['converting tables', 'applying', 'converting orders', 'committing']) {
@@ -119,7 +119,7 @@ describe('upgrading a 0.1.0 database', () => {
     await expect(upgrade(pool)).rejects.toThrow('view painel depends on table archive_runs');
   });
 
-  it('preserves the meaning of access revocations, retention settings, pipeline runs and reports', async () => {
+  it('the upgrade from 0.1.0 preserves the meaning of access revocations, retention settings, pipeline runs and reports', async () => {
     const pool = await oldDatabase();
     await pool.query(`
       INSERT INTO direitos_retirados VALUES ('wdr_1', 'app', NULL, 'client', '52998224725', 'Pedido', 'ana', now());

@@ -24,13 +24,16 @@ describe('a version 1 rule for the power "*", after conversion to version 2', ()
   it.each([
     ['sign', 'no_quorum'],
     ['*', 'quorum'],
-  ])('decides an act with the power "%s" as %s, like version 1', (power, verdict) => {
-    const input = newCase({
-      act: { power, amountCents: null, channel: 'bankline' },
-      rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], { power: '*' })],
-    });
-    expect([decide(input).verdict, decide(toVersion2(input)).verdict]).toEqual([verdict, verdict]);
-  });
+  ])(
+    'a version 1 rule for the power "*", converted to version 2, decides an act with the power "%s" as %s, as version 1 does',
+    (power, verdict) => {
+      const input = newCase({
+        act: { power, amountCents: null, channel: 'bankline' },
+        rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], { power: '*' })],
+      });
+      expect([decide(input).verdict, decide(toVersion2(input)).verdict]).toEqual([verdict, verdict]);
+    },
+  );
 });
 
 describe('a case that was not validated', () => {
@@ -39,7 +42,7 @@ describe('a case that was not validated', () => {
     ['an unknown person', asking({ A: 1 }, { mandatory: ['nobody'] }), 'nobody'],
     ['an unknown group', asking({ missing: 1 }), 'missing'],
     ['an unknown fact', { version: 2, ...asking({ A: 1 }, { needs: ['approval'] }) }, 'approval'],
-  ])('gets no verdict if it has %s', (_, more, found) => {
+  ])('deciding an unvalidated case throws an error if the case has %s', (_, more, found) => {
     expect(() => decide(newCase(more))).toThrow(`found "${found}"`);
   });
 });

@@ -6,7 +6,7 @@ import { decide } from '../engine.ts';
 import './random-cases.test.ts';
 
 it.each(Array.from({ length: 10 }, (_, part) => 1_000_000 + part * 500))(
-  'agrees with brute force on 500 random cases from seed %d',
+  'the version 2 engine agrees with brute force on 500 random cases from seed %d',
   (from) => {
     const { disagreements } = compareDeciders([from, from + 500], decide, decideByBruteForce2);
     expect(disagreements.slice(0, 3)).toEqual([]);

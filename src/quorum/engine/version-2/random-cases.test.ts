@@ -38,7 +38,7 @@ const MIN_OCCURRENCES: readonly (readonly [string, number])[] = [
 ];
 
 describe('version 2', () => {
-  it('agrees with brute force on random cases', () => {
+  it('the version 2 engine agrees with brute force on random cases', () => {
     // Canonical JSON rejects values that JSON cannot represent, such as an undefined property.
     const decideAsText = (input: QuorumInput): QuorumOutput => JSON.parse(canonicalJson(decide(input)));
     const { disagreements, tally } = compareDeciders([240, 350], decideAsText, decideByBruteForce2);
@@ -46,7 +46,7 @@ describe('version 2', () => {
     for (const [what, least] of MIN_OCCURRENCES) expect(tally[what] ?? 0, what).toBeGreaterThanOrEqual(least);
   });
 
-  it('agrees with brute force on random cases in which the expiry of a fact changes the decision', () => {
+  it('the version 2 engine agrees with brute force on random cases in which the expiry of a fact changes the decision', () => {
     const changes = new Set<string>();
     for (let seed = 0; seed < 1_500; seed++) {
       const input = withExpiringFacts(newRandom(-seed), randomCase2(newRandom(seed)));
