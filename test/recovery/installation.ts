@@ -21,6 +21,7 @@ import { parseConfig } from '../../src/platform/config.ts';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
+import { openConfiguredStore } from '../../src/platform/store/configured-store.ts';
 import { startVersionedS3, type VersionedS3 } from '../services/versioned-s3.ts';
 
 /** How a command ended. `error` is the message of an expected failure. */
@@ -211,7 +212,9 @@ export const query = async <Row>(site: Installation, sql: string): Promise<Row[]
 
 /** Keys of all objects in the store. */
 export const storedKeys = (site: Installation): Promise<string[]> =>
-  site.withLake(async ({ store }) => (await Array.fromAsync(store.list(''), ({ key }) => key)).sort());
+  withOpened(openConfiguredStore(parseConfig(site.env)), async ({ store }) =>
+    (await Array.fromAsync(store.list(''), ({ key }) => key)).sort(),
+  );
 
 /**
  * Returns the keys of all objects, older versions and replicas that contain one of `texts`, including inside

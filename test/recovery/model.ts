@@ -128,11 +128,11 @@ const restore: Step = async (world, model, draw) => {
     draw,
   );
   const at = new Date(from.getTime() + draw(to.getTime() - from.getTime() + 1));
-  const before = await storedKeys(site);
-  if (await world.restore(at)) {
+  const { isBehind, keysWhileDown } = await world.restore(at);
+  if (isBehind) {
     await expect(maintain(site)).rejects.toThrow('older than the object store');
     expect(await site.attempt('archive', 'run')).toMatchObject({ exitCode: 1 });
-    expect(await storedKeys(site)).toEqual(before);
+    expect(await storedKeys(site)).toEqual(keysWhileDown);
   }
   // Expire the leases of interrupted runs instead of waiting 30 seconds.
   await site

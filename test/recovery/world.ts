@@ -9,7 +9,7 @@ import { restoreHome } from '../../src/recovery/restore.ts';
 import { type Desk, openDesk } from '../services/desk.ts';
 import { copyTemplateCluster } from '../services/template-cluster.ts';
 import { type Receiver, type Server, startReceiver, startServer } from './backed-up.ts';
-import { type Installation, openInstallation } from './installation.ts';
+import { type Installation, openInstallation, storedKeys } from './installation.ts';
 
 /**
  * A pipeline that writes one row per day, so its table must contain exactly the days that the database
@@ -38,9 +38,9 @@ export type World = {
   readonly now: () => Promise<Date>;
   /**
    * Destroys the database and restores it to time `at`. Returns whether Lastro detects that it is behind the
-   * object store.
+   * object store, and the store's keys while nothing was running. An API publishes the journal until it stops.
    */
-  readonly restore: (at: Date) => Promise<boolean>;
+  readonly restore: (at: Date) => Promise<{ isBehind: boolean; keysWhileDown: string[] }>;
   readonly reconcile: () => ReturnType<typeof reconcile>;
   readonly close: () => Promise<void>;
 };
@@ -80,10 +80,12 @@ export const openWorld = async (kind: 'directory' | 's3', { decides = false } = 
       await running.act('the last commit of this timeline');
       await running.untilCopied();
       await stop();
+      const keysWhileDown = await storedKeys(site);
       await rm(join(home, 'postgres'), { recursive: true });
       await restoreHome({ store: backups, at }, home);
       running = await start();
-      return site.withLake(({ store }) => isBehind({ db: site.pool(), store }));
+      const behind = await site.withLake(({ store }) => isBehind({ db: site.pool(), store }));
+      return { isBehind: behind, keysWhileDown };
     },
     reconcile: () =>
       reconcile({
