@@ -47,6 +47,12 @@ export type NewBatch = Omit<Batch, 'state' | 'root' | 'statement' | 'publishedKe
   readonly snapshotId: string;
 };
 
+/** The journal entry of a batch's commit, by which a restored database finds the files of an unsigned batch. */
+export const committedEntry = {
+  kind: 'archive.batch-committed',
+  shape: z.object({ batchId: z.string(), files: z.array(z.string()) }),
+};
+
 /**
  * Records a batch and its receipts, in the transaction of its lake commit.
  * @throws FenceLostError; a unique violation if a version is already archived

@@ -1,13 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  ancestry,
-  checkTable,
-  commit,
-  findTable,
-  type Lake,
-  listUnreferenced,
-  releaseFiles,
-} from '../../lake/lake.ts';
+import { checkTable, commit, findTable, type Lake, listUnreferenced, releaseFiles } from '../../lake/lake.ts';
 import { runLeaseTtlMs, runUnderLease } from '../../platform/jobs/runs.ts';
 import { type Backlog, bodiesOf, upsertRows } from '../../platform/journal/replay.ts';
 import { LeaseHeldError } from '../../platform/ledger/leases.ts';
@@ -32,6 +24,7 @@ import {
   type SignedBatch,
 } from './recover-batch.ts';
 import { type RolledForward, rollTableForward } from './roll-forward.ts';
+import { findUnsignedBatches } from './unsigned-batches.ts';
 
 export type ReconcileArchiveDeps = RecoverDeps & MaintenanceDeps & PurgeDeps;
 
@@ -105,9 +98,19 @@ export const reconcileArchive = async (
   const rolledForward = await rollTableForward({ lake, db: pool }, backlog, request.unknownBatches);
   const recovered = await recoverBatches(deps, request, rolledForward);
   await replayOutcomes(pool, backlog);
-  const undoneBatches = request.writesStore && rolledForward ? await undoUnsigned(deps) : 0;
+  const undone =
+    request.writesStore && rolledForward ? await undoUnsigned(deps, backlog) : { batches: 0, problems: [] };
   if (await isUnreadable(lake, orderLookupTable)) await dropLookup(deps.pool);
-  return { rolledForward, ...recovered, undoneBatches, areas, erasures, putBackOrders };
+  const problems = [...recovered.problems, ...undone.problems];
+  return {
+    rolledForward,
+    ...recovered,
+    problems,
+    undoneBatches: undone.batches,
+    areas,
+    erasures,
+    putBackOrders,
+  };
 };
 
 /**
@@ -232,36 +235,19 @@ const replayOutcomes = async (db: Db, backlog: Backlog): Promise<void> => {
 };
 
 /** Reverts batches that were committed to the table but never signed, since nothing attests to their rows. */
-const undoUnsigned = async (deps: ReconcileArchiveDeps): Promise<number> => {
-  const { lake, pool } = deps;
-  const metadata = (await findTable(lake, archivedOrdersTable).catch(() => null))?.metadata;
-  const line = metadata ? ancestry(metadata, metadata['current-snapshot-id']) : [];
-  const commits = new Set(line.map(({ summary }) => summary['lastro.commit-id'] ?? ''));
-  const signed = new Set(await Array.fromAsync(lake.store.list(rootsFolder), ({ key }) => key));
-  const unsigned = [...commits].filter(
-    (id) => id.startsWith('arc_') && !signed.has(rootKey(id)) && !commits.has(`revert:${id}`),
-  );
-  const { rows } = await pool.query<{ id: string }>(
-    `SELECT id FROM unnest($1::text[]) id
-     WHERE NOT EXISTS (SELECT FROM archive_batches WHERE batch_id = id AND state IN ('verified', 'finished'))`,
-    [unsigned],
-  );
-  const { rows: unproven } = await pool.query<{ id: string }>(
-    `SELECT batch_id AS id FROM archive_batches WHERE state = 'committed'`,
-  );
-  const ids = new Set([...rows, ...unproven].flatMap(({ id }) => (signed.has(rootKey(id)) ? [] : [id])));
-  if (ids.size === 0) return 0;
-  await asRun(deps, deps.table, async ({ fence }) => {
-    for (const id of ids) {
-      const changes = unsigned.includes(id) ? [{ table: archivedOrdersTable, revert: id }] : [];
-      await commit(deps, { fence }, changes, (tx) =>
-        rejectBatch(tx, fence, id, { reason: 'unsigned at a restore' }),
-      );
-      await removeStoredReceipts(lake.store, id);
-    }
-    return 0;
-  });
-  return ids.size;
+const undoUnsigned = async (deps: ReconcileArchiveDeps, backlog: Backlog) => {
+  const { unsigned, problems } = await findUnsignedBatches(deps, backlog);
+  if (unsigned.length > 0)
+    await asRun(deps, deps.table, async ({ fence }) => {
+      for (const { batchId, removal } of unsigned) {
+        await commit(deps, { fence }, removal ? [removal] : [], (tx) =>
+          rejectBatch(tx, fence, batchId, { reason: 'unsigned at a restore' }),
+        );
+        await removeStoredReceipts(deps.lake.store, batchId);
+      }
+      return 0;
+    });
+  return { batches: unsigned.length, problems };
 };
 
 /**

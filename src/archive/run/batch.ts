@@ -1,7 +1,7 @@
 import { commit, loadTable } from '../../lake/lake.ts';
 import type { SerialQueue } from '../../platform/concurrency.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
-import { publishJournal } from '../../platform/journal/journal.ts';
+import { addJournalEntry, publishJournal } from '../../platform/journal/journal.ts';
 import * as ledger from '../../platform/ledger/ledger.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
@@ -9,6 +9,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import {
   type Batch,
+  committedEntry,
   findBatch,
   finishBatch,
   insertBatch,
@@ -20,6 +21,7 @@ import {
 import { type ArchiveRun, type Counts, restartWindow, sourceOf, startWindow } from '../journal/runs.ts';
 import { makeLeaves } from '../receipts/receipt.ts';
 import { storeReceipts } from '../receipts/stored-receipts.ts';
+import { batchRemoval } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { removeVerified } from './delete.ts';
 import type { ArchiveDeps } from './dependencies.ts';
@@ -143,6 +145,7 @@ const commitStage = async (
           { ...batch, snapshotId: snapshots[archivedOrdersTable] ?? '' },
           receipts,
         );
+        await addJournalEntry(tx, committedEntry.kind, { batchId, files: batch.files });
         await deps.failpoint?.('before-commit');
       },
     );
@@ -188,14 +191,12 @@ const verifyAndPublish = async (context: RunContext, batchId: string): Promise<v
     deps.report?.proven?.(batch.areaId, batch.month, receipts.count);
   } catch (error) {
     if (!(error instanceof VerificationError)) throw error;
-    await commit(
-      { lake, pool },
-      { fence: run.fence },
-      [{ table: archivedOrdersTable, revert: batchId }],
-      async (tx) => {
-        await rejectBatch(tx, run.fence, batchId, { differences: error.differences.slice(0, 1_000) });
-      },
-    );
+    const removal = await batchRemoval(lake, await loadTable(lake, archivedOrdersTable), batch);
+    // Another engine may have moved the rows to other files. Rejecting the batch would then archive them twice.
+    if (!removal) throw error;
+    await commit({ lake, pool }, { fence: run.fence }, [removal], async (tx) => {
+      await rejectBatch(tx, run.fence, batchId, { differences: error.differences.slice(0, 1_000) });
+    });
     throw error;
   }
 };

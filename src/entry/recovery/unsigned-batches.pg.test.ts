@@ -1,0 +1,92 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { archivedRows, order } from '../../../test/archive/test-archive.ts';
+import { type Installation, maintain, openInstallation } from '../../../test/recovery/installation.ts';
+import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
+import { withArchive } from '../../archive/dependencies.ts';
+import { archiveOrders } from '../../archive/run/run.ts';
+import { rootsFolder } from '../../archive/run/verify.ts';
+import { archivedOrdersTable } from '../../archive/table/schema.ts';
+import { commit, loadTable } from '../../lake/lake.ts';
+
+let site: Installation;
+let snapshots: Snapshots;
+
+beforeEach(async () => {
+  site = await openInstallation();
+  snapshots = await openSnapshots(site);
+});
+afterEach(async () => {
+  await snapshots.close();
+  await site.close();
+});
+
+const archivedIds = async (): Promise<string[]> =>
+  (await site.withLake(archivedRows)).map((row) => row.ordem_id).sort();
+
+const killRunAfterCommit = async (): Promise<void> => {
+  await site.dynamo.load([order('a1')]);
+  const failpoint = (point: string): void => {
+    if (point === 'after-commit') throw new Error('killed');
+  };
+  const run = withArchive(site.context(), (deps) => archiveOrders({ ...deps, failpoint }, deps.request));
+  await expect(run).rejects.toThrow('killed');
+};
+
+/** Adds an empty snapshot, since the newest never expires, and lets the others expire. */
+const expireSnapshots = async (): Promise<void> => {
+  await site.withLake(async (lake) => {
+    const table = await loadTable(lake, archivedOrdersTable);
+    const change = { table, replace: [], with: [], summary: { test: 'later' } };
+    await commit({ lake, pool: site.pool() }, { fence: 'none' }, [change]);
+  });
+  site.passDays(6);
+  await maintain(site);
+  await site.lastro('archive', 'hold', 'OTHER', '--reason', 'publishes the journal');
+};
+
+const reconciliation = ['database', 'restored', '--reason', 'test'];
+
+describe('an archive batch whose Iceberg snapshot has expired', () => {
+  it.each(['before', 'after'])(
+    'is undone if it is unsigned and the database is restored to %s its commit',
+    async (when) => {
+      const before = await snapshots.take();
+      await killRunAfterCommit();
+      const restore = when === 'before' ? before : await snapshots.take();
+      await expireSnapshots();
+      await restore();
+      const reconciled = await site.lastro(...reconciliation);
+      await site.lastro('archive', 'run');
+      expect(await archivedIds()).toEqual(['a1']);
+      expect(reconciled).toMatchObject({ reconciliation: { archive: { undoneBatches: 1 } } });
+
+      await before();
+      await site.lastro(...reconciliation);
+      expect(await archivedIds()).toEqual(['a1']);
+    },
+  );
+
+  it('is removed from the table if it fails verification', async () => {
+    await killRunAfterCommit();
+    await expireSnapshots();
+    await site.pool().query(`UPDATE archive_receipts SET version_hash = sha256('another')`);
+    expect((await site.attempt('archive', 'run')).error).toContain('failed verification');
+    await site.lastro('archive', 'run');
+    expect(await archivedIds()).toEqual(['a1']);
+  });
+});
+
+describe('an archive batch whose signed root is lost', () => {
+  it('is kept and reported if its orders have left DynamoDB', async () => {
+    const restore = await snapshots.take();
+    await site.dynamo.load([order('a1')]);
+    await site.lastro('archive', 'run');
+    await site.withLake(async ({ store }) => {
+      for await (const { key } of store.list(rootsFolder)) await store.remove(key);
+    });
+    await restore();
+    const outcome = await site.attempt(...reconciliation);
+    expect(await archivedIds()).toEqual(['a1']);
+    expect(outcome).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('has no signed root') });
+  });
+});
