@@ -95,8 +95,9 @@ export const runPipeline = (
   });
 
 /**
- * Claims the pipeline's silver and gold tables, so that a change of `readers` takes effect with the next run
- * even if no window is due. @throws TableOwnerError
+ * Records the pipeline's ownership and its `readers` on its silver and gold tables, so that a change of
+ * `readers` takes effect with the next run even if no window is due.
+ * @throws TableOwnerError
  */
 const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {
   await claimSilver(deps.lake, pipeline);

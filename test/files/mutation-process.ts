@@ -64,7 +64,7 @@ const say = (line: string): void => {
   try {
     writeSync(1, `${line}\n`);
   } catch {
-    // The pipe is full. Losing a case's name is harmless if the case passes.
+    // Stdout is full. The parent needs a case's name only if that case crashes, so a lost line is harmless.
   }
 };
 

@@ -14,7 +14,7 @@ import { openConfiguredLake } from '../open-lake.ts';
  */
 export type CommandLake = AsyncDisposable & {
   readonly lake: () => Promise<Lake>;
-  /** Default: SQL_ENGINE. */
+  /** Opens the named SQL engine, by default that of the setting SQL_ENGINE. */
   readonly engine: (name?: Config['SQL_ENGINE']) => Promise<LakeEngine>;
 };
 

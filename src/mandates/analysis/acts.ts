@@ -38,8 +38,8 @@ export const namedPowers = (cases: readonly object[]): string[] =>
     .sort();
 
 /**
- * Yields each kind of act that any of the quorum inputs treats differently, with a sample act. Ordered by
- * power, channel and product, then amount.
+ * Divides all possible acts into kinds, so that the rules of every given quorum case treat the acts of one
+ * kind alike. Yields each kind with a sample act, ordered by power, channel and product, then amount.
  */
 export function* actsOf(
   cases: readonly QuorumInput[],

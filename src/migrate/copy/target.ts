@@ -206,8 +206,8 @@ export const clearLoaded = (target: Target, { source }: PlanTable, last: number)
   );
 
 /**
- * Deletes the target's rows after a table's last range; they will be read again or no longer exist in the
- * source.
+ * Deletes the target's rows whose keys lie beyond the last key range that was copied; they will be read again
+ * or no longer exist in the source.
  */
 export const trimTarget = async (
   target: Target,

@@ -1,6 +1,6 @@
 /**
  * A growing buffer of PostgreSQL's COPY text (documentation of COPY, "Text Format"). Values are written byte by byte:
- * a string for each value costs three times the CPU of the whole reading.
+ * creating a string for each value would cost three times the CPU that reading the rows takes.
  */
 export type CopyText = { bytes: Buffer; length: number };
 

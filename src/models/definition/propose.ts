@@ -52,8 +52,8 @@ const isInteger = (type: string): boolean => /^U?(TINYINT|SMALLINT|INTEGER|BIGIN
 const isNumber = (type: string): boolean => isInteger(type) || /^(DOUBLE|FLOAT|DECIMAL)/.test(type);
 
 /**
- * Returns the SQL condition for a default.
- * @throws ExpectedError if the target is not binary or its coding is ambiguous
+ * Returns the SQL condition that a borrower defaulted.
+ * @throws ExpectedError if the target column is not binary, or it is unclear which value means default
  */
 const defaultSql = async (
   { connection }: DuckSession,

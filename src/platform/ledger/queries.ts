@@ -133,7 +133,7 @@ export const newestEnd = async (
   return rows[0]?.window_to;
 };
 
-/** One state transition of an interval. */
+/** A recorded change in the processing state of one of a pipeline's intervals. */
 export type HistoryEntry = {
   readonly at: Date;
   readonly from: IntervalState | null;

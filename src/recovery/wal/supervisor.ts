@@ -77,8 +77,8 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     );
     const now = rows[0];
     if (!now?.mine) {
-      // Another process holds the advisory lock and may change the region lease, so assume that the lease
-      // reports orders without a second copy (`alone`).
+      // Another process holds the advisory lock and may change the region lease, so assume that the
+      // lease's `alone` flag is set: orders are being accepted before they are backed up.
       isAlone = true;
       return;
     }

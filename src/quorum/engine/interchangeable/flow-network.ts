@@ -307,7 +307,10 @@ const clearFlow = ({ edgeClass, scratch }: Network): void => {
   scratch.used.fill(0);
 };
 
-/** Counts the people available to one slot. Of mutually exclusive classes, only the largest counts. */
+/**
+ * Counts the people who can meet one requirement (slot) of a rule. Among classes of people who may not sign
+ * together, only the largest class counts.
+ */
 const countSlot = (network: Network, counts: Counts, slot: number, steps: Steps): number => {
   const { start, edgeClass, nodeOf, scratch } = network;
   const { used } = scratch;

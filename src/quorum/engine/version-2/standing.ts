@@ -18,8 +18,9 @@ import { isInside, newDates } from '../prepare.ts';
 import { amountOf, isAbout, isForAct } from '../rule-scope.ts';
 
 /**
- * The status of every person, membership, fact and rule of a case, for its act and instant. Each impediment
- * has a repair, identified by its index in `repairs`, so the case can be evaluated with any of them applied.
+ * Which people, memberships, facts and rules of a quorum case apply to the act being signed, at the time of
+ * the decision. Whatever blocks one has a fix (a repair, such as renewing a term) with an index in `repairs`,
+ * so the case can be evaluated as if any of those fixes had been made.
  */
 export type Standing = {
   readonly input: QuorumInput;
