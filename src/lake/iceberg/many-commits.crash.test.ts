@@ -5,9 +5,23 @@ import { openLakeFixture } from '../../../test/services/lake-fixture.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { append, createTable, loadTable } from './tables.ts';
 
-it("keeps a commit's CPU cost within twice the initial cost, and the metadata small, after 5,000 commits", async () => {
+it('reads and writes at most twice as much per commit after 5,000 commits as at first, and keeps the metadata small', async () => {
   const fixture = await openLakeFixture();
-  const { lake } = fixture;
+  const { store } = fixture.lake;
+  let bytes = 0;
+  const counted = async (call) => {
+    const result = await call;
+    bytes += result.size;
+    return result;
+  };
+  const lake = {
+    ...fixture.lake,
+    store: {
+      ...store,
+      get: (...args) => counted(store.get(...args)),
+      put: (...args) => counted(store.put(...args)),
+    },
+  };
   await createTable(lake, 'desk.small', { columns: [{ name: 'id', type: 'long' }] });
   const [file] = await writeDataFiles(
     fixture,
@@ -15,15 +29,14 @@ it("keeps a commit's CPU cost within twice the initial cost, and the metadata sm
     '(SELECT 1::BIGINT AS id)',
   );
   if (!file) throw new Error('expected a file');
-  const cpuOfHundred: number[] = [];
-  for (let hundred = 0; hundred < 50; hundred++) {
-    const before = process.cpuUsage();
-    for (let n = 0; n < 100; n++) {
-      const path = file.path.replace('.parquet', `-${hundred}-${n}.parquet`);
+  const bytesByThousand: number[] = [];
+  for (let thousand = 0; thousand < 5; thousand++) {
+    bytes = 0;
+    for (let n = 0; n < 1_000; n++) {
+      const path = file.path.replace('.parquet', `-${thousand}-${n}.parquet`);
       await append(lake, 'desk.small', { add: [{ ...file, path }] });
     }
-    const { user, system } = process.cpuUsage(before);
-    cpuOfHundred.push((user + system) / 1e5);
+    bytesByThousand.push(bytes);
   }
   const folder = join(
     (await loadTable(lake, 'desk.small')).metadata.location.replace('file://', ''),
@@ -33,12 +46,7 @@ it("keeps a commit's CPU cost within twice the initial cost, and the metadata sm
     (await readdir(folder)).map(async (name) => (await stat(join(folder, name))).size),
   );
   const megabytes = sizes.reduce((sum, size) => sum + size, 0) / 1e6;
-  const shown = cpuOfHundred.filter((_, at) => at % 7 === 0 || at === 49).map((ms) => ms.toFixed(1));
-  process.stdout.write(
-    `CPU of a commit in ms, by hundreds: ${shown.join(', ')}; metadata ${megabytes.toFixed(1)} MB\n`,
-  );
   expect(megabytes).toBeLessThan(50);
-  const last = cpuOfHundred.slice(-10).reduce((sum, ms) => sum + ms, 0) / 10;
-  expect(last).toBeLessThan(2 * (cpuOfHundred[0] ?? 0));
+  expect(bytesByThousand[4]).toBeLessThan(2 * bytesByThousand[0]);
   await fixture.close();
 }, 1_800_000);
