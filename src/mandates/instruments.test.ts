@@ -216,7 +216,7 @@ describe('companyAsKnown', () => {
     expect([revokedAt, '2026-06-18T00:00:00Z'].map((at) => signersAt(known, at))).toEqual(['B', 'A B']);
   });
 
-  it("an entry added later applies retroactively from its instrument's date only if the instrument is new too", () => {
+  it("a grant added in a later version applies from its instrument's date only if that version also adds the instrument", () => {
     const dated = filed({ from: '2020-01-01' });
     expect(signersAt(companyAsKnown(company([B]), [dated]), revokedAt)).toBe('A B');
     expect(signersAt(companyAsKnown({ ...dated, people: [B] }, [dated]), revokedAt)).toBe('B');

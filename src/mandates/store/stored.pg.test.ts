@@ -101,7 +101,7 @@ describe('a supporting document', () => {
   });
 });
 
-it("for a date before a company's first stored version, an undated refusal applies and an undated approval does not", async () => {
+it("for a date before a company's first stored version, a board's undated refusal applies and its undated approval does not", async () => {
   const approvals = [{ fact: 'conselho' }, { fact: 'assembleia', holds: false }];
   const cnpj = await stored(3, { rules: [{ ...rule, needs: ['conselho', 'assembleia'] }], approvals });
   expect((await readCompanyAsKnown(db, cnpj, new Date('2020-01-01')))?.content.approvals).toEqual([

@@ -8,7 +8,7 @@ it.each([
   ['is down', PartnerUnavailable, ['people']],
   ['is not configured', PartnerUnconfigured, []],
 ])(
-  'gatherFacts with waitsForContacts reports contacts as missing only during an outage: the people partner %s',
+  'an order waits for the contacts of its signers only during an outage (here the people partner %s)',
   async (_, Failure, missing) => {
     const representatives = [{ document: '90000030163', name: 'Rita', reservations: [] }];
     const partners = {

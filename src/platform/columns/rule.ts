@@ -43,7 +43,7 @@ export const commonLeniencies = [
   'writtenDates',
   /** Timestamps are cut to microseconds. SQL Server and .NET write seven decimals. */
   'subMicroseconds',
-  /** A float may round an integer, or a tiny number to zero. */
+  /** A float column accepts values that it cannot hold exactly: large integers, and tiny numbers as zero. */
   'roundedFloats',
   /** NUL is removed from text, and accents are composed (NFC). */
   'normalizedText',

@@ -64,9 +64,9 @@ const canBreak = (
 };
 
 /**
- * Search steps beyond the budget that may be spent on computing the lower bound on absences. That bound is
- * exact for most rules and more valuable than the search that follows, but without a limit it would take
- * minutes for hundreds of rules over hundreds of groups.
+ * Search steps beyond the budget that may be spent on a lower bound for the number of signers whose
+ * absence would break the quorum. That bound is exact for most rules and more valuable than the search that
+ * follows, but without a limit it would take minutes for hundreds of rules over hundreds of groups.
  */
 const OVERDRAFT = 200_000_000;
 
@@ -92,8 +92,8 @@ const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: n
     );
     steps.left -= people.length;
     const isApart = people.every((one) => touched[one] !== 1);
-    // The bound is exact if no person is in two alternatives, and each alternative has either a mandatory
-    // person or no `notTogether` pairs.
+    // The lower bound on absences is exact if no person is in two alternatives, and each alternative has
+    // either a mandatory person or no `notTogether` pairs.
     if (!isApart || (alternative.conflicts && alternative.mandatory.length === 0)) isExact = false;
     if (!isApart) continue;
     for (const one of people) touched[one] = 1;
