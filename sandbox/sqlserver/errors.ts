@@ -1,4 +1,4 @@
-/** An error with the number that SQL Server has for it. Any other error is sent as 50000. */
+/** An error with the number that SQL Server has for it. */
 export class StandInError extends Error {
   readonly number: number;
 
@@ -7,3 +7,12 @@ export class StandInError extends Error {
     this.number = number;
   }
 }
+
+/** PostgreSQL's SQLSTATE for a numeric value that is out of range. */
+const outOfRange = '22003';
+
+/** Returns the SQL Server error number to send: 8115 for an arithmetic overflow, and 50000 if none is known. */
+export const errorNumber = (error: unknown): number => {
+  if (error instanceof StandInError) return error.number;
+  return error instanceof Error && 'code' in error && error.code === outOfRange ? 8115 : 50_000;
+};

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { Encoding } from './encode.ts';
-import { StandInError } from './errors.ts';
+import { errorNumber, StandInError } from './errors.ts';
 
 // The server side of SQL Server's protocol ([MS-TDS]), without TLS: enough for drivers to log in and run
 // queries.
@@ -57,7 +57,7 @@ const loginAnswer = (packetSize: number): Buffer =>
 
 const errorAnswer = (error: unknown): Buffer => {
   const head = Buffer.of(0, 0, 0, 0, 1, 16);
-  head.writeUInt32LE(error instanceof StandInError ? error.number : 50_000);
+  head.writeUInt32LE(errorNumber(error));
   const message = (error instanceof Error ? error.message : String(error)).slice(0, 2_047);
   return Buffer.concat([
     token(0xaa, head, longText(message), shortText('stand-in'), shortText(''), Buffer.alloc(4)),
