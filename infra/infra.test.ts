@@ -43,7 +43,7 @@ const environmentOf = (stack: string, name: string): Record<string, unknown> => 
 };
 
 describe('task roles', () => {
-  it('gives each task role exactly the IAM statements of the deployment description, except those for absent resources', () => {
+  it('gives the API and worker task roles exactly their declared IAM actions, except those for optional resources that are not configured', () => {
     const absent = [
       'sources',
       'source_keys',
@@ -80,7 +80,7 @@ describe('task roles', () => {
     );
   });
 
-  it('gives no task role a statement on all resources', () => {
+  it("gives neither the API's nor the workers' task role an IAM statement with the wildcard resource *", () => {
     const statements = ['apitaskTaskRole', 'workertaskTaskRole'].flatMap(statementsOf);
     assert.deepEqual(
       statements.filter(({ Resource }) => [Resource].flat().includes('*')),
@@ -104,7 +104,7 @@ describe('CloudFormation stacks', () => {
     assert.equal(group?.['HealthCheckPath'], '/livez');
   });
 
-  it("runs this checkout's version as an unprivileged user on a read-only file system", () => {
+  it("runs Lastro's containers from the image of the current package version, as a non-root user, with a read-only root file system", () => {
     const containers = ['LastroUpgrade', 'LastroDesk'].flatMap(containersOf);
     assert.equal(containers.length, 5);
     for (const container of containers) {
@@ -123,7 +123,7 @@ describe('CloudFormation stacks', () => {
     );
   });
 
-  it('outputs the statements that create the database role', () => {
+  it("outputs the SQL that creates Lastro's PostgreSQL role with IAM authentication", () => {
     assert.match(
       outputOf('LastroData', 'CreateRole'),
       /CREATE ROLE .*rds_iam .*GRANT CREATE ON DATABASE lastro TO lastro_desk/,
@@ -172,7 +172,7 @@ describe('standby region', () => {
     assert.doesNotMatch(JSON.stringify(templateOf('StandbyLastroData')), /resolve:secretsmanager/);
   });
 
-  it('outputs a command to copy the image that was pushed before replication began', () => {
+  it("outputs a command that copies the container image from the primary region's ECR registry to the standby region's", () => {
     const image = (region: string): string =>
       `111122223333.dkr.ecr.${region}.amazonaws.com/lastro:${manifest.version}`;
     assert.ok(
@@ -254,7 +254,7 @@ describe('lake sharing', () => {
     assert.ok(granted.includes('areas lastro-all'), granted.join());
   });
 
-  it('creates Lake Formation filters only for the tables that exist after the first order, and for those in laterTables', async () => {
+  it('creates Lake Formation filters only for lake tables that exist once one order is processed, plus any that the operator lists explicitly', async () => {
     const tables = propertiesOf('LastroSharing', 'AWS::LakeFormation::DataCellsFilter').map(
       (filter) => `${filter['DatabaseName']}.${filter['TableName']}`,
     );
@@ -300,7 +300,7 @@ describe('lake sharing', () => {
   });
 });
 
-it('DMS uses only settings that S3 targets support', () => {
+it('configures AWS DMS for an S3 target: limited LOB mode instead of full LOB mode, all table types, and KMS encryption', () => {
   const resources = resourcesOf('LastroDms').map(([, { Properties }]) => Properties);
   const task = resources.find((properties) => 'ReplicationTaskSettings' in properties);
   assert.match(String(task?.['ReplicationTaskSettings']), /"FullLobMode":false,"LimitedSizeLobMode":true/);

@@ -72,7 +72,7 @@ describe('synthetic archived orders', () => {
     }
   });
 
-  it('one in every `hostileEvery` synthetic orders has values that are hard to escape, such as formulas and line breaks', async () => {
+  it('a configurable share of the synthetic orders has values that are hard to escape, such as spreadsheet formulas and line breaks', async () => {
     const [found] = await orders(
       first,
       `SELECT count(*) FILTER (contrato_id LIKE '=cmd%')::INT AS formulas, count(*) FILTER (contrato_id LIKE E'%\\r\\n%')::INT AS lines,

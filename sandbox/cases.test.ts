@@ -102,7 +102,7 @@ describe('sandbox cases', () => {
   );
 
   it.each(decided)(
-    'the sample order $name is decided as $end.verdict $end.failureReason',
+    'the quorum engine gives the sample order $name its expected verdict and failure reason: $end.verdict $end.failureReason',
     async ({ request, end }) => {
       const outputs = await decideAll(request);
       const refused = outputs.filter(({ verdict }) => verdict !== 'quorum');

@@ -85,11 +85,14 @@ describe('lastro sandbox', () => {
     [['sandbox', 'faults', 'add', 'nobody', 'error'], 'found nobody'],
     [['sandbox', 'faults', 'add', 'powers', 'flood'], 'found flood'],
     [['sandbox', 'faults', 'add', 'powers', 'error', '--status', '200'], 'rejected'],
-  ])('rejects the invalid arguments %j', async (args, message) => {
-    const error = await failure(args);
-    expect(error.message).toContain(message);
-    expect(error.exitCode).toBe(2);
-  });
+  ])(
+    '`sandbox faults add` exits with 2 for an unknown partner, an unknown fault kind or a status that is not an error: %j',
+    async (args, message) => {
+      const error = await failure(args);
+      expect(error.message).toContain(message);
+      expect(error.exitCode).toBe(2);
+    },
+  );
 
   it('rejects a --times value that is not an integer', async () => {
     const add = run(['sandbox', 'faults', 'add', 'powers', 'error', '--times', 'x']);

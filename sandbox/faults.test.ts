@@ -216,7 +216,7 @@ describe('circuit breaker', () => {
     expect((await partners.powers(joint, call)).value.representatives).toHaveLength(3);
   });
 
-  it("keeps the breaker closed for one company's malformed record or for a rejected request", async () => {
+  it("does not open a partner's circuit breaker because one company's record is malformed or because the partner rejects a request", async () => {
     const { partners } = open({ resilience: { breakAfter: 2 } });
     sandbox.faults.add({ partner: 'powers', kind: 'wrong_shape', company: joint.company });
     for (let attempt = 0; attempt < 4; attempt++) {
@@ -278,7 +278,7 @@ describe('partner isolation', () => {
 });
 
 describe('partner response cache', () => {
-  it('calls the parameters, domains and people services once each, however many callers ask', async () => {
+  it('caches the responses of the parameters, domains and people partners, so that repeated or concurrent lookups make one request each', async () => {
     const { partners } = open();
     sandbox.faults.add({ partner: '*', kind: 'latency', ms: 20 });
     const areas = await Promise.all(Array.from({ length: 50 }, () => partners.parameters('CRD01', call)));

@@ -161,7 +161,7 @@ describe('sandbox control API', () => {
     expect((await callSandbox('GET', '/dominios/v1/dominios')).status).toBe(200);
   });
 
-  it('counts requests by partner and company', async () => {
+  it('the sandbox counts the requests that each simulated partner receives, in total and per company, and can reset the counts', async () => {
     const question = { cnpj: '12ABC34501DE35', poder: 'sign_credit_contract' };
     await callSandbox('POST', '/poderes/v1/consultas', question);
     await callSandbox('GET', '/poderes/v1/saude');
@@ -172,7 +172,7 @@ describe('sandbox control API', () => {
     expect((await callSandbox('GET', '/sandbox/calls')).body.partners.powers.requests).toBe(0);
   });
 
-  it('stores one notification per idempotency key', async () => {
+  it("the sandbox's notification service stores one notification per idempotency key, and rejects a reused key with a different body", async () => {
     const send = (key: string, text: string) =>
       callSandbox('POST', '/notificacoes/v1/notificacoes', { text }, { 'idempotency-key': key });
     expect([

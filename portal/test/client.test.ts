@@ -76,7 +76,7 @@ describe('API client', () => {
 describe('retryWhileInProgress', () => {
   const running = () => new ApiProblem({ type: 'request-in-progress', status: 409, title: '' });
 
-  it('retries a request that is still in progress until it succeeds', async () => {
+  it('retries a request while the API responds with 409 request-in-progress, until it succeeds', async () => {
     vi.useFakeTimers();
     let left = 2;
     const answer = retryWhileInProgress(async () => {
@@ -88,7 +88,7 @@ describe('retryWhileInProgress', () => {
     vi.useRealTimers();
   });
 
-  it('retryWhileInProgress does not retry errors other than a request that is still in progress', async () => {
+  it('does not retry a request that fails with a 500 instead of 409 request-in-progress', async () => {
     const send = vi.fn(async () => {
       throw new ApiProblem({ type: 'internal', status: 500, title: '' });
     });

@@ -4,7 +4,7 @@ import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { fullCompany } from './sample-companies.ts';
 
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
-  'shows the approver of a company change every field in the %s section',
+  "the summary that the approver of a company change sees includes every meaningful field of the company's %s",
   (section) => {
     const items = fullCompany[section] as Record<string, unknown>[];
     const isShown = (field: string) =>

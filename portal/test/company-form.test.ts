@@ -101,7 +101,7 @@ describe('the company form with any valid mandate', () => {
     for (const company of samples) expect(saved(formOf(tables, company))).toEqual(company);
   });
 
-  it('a mandate keeps its meaning after it is retyped from the values that the form shows', () => {
+  it('retyping the values that the company form displays for a mandate produces an equivalent mandate', () => {
     for (const company of samples) expect(meaningOf(retypedCompany(company))).toEqual(meaningOf(company));
   });
 
@@ -147,7 +147,7 @@ describe('editing a person, rule or instrument in the company form', () => {
     ['the user can dismiss', { afterTerm: '' }, undefined],
     ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
   ])(
-    'when a representative is set to stay in office after the term and the form is edited, %s the representative',
+    'editing the term of a representative who is set to stay in office after it either keeps or clears that setting: %s the representative',
     (_, typed, expected) => {
       const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
       expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);
@@ -277,7 +277,7 @@ describe('revoking and replacing representatives and instruments', () => {
     expect(people?.[1]?.revokedAt).toBe(revokedAt);
   });
 
-  it("a successor inherits the office's excluded acts, but not a personal suspension", () => {
+  it("a representative's successor inherits the list of acts that the predecessor could not sign, but not a full suspension", () => {
     const offered = (company: MandateCompany) => successorOf(viewOf(company), 1, '2026-05-10');
     expect(offered(withAna({ suspended: ['sign_guarantee'] })).suspended).toEqual(['sign_guarantee']);
     expect(offered(withAna({ suspended: true })).suspended).toBeUndefined();
@@ -288,7 +288,7 @@ describe('revoking and replacing representatives and instruments', () => {
     ['s', { kind: 'substabelecimento', delegatedFrom: 'p' }],
     [undefined, { kind: 'ata' }],
   ])(
-    'replacing a person appointed by instrument %s suggests the new instrument %j for the successor',
+    'suggests the same kind of instrument for a successor as appointed the predecessor, or meeting minutes if none did: %s gives %j',
     (instrument, offered) => {
       expect(appointmentOf(withAna({ instrument }), 1)).toEqual(offered);
     },

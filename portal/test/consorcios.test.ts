@@ -9,7 +9,7 @@ describe('consórcio simulation form', () => {
     expect(requestOf(wish).body).toEqual({ parcela: '585.00', segmento: 'Imóvel', prazo: 60 });
   });
 
-  it('the simulation form requests the selected consórcio plan regardless of the search criteria', () => {
+  it("once a consórcio plan is selected, the simulation request has only that plan's group and credit, not the earlier search criteria", () => {
     const plan = { group: 'A00060', credit: '32000.00' };
     expect(requestOf({ ...initialForm, by: 'parcela', months: '12', plan }).body).toEqual({
       grupo: 'A00060',
@@ -55,7 +55,10 @@ describe('consórcio simulation form', () => {
     ['100,1', null],
     ['12.5', null],
     ['-1', null],
-  ])('parses the percentage %s as %s', (text, expected) => expect(percentageOf(text)).toBe(expected));
+  ])(
+    'parses a typed percentage from 0 to 100 with a decimal comma, and returns null for anything else: %s gives %s',
+    (text, expected) => expect(percentageOf(text)).toBe(expected),
+  );
 });
 
 it('labels an overdue consórcio quota as overdue even if its credit has been awarded', () => {

@@ -24,7 +24,7 @@ it('labels an order with an outdated decision as outdated, not as having a quoru
   expect(orderState({ ...awaiting, outdated: false })).toMatchObject({ tone: 'good', word: 'Com quórum' });
 });
 
-it('never lists a technical failure as a refusal', () => {
+it('labels an order that waits for a partner or timed out undecided as waiting or timed out, never as refused', () => {
   const waiting = { reason: 'waiting_partner', partner: 'powers' } as const;
   expect(orderState({ ...order, status: 'processing', waiting })).toMatchObject({
     tone: 'warn',

@@ -20,7 +20,7 @@ describe('dashboard indicators', () => {
     ]);
   });
 
-  it('formats changes, percentages and durations, and omits a change that has no baseline', () => {
+  it('formats increases, decreases, percentages and durations in Portuguese, and shows no trend if there is no earlier value to compare with', () => {
     expect([growth(108, 100), growth(50, 100), growth(100, 100), growth(5, 0)]).toEqual([
       '8% a mais',
       '50% a menos',
@@ -46,7 +46,7 @@ describe('operations headline', () => {
     ({ partner: name, state, ordersWaiting }) as Operations['partners'][number];
   const calm = { partners: [partner('powers', 'answers')], alerts: [], queues: [] };
 
-  it('reports all clear only if no partner is unstable and no job is dead', () => {
+  it('the operations headline says that everything works only if no partner is unstable and no job is dead-lettered', () => {
     expect(operationWords(calm)).toMatchObject({ tone: 'good', word: 'Tudo funciona' });
     const unstable = {
       ...partner('powers', 'answers', 2),
@@ -59,7 +59,7 @@ describe('operations headline', () => {
     expect(operationWords({ ...calm, queues }).title).toBe('2 mensagens pararam no caminho');
   });
 
-  it('names the unavailable partner, counts the waiting orders, and says that none was refused', () => {
+  it('the operations headline names an unavailable partner, counts the orders waiting for it, and says that no order was refused', () => {
     const partners = [partner('powers', 'away', 14), partner('people', 'answers')];
     expect(operationWords({ ...calm, partners })).toMatchObject({
       tone: 'bad',

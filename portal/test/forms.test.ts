@@ -95,7 +95,7 @@ describe('new-order form', () => {
     expect(parseOrderRequest(body).violations).toEqual([]);
   });
 
-  it('sends null for an empty amount and reports an unparsable one', () => {
+  it('the order form sends null for an empty amount, and reports a validation error for an amount that it cannot parse', () => {
     expect(orderBody({ ...filled, amount: ' ' }, standards)).toMatchObject({
       body: { amountCents: null },
       violations: [],
@@ -147,7 +147,7 @@ describe('new-order form', () => {
     expect(orderBody({ ...state, power: 'consulted' }, standards).body.signing).toBeUndefined();
   });
 
-  it('requests the rules of a signing clause only once the clause is filled in, and identifies people by form row id instead of CPF', () => {
+  it("the order form asks the API for a signing clause's rules only once the clause is complete, and sends form row ids instead of CPFs", () => {
     const person = { party: '', document: '529.982.247-25', name: 'Ana', email: '', phone: '' };
     const company = '12ABC34501DE35';
     const chosen = (clause: Partial<ClauseState>): NewOrderState => ({
@@ -183,7 +183,7 @@ describe('new-order form', () => {
       expect(missingOf({ ...filled, amount }, standards)).toEqual(['o valor']);
   });
 
-  it("prefills fields that have only one option and repeats the last order's values, without overriding the user's choice", () => {
+  it("the order form prefills single-option fields and the previous order's values, but never overwrites what the user chose", () => {
     const two = {
       ...standards,
       platforms: [
@@ -245,7 +245,7 @@ describe('review form', () => {
     expect(reviewSchema.safeParse(body).success).toBe(true);
   });
 
-  it('sends the signer combinations that the reviewer entered for a permitting rule marked as applicable', () => {
+  it('when a reviewer answers that a doubtful signing rule applies, the review form sends the signer combinations entered for that rule', () => {
     const alternatives = [
       {
         id: 1,
@@ -339,7 +339,7 @@ describe('report form', () => {
     expect(parseReportRequest(sent).violations).toEqual([]);
   });
 
-  it('strips punctuation from a client id only if it is a CPF', () => {
+  it('the report form strips punctuation from a client id that is a CPF, and leaves other client ids unchanged', () => {
     expect(asked('kind=client-orders&clientId=529.982.247-25').parameters).toEqual({
       clientId: '52998224725',
     });
@@ -348,7 +348,7 @@ describe('report form', () => {
 });
 
 describe('order list', () => {
-  it('converts the URL parameters to an API query', () => {
+  it("converts the order list's URL filters (verdict, dates, area, search text) to an API query, and ignores invalid ones", () => {
     expect(
       orderQuery({
         visao: 'sem-quorum',
@@ -374,7 +374,10 @@ describe('order list', () => {
     ['529.982.247-25', { pedir: 'client-orders', clientId: '52998224725' }],
     ['ord_1', { pedir: 'order-participants', orderId: 'ord_1' }],
     ['vidraria', { pedir: 'area-orders', areaId: 'CRD01' }],
-  ])('picks the right archive report for the search %s', (busca, search) => {
-    expect(archiveSearch({ busca, area: 'CRD01' })).toEqual(search);
-  });
+  ])(
+    'picks the archive report by the search text %s: by client for a CPF or CNPJ, by order for an order id, otherwise by area',
+    (busca, search) => {
+      expect(archiveSearch({ busca, area: 'CRD01' })).toEqual(search);
+    },
+  );
 });

@@ -37,7 +37,7 @@ const decisionOf = (state: LabCase, cents = state.amountCents): Decision => {
 };
 
 describe('a scenario in the rule simulator (laboratory)', () => {
-  it('decides the example scenario according to its rules', () => {
+  it("the rule simulator's example has no quorum at its initial amount, a quorum at R$ 200,000, and no applicable rule above R$ 1 million", () => {
     const decision = decisionOf(example);
     expect(decision.verdict).toBe('no_quorum');
     const input = inputOf(example, example.amountCents) as QuorumInput;
@@ -141,7 +141,7 @@ describe("a laboratory scenario loaded from a company's records", () => {
   };
   const state = caseOf(company, { areaId: 'CRD01', platform: 'bankline' }, 5_000_000);
 
-  it("shows each person's recorded status and each rule's extra conditions", () => {
+  it("the rule simulator shows why each person of a loaded company cannot sign, and a rule's conditions on specific people", () => {
     expect(peopleOf(state, decisionOf(state))).toMatchObject([
       { name: 'Ana', groups: ['A'], limitCents: null, isOn: true },
       { name: 'Bia', groups: ['B'], isOn: false, why: 'Mandato vencido' },
@@ -154,13 +154,13 @@ describe("a laboratory scenario loaded from a company's records", () => {
     expect(isNamed(state, '2')).toBe(true);
   });
 
-  it("preserves a signer combination's extra conditions when its group requirements are edited", () => {
+  it("the rule simulator keeps a signer combination's extra conditions, such as two people who may not sign together, when its rule is resaved", () => {
     const [rule = expect.unreachable()] = state.input.rules;
     const same = withSentences(state, rule, sentencesOf(rule, state)).input.rules[0]?.alternatives?.[0];
     expect(same).toEqual({ ...rule.alternatives?.[0], id: '1' });
   });
 
-  it('a person can sign once the user enables them, and removing an added amount limit restores the original scenario', () => {
+  it('in the rule simulator, switching on a person who could not sign lets them sign, and adding then removing an amount limit changes nothing', () => {
     const on = { ...state, switched: { 2: true } };
     expect(decisionOf(on).coalitions.minimal).toEqual([['1', '2']]);
     expect(withLimit(withLimit(state, '1', 700), '1', null).input).toEqual(state.input);

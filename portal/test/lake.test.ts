@@ -50,7 +50,7 @@ describe('query result chart', () => {
     });
   });
 
-  it('draws bars for numeric columns, and no chart if there is nothing to compare', () => {
+  it('charts a SQL result with labels and numbers as bars, and draws no chart for a single row or a result without a label column', () => {
     const types = { area: 'VARCHAR', ordens: 'BIGINT' };
     expect(chartOf(answer(types, ['A', 5], ['B', 4]))).toMatchObject({ isTime: false, series: ['ordens'] });
     expect(chartOf(answer(types, ['A', 5]))).toBeNull();

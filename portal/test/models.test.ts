@@ -8,7 +8,7 @@ const month = (name: string, real: number | null, expected: number): Month =>
   ({ month: name, contractsBad: { real, expected } }) as Month;
 
 describe('credit model charts', () => {
-  it('plots expected values only after the last month with an actual value', () => {
+  it("a credit model's chart plots actual values, and continues with expected values only from the last month that has an actual one", () => {
     const line = lineOf(
       [month('2026-01-01', 0.1, 0.2), month('2026-02-01', 0.3, 0.2), month('2026-03-01', null, 0.4)],
       ({ contractsBad }) => contractsBad?.real,
@@ -32,7 +32,7 @@ describe('credit model status text', () => {
   const alert = (name: 'auc' | 'drift', severity: 'warning' | 'critical') =>
     ({ name, severity, month: '2026-05-01', subject: '', words: '' }) as const;
 
-  it('reports a model as healthy only after it has been measured', () => {
+  it('shows a credit model without alerts as healthy only once its monitoring metrics have been computed', () => {
     expect(modelWords({ alerts: [], measuredAt: null }).tone).toBe('off');
     expect(modelWords({ alerts: [], measuredAt: '2026-12-22T06:00:00Z' }).tone).toBe('good');
   });

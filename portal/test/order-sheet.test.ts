@@ -37,13 +37,13 @@ const sheetOf = (count: number, moreRows = 0): Pick<OrderSheet, 'rows' | 'moreRo
 });
 
 describe('order spreadsheet', () => {
-  it("appends a file's rows below the filled rows, up to the row limit, and replaces them when the file is read again", () => {
+  it('importing a spreadsheet adds its rows below those already typed, up to the row limit, and a second import replaces only the imported rows', () => {
     const first = withSheet([{ ...emptyRow(4), amount: '5' }], sheetOf(100, 2), 'file');
     expect([first.rows.length, first.rows[1]?.id, first.leftOut]).toEqual([100, 5, 3]);
     expect(withSheet(first.rows, sheetOf(1), 'file').rows.map(({ id }) => id)).toEqual([4, 5]);
   });
 
-  it("maps a legal act's name to its key, takes the party type (person or company) from the file, and does not zero-pad a CPF or CNPJ", () => {
+  it("a spreadsheet row becomes an order with the act's key for its name, the stated party type, and the CPF or CNPJ without added zeros", () => {
     const made = orders(
       { document: '123456797', amount: '10,00', act: 'assinar' },
       { document: '123', documentType: 'person', amount: '1.50' },

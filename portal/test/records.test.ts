@@ -51,7 +51,7 @@ describe.each(kindNames)('the form of %s', (kind) => {
     );
   });
 
-  it('the record form covers every field of the file format, and offers all of its options', () => {
+  it("the record form covers every field and every enum value that the record's schema defines", () => {
     const saved = fc
       .sample(valid(sections[kind]), { seed: 1, numRuns: 60 })
       .map((record) => recordOf(kind, valuesOf(kind, record as StoredRecord)));
@@ -99,7 +99,11 @@ describe('the paper signature form', () => {
     [{ signedAt: '2026-11-27T15:00:00Z' }, ['/signedAt']],
     [{ file: null }, ['/file']],
     [{ file: new File(['large'], 'a.pdf') }, ['/file']],
-  ])('validates a signature form with %j before anything is uploaded', (change, pointers) =>
-    expect(checkSignatureForm({ ...form, ...change }, order).map(({ pointer }) => pointer)).toEqual(pointers),
+  ])(
+    'the paper signature form reports a missing or invalid signer, date or file before uploading, and accepts valid input: %j',
+    (change, pointers) =>
+      expect(checkSignatureForm({ ...form, ...change }, order).map(({ pointer }) => pointer)).toEqual(
+        pointers,
+      ),
   );
 });

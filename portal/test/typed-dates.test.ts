@@ -40,7 +40,7 @@ describe('dates typed day first', () => {
   });
 
   it.each(['31/12/2026', '31/12/2026 24:00', '2026-02-30T10:00:00Z'])(
-    'rejects the typed text %s as a date and time',
+    'rejects a typed date and time that has no time, an invalid hour or a nonexistent day: %s',
     (text) => expect(instantOf(instantText(text))).toBeNull(),
   );
 

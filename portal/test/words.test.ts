@@ -75,14 +75,17 @@ describe('validation messages', () => {
     },
   ];
 
-  it.each(bodies)('translates the violations of invalid order %# into Portuguese', (body) => {
-    const { request, violations } = parseOrderRequest(body);
-    const all = [...violations, ...checkStandards(request, parameters, domains)];
-    expect(all.length).toBeGreaterThan(0);
-    expect(all.map(({ message }) => message).filter((text) => fallback.test(violationWords(text)))).toEqual(
-      [],
-    );
-  });
+  it.each(bodies)(
+    'has a Portuguese message for every validation error of an invalid order request (case %#)',
+    (body) => {
+      const { request, violations } = parseOrderRequest(body);
+      const all = [...violations, ...checkStandards(request, parameters, domains)];
+      expect(all.length).toBeGreaterThan(0);
+      expect(all.map(({ message }) => message).filter((text) => fallback.test(violationWords(text)))).toEqual(
+        [],
+      );
+    },
+  );
 
   it('translates the violations of report requests into Portuguese', () => {
     const requests = [
@@ -111,13 +114,13 @@ describe('validation messages', () => {
   });
 });
 
-it('gives every report kind a gallery entry and a title', () => {
+it("lists every report kind on the portal's reports page, each with a display title", () => {
   const shown = reportGroups.flatMap(({ kinds }) => kinds.map(({ kind }) => kind));
   expect(shown.toSorted()).toEqual(reportKinds.map(({ name }) => name).toSorted());
   expect(shown.filter((kind) => kindTitle(kind) === kind)).toEqual([]);
 });
 
-it('has demo users for the order, review and report scopes', () => {
+it('for each scope needed to read, create or review orders or to request reports, at least one demo user has it', () => {
   const all = new Set(demoPeople.flatMap(({ scopes }) => scopes));
   for (const scope of ['orders:read', 'orders:write', 'orders:review', 'reports:write'])
     expect(all).toContain(scope);

@@ -119,7 +119,7 @@ describe('PTAX', () => {
 });
 
 describe('IBGE and BrasilAPI', () => {
-  it('the IBGE API lists municipalities with their states, and gives the newest municipality no microrregião', async () => {
+  it('the simulated IBGE API lists all municipalities with their states, including one whose microrregião (statistical region) is null', async () => {
     const all = await rows('/ibge/api/v1/localidades/municipios');
     expect(all).toHaveLength(5_571);
     expect(all[0]).toMatchObject({
@@ -152,7 +152,7 @@ describe('IBGE and BrasilAPI', () => {
     expect((await get('/brasilapi/api/banks/v1/999')).status).toBe(404);
   });
 
-  it('computes movable holidays', () => {
+  it('computes the date of Easter for several years, and does not list 20 November as a national holiday in 2023', () => {
     expect([2000, 2019, 2024, 2025, 2038].map(easter)).toEqual([
       '2000-04-23',
       '2019-04-21',
@@ -205,7 +205,7 @@ describe('fault injection in the public APIs', () => {
     expect(sandbox.calls.snapshot().partners.sgs).toEqual({ requests: 2, health: 0, spoiled: 1 });
   });
 
-  it('adds and clears overrides of API values over HTTP', async () => {
+  it('the sandbox lets a caller override a value of a simulated public API over HTTP, and restores the original when overrides are cleared', async () => {
     const post = (body: unknown): Promise<Response> =>
       fetch(`${sandbox.url}/sandbox/changes`, { method: 'POST', body: JSON.stringify(body) });
     expect((await post({ api: 'sgs', key: '11/2020-01-02', value: '1.5' })).status).toBe(201);

@@ -15,7 +15,7 @@ it('generates exactly the requested number of instalments, deterministically', a
   expect(await scriptOf(minInstalments + 1_000)).toBe(script);
 });
 
-it('writes SQL Server literals and leaves identity columns to the server', async () => {
+it('the generated SQL Server script writes Unicode, decimal, timestamp and binary literals, and omits identity columns from its INSERTs', async () => {
   const rows = (await scriptOf(minInstalments)).split('\n');
   expect(rows).toContain('INSERT INTO dbo.Bem (Descricao, Preco, AtualizadoEm, Ficha, Foto) VALUES');
   const [flat, photograph] = [

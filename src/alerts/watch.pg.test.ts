@@ -162,7 +162,7 @@ it('notifies during a database outage, and does not repeat the notification afte
   await proxy.close();
 });
 
-it('sends a notification directly if the database fails while it is being saved', async () => {
+it("still sends an alert's notification, exactly once, if the database goes down while the notification is being queued", async () => {
   const proxy: TcpProxy = await startTcpProxy(database.url);
   const worker = startProcess('worker', proxy.url, { jobs: { enqueue: async () => proxy.stop() } });
   worker.running.set({ part: 'worker' }, 1);
@@ -181,7 +181,7 @@ it('sends a notification directly if the database fails while it is being saved'
   await proxy.close();
 });
 
-it('keeps evaluating and storing metrics while the mail server hangs', async () => {
+it('keeps evaluating alert rules and storing metrics while the mail server hangs', async () => {
   const answered = Promise.withResolvers<void>();
   const worker = startProcess('worker', database.url, { sendMail: () => answered.promise });
   const waiting: Promise<void>[] = [];
@@ -197,7 +197,7 @@ it('keeps evaluating and storing metrics while the mail server hangs', async () 
   await worker.end();
 });
 
-it('sends notifications while the firewall hangs', async () => {
+it("still sends alert notifications while a call to sync the firewall's blocked addresses hangs", async () => {
   const worker = startProcess('worker', database.url, { firewall: () => new Promise(() => {}) });
   await rounds(2, worker);
   expect(subjects()).toEqual(['[Crítico] WorkerGone']);
@@ -226,7 +226,7 @@ it('stores the metrics that show a partner outage immediately, even while an eva
   await worker.end();
 });
 
-it("releases the evaluator's lease if the process stops alerting during an evaluation", async () => {
+it('a process that shuts down its alert evaluator during an evaluation releases its exclusive lease on evaluating alerts', async () => {
   const worker = startProcess('worker');
   await rounds(1, worker);
   const refreshed = worker.refresh();

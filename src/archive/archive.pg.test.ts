@@ -57,7 +57,7 @@ describe('an archive run', () => {
     expect(await archive.rows()).toHaveLength(40);
   });
 
-  it('the ledger does not record a month without orders as missing, and orders that appear in that month later are archived', async () => {
+  it('archiving does not record a month without orders as a gap in the ledger, and still archives orders that appear in that month later', async () => {
     for (const month of ['01', '04'])
       table.set(
         order(`m${month}`, { area_id: { S: 'B0' }, data_criacao: { S: `2024-${month}-06T07:08:09.010Z` } }),
@@ -68,7 +68,7 @@ describe('an archive run', () => {
     expect((await archive.run()).counts).toMatchObject({ archived: 1, removed: 1 });
   });
 
-  it("defers deletion from DynamoDB until PostgreSQL's write-ahead log has a second copy", async () => {
+  it("does not delete archived orders from DynamoDB until PostgreSQL's write-ahead log has been copied elsewhere", async () => {
     table.set(order('waits'));
     const notices: string[] = [];
     const report = { notice: (message: string) => notices.push(message) };

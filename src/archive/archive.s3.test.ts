@@ -59,7 +59,7 @@ describe('an archive in S3', () => {
     expect(published).toHaveLength(1);
   });
 
-  it('leaves no staged orders on the local disk', async () => {
+  it('leaves no temporary files in the local staging folder after archiving to S3 and compacting', async () => {
     const { pool, lake, stagingFolder } = archive.deps;
     await compactArchive({ pool, lake, stagingFolder, table: 'ordens' }, { which: 'all' });
     expect(await readdir(stagingFolder)).toEqual([]);

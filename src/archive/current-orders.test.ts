@@ -36,7 +36,7 @@ describe('current orders', () => {
     expect(await read({ areas: [] })).toEqual([]);
   });
 
-  it("reads one order by id, with the archive's columns and hash", async () => {
+  it('reads an order that is not yet archived by its id, with the same columns and version hash that it would have in the archive', async () => {
     const [found, ...others] = await read({ areas: 'all', orderId: 'ord_7' });
     expect(others).toEqual([]);
     expect(found).toMatchObject({ ordem_id: 'ord_7', area_id: 'ARE02' });

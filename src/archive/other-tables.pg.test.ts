@@ -29,7 +29,7 @@ const restored = async (orders: MemoryOrders, name = 'ordens'): Promise<Restored
   return found;
 };
 
-it('erases a person from a file in which an order has no participants', async () => {
+it("erases a person's order from an archive Parquet file that also holds an order without participants, and keeps that other order", async () => {
   table.set(order('dela', { cliente_requisitante_id: { S: 'maria' } }));
   table.set(without(order('sem'), 'participantes'));
   await archive.run();
@@ -42,7 +42,7 @@ it('erases a person from a file in which an order has no participants', async ()
   expect(await archive.rows()).toMatchObject([{ ordem_id: 'sem', cliente_participante_id: null }]);
 });
 
-it('refuses an erasure while another table has an unverified batch', async () => {
+it('refuses an erasure while a batch archived from another DynamoDB table is still unverified', async () => {
   table.set(order('dela', { cliente_requisitante_id: { S: 'maria' } }));
   const killed = (point: string) => {
     if (point === 'after-commit') throw new Error('killed');
@@ -75,7 +75,7 @@ it('counts orders missing from the DynamoDB index, and reports their ids when th
 });
 
 it.each([true, false])(
-  'an archive run counts and reports unknown order statuses (DynamoDB index used: %s)',
+  'an archive run skips, counts and reports orders whose status is neither final nor open (DynamoDB index used: %s)',
   async (index) => {
     const orders = memoryOrders(
       [order('o1', { status_ordem: { S: 'ASSINADA' } }), order('o2', { status_ordem: { S: 'pendente' } })],
@@ -98,7 +98,7 @@ it.each([true, false])(
   },
 );
 
-it('continues archiving and restoring in a table that was restored under another name', async () => {
+it('after a DynamoDB table is restored from backup under a new name, its already archived orders are deleted from it, not archived twice', async () => {
   for (const id of ['o1', 'o2', 'o3']) table.set(order(id));
   const copy = memoryOrders([...table.items.values()]);
   // In the old table, one order is deleted and two still await deletion.
@@ -113,7 +113,7 @@ it('continues archiving and restoring in a table that was restored under another
   );
 });
 
-it('does not reassign a batch to a copy of its DynamoDB table while a run is active on the original', async () => {
+it('a run on a copy of a DynamoDB table leaves an archived order in place while a run on the original table is still processing its batch', async () => {
   table.set(order('o1'));
   const copy = memoryOrders([order('o1')]);
   let beside: Counts | undefined;
@@ -131,7 +131,7 @@ it('does not reassign a batch to a copy of its DynamoDB table while a run is act
   });
 });
 
-it('tracks and can restore an order that someone else deleted after it was archived', async () => {
+it('an archived order that someone else deleted from DynamoDB is counted as gone, and can still be looked up and restored', async () => {
   table.set(order('o1'));
   await archive.run({ removeDelayMs: 3_600_000 });
   table.items.clear();

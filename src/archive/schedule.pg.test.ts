@@ -60,7 +60,7 @@ describe('a scheduled run', () => {
     ]);
   });
 
-  it('a scheduled archive run fails with an error that names the bank areas and months still missing in the ledger', async () => {
+  it('a scheduled archive run fails if the ledger still has gaps, and its error names the area and month of each gap', async () => {
     await transaction(desk.db, (tx) =>
       plan(tx, {
         pipeline: 'archive',

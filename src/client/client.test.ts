@@ -23,7 +23,7 @@ const reply = (status, type, body, headers) => (response) =>
   response.writeHead(status, { 'content-type': type, ...headers }).end(body);
 
 describe('the API client', () => {
-  it('sends a fresh token, the body and the idempotency key under the base path', async () => {
+  it("the API client gets a new token for each request, keeps the base URL's path, escapes parameters, and sends the body and idempotency key", async () => {
     const { call, requests } = await serve(reply(201, 'application/json; charset=utf-8', '{"orderKey":"o"}'));
     expect(await call('POST /v1/orders', { body: { areaId: 'A' }, idempotencyKey: 'k' })).toEqual({
       orderKey: 'o',

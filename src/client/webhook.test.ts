@@ -22,10 +22,13 @@ describe('webhook verification', () => {
       () => ({ body: new TextEncoder().encode(body), headers: new Headers(signed()) }),
     ],
     ['either secret of a rotation', [otherSecret, secret], () => ({ body, headers: signed() })],
-  ])('webhook verification succeeds with %s', (_name, secrets, request) => {
-    expect(verifyWebhook(secrets, request())).toEqual(JSON.parse(body));
-    expect(verifyWebhook(secrets, request()).type).toBe(JSON.parse(body).type);
-  });
+  ])(
+    'webhook verification accepts a correctly signed delivery and returns its parsed body, given %s',
+    (_name, secrets, request) => {
+      expect(verifyWebhook(secrets, request())).toEqual(JSON.parse(body));
+      expect(verifyWebhook(secrets, request()).type).toBe(JSON.parse(body).type);
+    },
+  );
 
   it.each([
     ['a changed body', secret, () => ({ body: body.replace('m1', 'm2'), headers: signed() })],
@@ -33,9 +36,12 @@ describe('webhook verification', () => {
     ['no secret', [], () => ({ body, headers: signed() })],
     ['an old delivery', secret, () => ({ body, headers: signed(600) })],
     ['missing headers', secret, () => ({ body, headers: {} })],
-  ])('webhook verification fails with %s', (_name, secrets, request) => {
-    expect(() => verifyWebhook(secrets, request())).toThrow(WebhookError);
-  });
+  ])(
+    'webhook verification throws an error for a delivery that cannot be authenticated: %s',
+    (_name, secrets, request) => {
+      expect(() => verifyWebhook(secrets, request())).toThrow(WebhookError);
+    },
+  );
 
   it('webhook verification explains that it needs the raw request body if it is given a parsed one', () => {
     expect(() => verifyWebhook(secret, { body: JSON.parse(body), headers: signed() })).toThrow(

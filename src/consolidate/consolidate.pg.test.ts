@@ -92,7 +92,9 @@ describe('input file formats', () => {
     );
   });
 
-  it('stores or quarantines every fifth file of JSONTestSuite as expected', async ({ skip }) => {
+  it('stores the valid JSON files and quarantines the invalid ones in a one-in-five sample of the JSONTestSuite corpus', async ({
+    skip,
+  }) => {
     const suite = testData('json/JSONTestSuite/test_parsing');
     if (suite.skip) skip(suite.skip);
     const names = readdirSync(suite.path).filter((_, at) => at % 5 === 0);

@@ -69,7 +69,7 @@ describe('plan', () => {
     );
   });
 
-  it('skips a file whose version was already ingested, and plans a changed file with the content hashes of its earlier versions', () => {
+  it('skips a file whose version was already ingested, and queues a changed file together with the hashes of its previously ingested content', () => {
     const listing = [folder('f/', { 'a.json': 1, 'b.json': 1 })];
     const taken = new Map([
       [

@@ -60,11 +60,14 @@ describe('consolidation schedules', () => {
     [['--table', 'kconnect.x'], 'expected --table namespace.name and --cron'],
     [['--table', 'k.x', '--cron', '* * * * *', '--domains', 'nowhere'], 'folder of SQL models not found'],
     [['--table', 'k.x', '--cron', '* * * * *', '--partition', 'b'], '--partition: expected'],
-  ])('rejects a schedule with the options %j', async (options, message) => {
-    await expect(lastro('add', inbox(), ...options)).rejects.toThrow(message);
-  });
+  ])(
+    'refuses to add a consolidation schedule with a missing or invalid option: %j',
+    async (options, message) => {
+      await expect(lastro('add', inbox(), ...options)).rejects.toThrow(message);
+    },
+  );
 
-  it('builds the command line of a scheduled run', () => {
+  it('a scheduled consolidation passes its source, table and limits as arguments to `lastro consolidate`', () => {
     const run = { source: 's3://b/p', table: 'k.e', waitMb: 5, waitMinutes: 60, maxBatchSeconds: 9 };
     expect(consolidateRun.command(run).join(' ')).toBe(
       'consolidate s3://b/p --table k.e --wait-mb 5 --wait-minutes 60 --max-batch-seconds 9 --json',

@@ -99,7 +99,7 @@ it('the main process takes over the batch of an assisting process that fails or 
   await expectEachOnce();
 });
 
-it('lists a large folder in pages, and keeps a large listing on disk', async () => {
+it("a folder's files are listed in pages, and all pages are read back after the listing spills to disk", async () => {
   await putFiles();
   const files = openRootedFiles(fixture.inbox);
   const [list, spool] = [openFolderLister(files, 2), openSpool(30)];

@@ -51,7 +51,7 @@ const expectExampleDomains = async (webhooks: { path: string; text: string }[]):
   expect(await fixture.icebirdRows('kconnect.repository_activity')).toHaveLength(activity.length);
 };
 
-it('builds the example GitHub domain tables from webhook payloads', async () => {
+it('consolidating GitHub webhook payloads with the example SQL models builds tables of pull requests and repository activity', async () => {
   const repository = { full_name: 'banco/mesa' };
   const pull = (id: number, state: string, hour: number) => ({
     id,
@@ -82,7 +82,7 @@ it('builds the example GitHub domain tables from webhook payloads', async () => 
   );
 });
 
-it("builds the example GitHub domain tables from every fifth of GitHub's example payloads", async ({
+it("the example SQL models build correct pull request and activity tables from a sample of GitHub's published webhook payloads", async ({
   skip,
 }) => {
   const examples = testData('json/github-webhooks');

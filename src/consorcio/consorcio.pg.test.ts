@@ -68,7 +68,7 @@ const simulate = async (body: object) => {
   return { status: answer.statusCode, body: answer.json() };
 };
 
-it('detects a consórcio database that was migrated or has a configured URL', async () => {
+it("the consórcio database counts as present only if its data was migrated into Lastro's database or its URL is configured", async () => {
   expect(await hasDatabase(database.pool, undefined)).toBe(true);
   const other = await testDatabase();
   expect(await hasDatabase(other.pool, undefined)).toBe(false);
@@ -159,7 +159,7 @@ const atTerminal = async (...args: string[]): Promise<string> => {
 };
 
 describe('the consorcio commands', () => {
-  it('simulates a plan and compares two databases', async () => {
+  it("`lastro consorcio simulate` prints a plan's instalment and net credit, and `compare` finds no differences between identical databases", async () => {
     const args = ['--segmento', 'veiculo leve', '--credito', '30000', '--lance', '10', '--embutido', '20'];
     const said = await atTerminal('simulate', ...args);
     expect(said).toMatch(
@@ -176,10 +176,13 @@ describe('the consorcio commands', () => {
     [['simulate', '--segmento', 'barco', '--credito', '1'], 1, /No group currently offers/],
     [['quota', 'A00060', '999'], 1, /Quota 999 of group A00060 has no holder/],
     [['compare', '--quotas', 'all'], 2, /--quotas: .* found all/],
-  ])('`lastro consorcio` explains why it fails with the arguments %j', async (args, exitCode, message) => {
-    const wrong = { exitCode, message: expect.stringMatching(message) };
-    await expect(atTerminal(...args)).rejects.toMatchObject(wrong);
-  });
+  ])(
+    '`lastro consorcio` fails with an explanatory message on invalid arguments, or if no plan or quota matches: %j',
+    async (args, exitCode, message) => {
+      const wrong = { exitCode, message: expect.stringMatching(message) };
+      await expect(atTerminal(...args)).rejects.toMatchObject(wrong);
+    },
+  );
 });
 
 describe('a missing consórcio database', () => {

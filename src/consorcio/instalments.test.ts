@@ -82,7 +82,7 @@ describe('a bid', () => {
   const debt = newDebt(plan);
   const paid = [...instalmentsOf(debt, uninsured, () => 6_000_000n)].slice(0, 1);
 
-  it('a bid of 30 % of the price pays off the last 15 instalments, of 1.95 % each, and part of another', () => {
+  it('a bid of 30 % of the price shortens the term: it pays off the last 15 instalments in full and part of the one before them', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'last' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
     // Each instalment is 1,170.00. After one instalment and the bid, 70,200.00 − 1,170.00 − 18,000.00 =
@@ -91,7 +91,7 @@ describe('a bid', () => {
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });
 
-  it('a bid can reduce every remaining instalment', () => {
+  it('a bid applied to all remaining instalments lowers their amount and keeps the term', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'each' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
     expect([left.length, left[0]?.total]).toEqual([59, 86_491n]);

@@ -24,7 +24,7 @@ const rights = async (...args: string[]) =>
     ).stdout,
   );
 
-it('`report rights` withdraws access to the report routes only', async () => {
+it("an access withdrawal made with `lastro report rights` blocks a client's report requests, but not its order requests", async () => {
   const as = await desk.token('CRD02', 'orders:read reports:read');
   const answers = (path: string, status: number) =>
     eventually(
@@ -51,14 +51,14 @@ it('accepts a body of exactly 1 MiB and rejects a larger one', async () => {
   expect([await post(1_048_576), await post(1_048_577)]).toEqual([201, 413]);
 });
 
-it('skips the civil status check and newer partner calls if PARTNERS_CONTRACT is 1', async () => {
+it("with PARTNERS_CONTRACT=1, a signer's legal capacity is not checked, and partner calls added after release 0.1.0 are skipped", async () => {
   const incapable = sandboxCases().find(({ expect }) => expect.failureReason === 'person_incapable');
   expect((await desk.decide(incapable.request)).status).toBe('completed');
   const call = { requestId: 'req_1', signal: new AbortController().signal };
   expect((await desk.parts.partners.companies(['12ABC34501DE35'], call)).value).toEqual([]);
 });
 
-it("deletes an order's evidence but keeps the order after the retention period, unless ORDER_RETENTION is `orders`", async () => {
+it("after the retention period, only an order's stored partner responses are deleted; with ORDER_RETENTION=orders, the order is deleted too", async () => {
   const { orderKey } = await desk.decide(orderOf('alone'));
   const { db, log, config } = desk.parts;
   const after = (years: number, retention = config.ORDER_RETENTION) =>
@@ -70,7 +70,7 @@ it("deletes an order's evidence but keeps the order after the retention period, 
   expect((await desk.call('GET', `/v1/orders/${orderKey}`)).status).toBe(404);
 });
 
-it('writes reports in UTC or without current orders if the options ask for it', async () => {
+it("report options can switch timestamps to UTC, and can leave out the orders that are still in the desk's database", async () => {
   const { createdAt } = await desk.decide(orderOf('alone'));
   const as = await desk.token('CRD01', 'reports:read reports:write');
   const make = async (format: string, options: object) => {

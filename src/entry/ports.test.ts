@@ -38,7 +38,7 @@ describe('servesPort', () => {
 
   const recordOf = (api: string) => ({ pid: 1, api, sandbox: null, startedAt: '2026-01-01T00:00:00Z' });
 
-  it('attributes a port to `lastro up` only if the API recorded in up.json responds on that port, under any host name', async () => {
+  it('a busy port counts as used by `lastro up` only if the API address that it recorded has that port and responds, whatever its host name', async () => {
     expect((await listenError('127.0.0.1', port))?.code).toBe('EADDRINUSE');
     expect(await servesPort(recordOf(`http://127.0.0.1:${port}`), port)).toBe(true);
     expect(await servesPort(recordOf(`http://localhost:${port}`), port)).toBe(true);

@@ -77,17 +77,20 @@ describe('data that blocks a rollback to release 0.3.0', () => {
     ["an instrument's last day", citing({ until: '2099-01-01' })],
     ["an instrument's first day", citing({ from: '2020-01-01' })],
     ['a power that needs an amount', { powers: [{ ...power, hasAmount: true }] }],
-  ])('release 0.3.0 refuses to start while a mandate has %s', async (_, records) => {
-    await desk.apply(records);
-    expect(await releaseStarts()).toBe(false);
-    await expect(prepare()).rejects.toThrow('Mandates with revokedAt');
-    expect(await releaseStarts()).toBe(false);
-    expect(await migrate(desk.db)).toEqual([]);
+  ])(
+    'after a downgrade, release 0.3.0 refuses to start while a mandate uses a feature that it does not support: %s',
+    async (_, records) => {
+      await desk.apply(records);
+      expect(await releaseStarts()).toBe(false);
+      await expect(prepare()).rejects.toThrow('Mandates with revokedAt');
+      expect(await releaseStarts()).toBe(false);
+      expect(await migrate(desk.db)).toEqual([]);
 
-    await desk.apply({ companies: [company(1)], powers: [power] });
-    await prepare();
-    expect(await releaseStarts()).toBe(true);
-  });
+      await desk.apply({ companies: [company(1)], powers: [power] });
+      await prepare();
+      expect(await releaseStarts()).toBe(true);
+    },
+  );
 
   it('release 0.3.0 refuses to start while a revocation awaits approval', async () => {
     const as = await desk.token('*', 'mandates:read mandates:write');
@@ -108,15 +111,18 @@ describe('data that blocks a rollback to release 0.3.0', () => {
       },
     ],
     [3, 'has a signature that does not count', (key: string) => sign(key, 9)],
-  ])('release 0.3.0 refuses to start while order %i %s', async (n, _, restrict) => {
-    await desk.apply({ companies: [company(n)] });
-    const { orderKey } = await desk.orderFor(cnpjNumber(n));
-    await restrict(orderKey);
-    expect(await releaseStarts()).toBe(false);
-    await expect(prepare()).rejects.toThrow(`does not count: ${orderKey}`);
-    await post(`${orderKey}/withdraw`, { reason: 'Desistência.' });
-    await prepare();
-  });
+  ])(
+    'after a downgrade, release 0.3.0 refuses to start until a restricted order is withdrawn: order %i %s',
+    async (n, _, restrict) => {
+      await desk.apply({ companies: [company(n)] });
+      const { orderKey } = await desk.orderFor(cnpjNumber(n));
+      await restrict(orderKey);
+      expect(await releaseStarts()).toBe(false);
+      await expect(prepare()).rejects.toThrow(`does not count: ${orderKey}`);
+      await post(`${orderKey}/withdraw`, { reason: 'Desistência.' });
+      await prepare();
+    },
+  );
 
   it.each([
     ['unconfirmed_mandates', `'companies', '${cnpjNumber(8)}', 'h', now()`, cnpjNumber(8)],

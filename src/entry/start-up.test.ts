@@ -53,7 +53,7 @@ it.each([
     needs: ['zod', 'pg', 'jose', '@duckdb/node-api'],
   },
 ])(
-  'lastro $args.0 loads at most $maxOwn of its own modules and only the listed large libraries',
+  "at start-up, `lastro $args.0` imports at most $maxOwn of Lastro's modules, and no large library that it does not need",
   (command) => {
     const { text, own, libraries } = loadedBy(command.args);
     expect(text).toMatch(command.prints);

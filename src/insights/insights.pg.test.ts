@@ -64,7 +64,7 @@ describe('figures of the desk', () => {
     expect((await desk.call('POST', '/v1/sql', { body: { sql: 'SELECT 1' } })).status).toBe(403);
   });
 
-  it('lists the views and their underlying tables in the catalog', async () => {
+  it("GET /v1/tables lists the gold orders table and its views, and a table's details show which columns are masked", async () => {
     const as = await desk.token('CRD01', 'lake:read');
     const { items } = (await desk.call<{ items: object[] }>('GET', '/v1/tables', { as })).body;
     expect(items).toContainEqual(

@@ -184,7 +184,7 @@ describe('lastro tables and table', () => {
     await expect(lastro(['table', 'ordens'])).rejects.toMatchObject({ exitCode: 2 });
   });
 
-  it('maintains a table with rollback, compact, expire and orphans', async () => {
+  it('the `lastro table` subcommands roll a table back, compact it, expire its snapshots and remove its orphan files', async () => {
     const count = async (): Promise<unknown> =>
       json('sql', 'SELECT count(*) AS n, sum(ordem_id) AS s FROM desk.ordens');
     expect(await json('table', 'rollback', 'desk.ordens', '--to', snapshots[0] ?? '')).toEqual({

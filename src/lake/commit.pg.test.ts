@@ -36,7 +36,7 @@ it('commits nothing if the lease has passed to another holder', async () => {
   expect(await fixture.rows('fenced.a')).toEqual([]);
 });
 
-it('rolls the tables back if the rest of the transaction fails', async () => {
+it('a lake commit adds no rows if a later step of the same database transaction fails', async () => {
   const failing = () => Promise.reject(new Error('ledger'));
   await expect(commit(deps, { fence: 'none' }, [await oneRow('atomic.a')], failing)).rejects.toThrow(
     'ledger',

@@ -14,7 +14,7 @@ afterAll(() => t.close());
 
 // Each lock stops the load at another point: before the table exists, and inside the commit with the rows written.
 it.each(['iceberg_tables', 'loaded_files', 'intervals'])(
-  'a load that is killed while it waits for %s loads once when run again',
+  'a load that is killed while it waits for a lock on the PostgreSQL table %s loads its rows exactly once when run again',
   async (locked) => {
     const { pool, url } = t.database;
     const table = `crash.${locked}`;

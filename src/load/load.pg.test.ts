@@ -18,7 +18,7 @@ describe('appending loads', () => {
   const text =
     'Carteira de março\r\n\r\nNº Contrato;CPF;Valor (R$);Emissão\r\n007;123456797;1.250,50;05/03/26\r\n008;99000020166;25.000;20/11/26\r\nTotal;;26.250,50;\r\n';
 
-  it('reads a Brazilian export, reports its assumptions, and skips a second copy', async () => {
+  it('loads a CSV as a Brazilian bank exports it, reports the detected encoding, separator and header, and skips a copy of the file', async () => {
     const file = await t.file('carteira [1].csv', Buffer.from(text, 'latin1'));
     const first = await t.load(file, 'a.carteira');
     expect(typesOf(first)).toEqual([
@@ -122,7 +122,7 @@ describe('appending loads', () => {
     expect(await tables()).not.toContain('a.bad');
   });
 
-  it('rejects a file with different columns, a change of column type, and a table that loads do not own', async () => {
+  it("a load rejects a file with different columns, a change of column type, and one of Lastro's own tables as its destination", async () => {
     const own = await t.file('own.csv', 'id,n\n1,2\n');
     await t.load(own, 'a.own');
     await expect(t.load(await t.file('other.csv', 'id,m\n1,2\n'), 'a.own')).rejects.toThrow(
@@ -139,7 +139,7 @@ describe('appending loads', () => {
     ]);
   });
 
-  it('stores a command line that repeats the load', async () => {
+  it("the command line rebuilt from a load's run record repeats the load with the same options", async () => {
     const args = [
       '--no-header',
       '--separator',

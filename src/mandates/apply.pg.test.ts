@@ -152,7 +152,7 @@ empresas: []
 });
 
 describe('a valid file', () => {
-  it('keeps the leading zeros of an unquoted CPF, reads anchors, and compares roles without case or accents', async () => {
+  it('a YAML mandates file may have an unquoted CPF with leading zeros, YAML anchors, and roles that differ in case or accents', async () => {
     await desk.apply(`companies:
   - cnpj: ${cnpjNumber(10)}
     name: Zeros

@@ -63,30 +63,33 @@ describe.each([
   ['stored mandates', 100],
   ['the powers partner', 200],
   ['declared signing', 300],
-])('clauses supplied through %s', (way, base) => {
-  it.concurrent.for(clauses)(
-    'an order under the sample signing clause $id gets the expected verdict and signer combinations',
-    async ({ n, right, case: input }, { expect }) => {
-      const cnpj = cnpjNumber(base + n);
-      const isDeclared = way === 'declared signing';
-      // Two clauses assume that R$ 290.000 of a monthly limit is already used. Only an order that declares
-      // its own signing rules can state that usage, so otherwise place orders to consume it.
-      if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
-        for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
-          expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');
-      const { amountCents, openAmount } = input.act;
-      const order = await desk.orderFor(cnpj, {
-        amountCents,
-        openAmount,
-        ...(isDeclared && { power: 'sign_receipt_term', ...asDeclared(asReceipt(input)) }),
-      });
-      expect(outcomeOf(order)).toEqual([
-        right?.verdict,
-        ...(right?.minimal ?? []).map((set) => set.join(' + ')).sort(),
-      ]);
-    },
-  );
-});
+])(
+  'orders are decided correctly under the sample signing clauses when the rules come from %s',
+  (way, base) => {
+    it.concurrent.for(clauses)(
+      'an order under the sample signing clause $id gets the expected verdict and signer combinations',
+      async ({ n, right, case: input }, { expect }) => {
+        const cnpj = cnpjNumber(base + n);
+        const isDeclared = way === 'declared signing';
+        // Two clauses assume that R$ 290.000 of a monthly limit is already used. Only an order that declares
+        // its own signing rules can state that usage, so otherwise place orders to consume it.
+        if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
+          for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
+            expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');
+        const { amountCents, openAmount } = input.act;
+        const order = await desk.orderFor(cnpj, {
+          amountCents,
+          openAmount,
+          ...(isDeclared && { power: 'sign_receipt_term', ...asDeclared(asReceipt(input)) }),
+        });
+        expect(outcomeOf(order)).toEqual([
+          right?.verdict,
+          ...(right?.minimal ?? []).map((set) => set.join(' + ')).sort(),
+        ]);
+      },
+    );
+  },
+);
 
 const names = ['ana', 'bia', 'caio', 'duda', 'enzo', 'pres', 'vice'];
 const of = (role: string, ...who: string[]) =>
@@ -182,7 +185,7 @@ describe('rule templates', () => {
 
   const cases = Object.entries(templates).map(([template, one], n) => ({ template, n, ...one }));
   it.concurrent.for(cases)(
-    'decides an order with the template $template',
+    'an order under the signing rule template $template gets the expected signers, whether the rule is stored or sent in the order',
     async ({ template, n, people, order, signers, fact, ...given }, { expect }) => {
       const company = {
         cnpj: cnpjNumber(400 + n),
@@ -295,7 +298,7 @@ describe('contract version 2 in stored mandates', () => {
     expect(await verdict(cnpj)).toBe('quorum');
   });
 
-  it('signing rules declared in an order use quorum contract version 2 if they have a version 2 field', async () => {
+  it('signing rules sent inside an order can name a mandatory signer and a required approval, and the decision reports the approval as missing', async () => {
     const rules = [
       {
         id: 'r',

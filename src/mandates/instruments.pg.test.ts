@@ -70,7 +70,7 @@ describe('a power of attorney', () => {
     ]);
   });
 
-  it("an undated sub-delegation raises no warning if its instrument identifies the delegator's term", () => {
+  it("a sub-delegation without dates raises no warning if its parent instrument shows which of the delegator's terms it comes from", () => {
     expect(companyWarnings(companySchema.parse(renewed(1)))).toEqual([]);
   });
 
@@ -151,7 +151,7 @@ describe('the notice of an order without a quorum', () => {
     expect(notifications.map(({ person: id }) => nameOf(id))).toEqual(['Duda']);
   });
 
-  it('a reminder is not offered if all of its recipients are revoked', async () => {
+  it("an order's reminder is refused if everyone who would receive it has had their powers revoked", async () => {
     await store(6, [person(1, 'Ana', 'diretor', { revokedAt: now() })]);
     const order = await desk.orderFor(cnpjNumber(6));
     expect(order).toMatchObject({ verdict: 'no_quorum', remindable: false });

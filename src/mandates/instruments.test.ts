@@ -81,7 +81,7 @@ describe('a record with instruments', () => {
     expect(warnings).toMatchObject([{ code: 'delegation_unlinked' }]);
   });
 
-  it("a representative can sign only within their instrument's dates, regardless of afterTerm", () => {
+  it("a representative can sign only within their instrument's dates, even if they are recorded as staying in office after their term", () => {
     const instruments = [paper('p', { from: '2026-01-01', until: '2026-06-14' })];
     const stays = { instrument: 'p', until: '2026-03-01', afterTerm: 'stays' } as const;
     const record = company([attorney('A', stays), attorney('B')], { instruments });
@@ -162,7 +162,7 @@ describe('a revocation', () => {
     ]);
   });
 
-  it("a revoked partner's quotas stay in the capital, and are not counted twice when a successor takes them", () => {
+  it("a revoked shareholder's shares still count in the total capital, and are not counted twice when a successor takes them", () => {
     const rules = [{ power: '*', signers: [{ sócio: { weight: 'majority' as const } }] }];
     const partners = [person('A', 'sócio', { weight: 60, revokedAt }), person('B', 'sócio', { weight: 40 })];
     expect(signersAt(company(partners, { rules }), revokedAt)).toBe('no_quorum');
@@ -170,7 +170,7 @@ describe('a revocation', () => {
     expect(signersAt(company([...partners, successor], { rules }), revokedAt)).toBe('C');
   });
 
-  it("quotas transfer at the instant of the revocation, so the seller's and the buyer's are never added together", () => {
+  it('shares pass to the buyer at the instant the seller is revoked, so the total capital never counts both holdings', () => {
     const record = company(
       [
         person('A', 'sócio', { weight: 45, revokedAt }),
@@ -182,7 +182,7 @@ describe('a revocation', () => {
     expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['B', 'B']);
   });
 
-  it('a replacement term may be revoked at the instant it begins', () => {
+  it("nobody can sign if an attorney's new term is revoked at the same instant as the term that it replaces", () => {
     const record = company([attorney('A', { revokedAt }), attorney('A', { from: '2026-06-15', revokedAt })]);
     expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['A', 'no_quorum']);
   });
@@ -202,21 +202,24 @@ describe('companyAsKnown', () => {
     ['whose entry was removed since', plain, revoked, company([B])],
     ['that was on record and was undone since', revoked, plain],
     ['of an instrument that was on record and was undone since', filed({ revokedAt }), filed({})],
-  ])('the view of a past instant applies a revocation %s', (_, base, ...later) => {
-    expect(around(companyAsKnown(base, later))).toEqual(['A B', 'B']);
-  });
+  ])(
+    'a mandate reconstructed for a past instant excludes an attorney from the time of a revocation %s',
+    (_, base, ...later) => {
+      expect(around(companyAsKnown(base, later))).toEqual(['A B', 'B']);
+    },
+  );
 
-  it('the view of a past instant ignores a revocation that was later entered and then undone', () => {
+  it('a mandate reconstructed for a past instant ignores a revocation that was later entered and then undone', () => {
     expect(around(companyAsKnown(filed({}), [filed({ revokedAt }), filed({})]))).toEqual(['A B', 'A B']);
   });
 
-  it('the view of a past instant keeps both a revoked term and the new term that follows it', () => {
+  it("a mandate reconstructed for a past instant keeps both an attorney's revoked term and the new term that follows it", () => {
     const renewed = company([attorney('A', { revokedAt }), B, attorney('A', { from: '2026-06-17' })]);
     const known = companyAsKnown(plain, [renewed]);
     expect([revokedAt, '2026-06-18T00:00:00Z'].map((at) => signersAt(known, at))).toEqual(['B', 'A B']);
   });
 
-  it("a grant added in a later version applies from its instrument's date only if that version also adds the instrument", () => {
+  it("a representative added in a later mandate version can sign from their instrument's past date only if that version adds the instrument too", () => {
     const dated = filed({ from: '2020-01-01' });
     expect(signersAt(companyAsKnown(company([B]), [dated]), revokedAt)).toBe('A B');
     expect(signersAt(companyAsKnown({ ...dated, people: [B] }, [dated]), revokedAt)).toBe('B');
@@ -259,7 +262,7 @@ describe('companyAsKnown with a reused instrument id', () => {
   const signers = (later: Company[]): string[] =>
     ['02', '05', '09'].map((month) => signersAt(companyAsKnown(first, later), `2026-${month}-15T12:00:00Z`));
 
-  it('attorneys who share a reused instrument id each keep the dates of their own instrument', () => {
+  it("if a removed power of attorney's id is reused for another attorney, each attorney can sign only within their own instrument's dates", () => {
     expect(signers([company([]), reused({ from: '2026-08-01' })])).toEqual(['A', 'no_quorum', 'B']);
   });
 
@@ -267,7 +270,7 @@ describe('companyAsKnown with a reused instrument id', () => {
     expect(signers([reused({ until: '2027-12-31' })])).toEqual(['A', 'no_quorum', 'no_quorum']);
   });
 
-  it('the revocation of an instrument that was removed and entered again applies to past days', () => {
+  it("a past day's signers exclude an attorney whose instrument was removed, entered again and revoked before that day", () => {
     const restored = reused({
       from: '2026-01-01',
       until: '2026-03-31',

@@ -78,28 +78,34 @@ const post = async (path: string, body: object, scope?: string) =>
   desk.call('POST', `/v1/orders${path}`, { body, as: await desk.own(scope) });
 
 describe('the verdict of a stored mandate', () => {
-  it.concurrent.for(cases)('stored mandate verdict: %s', async ([, cnpj, order, expected], { expect }) => {
-    expect(await outcome(cnpj, order)).toBe(expected);
-  });
+  it.concurrent.for(cases)(
+    'an order decided from a stored mandate gets the expected signers, failure reason or review: %s',
+    async ([, cnpj, order, expected], { expect }) => {
+      expect(await outcome(cnpj, order)).toBe(expected);
+    },
+  );
 });
 
 describe('a free-text clause next to a general rule', () => {
   it.each([
     [{ outcome: 'does_not_apply' }, 'A B'],
     [{ outcome: 'applies', alternatives: [{ id: 'a', requires: [{ group: 'diretor', min: 2 }] }] }, 'AB'],
-  ])('resolves a free-text clause with one review answer: %j', async (answer, expected) => {
-    const { orderKey } = await place(withClause);
-    const settlements = [{ kind: 'rule', party: 0, rule: 'regra-2', ...answer }];
-    await post(
-      `/${orderKey}/review`,
-      { reason: 'Cláusula lida.', evidence: 'Contrato social', settlements },
-      'orders:review orders:read',
-    );
-    const decided = await desk.until(orderKey, ({ verdict }) => verdict === 'quorum', {
-      as: await desk.own(),
-    });
-    expect(outcomeOf(decided)).toBe(expected);
-  });
+  ])(
+    'one review answer on whether a free-text signing clause applies is enough to reach quorum, with the matching signers: %j',
+    async (answer, expected) => {
+      const { orderKey } = await place(withClause);
+      const settlements = [{ kind: 'rule', party: 0, rule: 'regra-2', ...answer }];
+      await post(
+        `/${orderKey}/review`,
+        { reason: 'Cláusula lida.', evidence: 'Contrato social', settlements },
+        'orders:review orders:read',
+      );
+      const decided = await desk.until(orderKey, ({ verdict }) => verdict === 'quorum', {
+        as: await desk.own(),
+      });
+      expect(outcomeOf(decided)).toBe(expected);
+    },
+  );
 });
 
 describe('a limit per period', () => {
@@ -234,9 +240,12 @@ describe('"all" and "majority" requirements', () => {
     ['includes quotas held in another role', withQuotas('sócio-administrador', 'A', 25), ['B + C']],
     ['is out of reach if another role holds most of them', withQuotas('cotista', 'A', 70), []],
     ["counts a partner's quotas once", withQuotas('diretor', 'B', 20), ['B']],
-  ])('a requirement for a majority of the share capital %s', async (_, cnpj, expected) => {
-    expect(await signersOf(cnpj)).toEqual(expected);
-  });
+  ])(
+    'a signing rule that requires shareholders with a majority of the capital %s',
+    async (_, cnpj, expected) => {
+      expect(await signersOf(cnpj)).toEqual(expected);
+    },
+  );
 
   for (const [role, other] of [
     ['1º secretário', '1ª secretária'],
@@ -254,7 +263,7 @@ describe('"all" and "majority" requirements', () => {
 });
 
 describe('warnings', () => {
-  it('reports warnings as findings in the preview', async () => {
+  it('a dry run of a mandates file warns that another signing rule admits the same signers as a given rule', async () => {
     const stored = companies.find(({ cnpj }) => cnpj === refused);
     const { stdout } = await desk.apply({ companies: [{ ...stored, name: 'Outra' }] }, '--dry-run');
     expect(stdout).toContain('warning: rules[1]: another rule of Outra admits the same signers');
@@ -271,5 +280,7 @@ describe('warnings', () => {
     `this clause sends orders of Empresa ${withClause} to review`,
     'names the role "Diretora"; it counts as "diretor" only for "all" and "majority"',
     'has no current holder',
-  ])('applying a mandates file prints the warning: %s', (text) => expect(warnings).toContain(text));
+  ])('applying a mandates file warns about a doubtful signing rule or role: %s', (text) =>
+    expect(warnings).toContain(text),
+  );
 });

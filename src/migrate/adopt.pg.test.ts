@@ -101,7 +101,7 @@ it('loads the full-load and change files of DMS, and the next run repairs trunca
 const accountCount = async (): Promise<number | null> =>
   (await fixture.target.pool.query('TABLE pessoas.conta')).rowCount;
 
-it('refuses a location without files of any table, and changes nothing', async () => {
+it('`migrate adopt` refuses an AWS DMS folder that has no files for any table of the migration, and changes nothing', async () => {
   await expect(fixture.migrate('adopt', fixture.plan, '--dms', `${dms}/dbo`)).rejects.toThrow(
     /has no files of any table.*dbo\/Conta\/LOAD00000001.csv/,
   );
@@ -109,7 +109,7 @@ it('refuses a location without files of any table, and changes nothing', async (
   expect(await fixture.migrate('status', 'pessoas')).toMatchObject({ state: 'proven' });
 });
 
-it('keeps the rows of a table that has no full load, and names the table in a warning', async () => {
+it('importing AWS DMS files keeps the rows of a table that has no full-load file, and names the table in a warning', async () => {
   const args = ['migrate', 'adopt', fixture.plan, '--dms', dms, '--dms-null', '\\N', '--json'];
   await fixture.migrate('run', fixture.plan);
   for (const file of ['LOAD00000001.parquet', '20261224-1134010000.parquet']) {

@@ -4,7 +4,7 @@ import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../tes
 import { readJournal } from './copy/journal.ts';
 
 describe.each([{ isTracked: false }, { isTracked: true }])(
-  "a migration's copy step with change tracking set to $isTracked",
+  "a migration's copy survives being killed, with SQL Server change tracking on or off (on: $isTracked)",
   (tracking) => {
     it('leaves the target equal to the source when the copy is killed and the source changes between runs', async () => {
       const fixture = await openCrashFixture({ ...tracking, rows: 1_000 });

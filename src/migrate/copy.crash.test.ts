@@ -28,7 +28,7 @@ it('builds the rollback script when 130,000 rows were written to the target afte
 });
 
 it.concurrent.each(Array.from({ length: 200 }, (_, seed) => seed + 1))(
-  'leaves the target equal to the source after random kills and changes (seed %i)',
+  "a migration's copy ends with the target equal to the source, despite random process kills and writes to the source (seed %i)",
   async (seed) => {
     const chance = random(seed);
     const fixture = await openCrashFixture({ isTracked: chance() < 0.5 });

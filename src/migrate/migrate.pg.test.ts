@@ -122,7 +122,7 @@ describe('a migration', () => {
     );
   });
 
-  it("reports the migration's certificate and which of its steps have started", async () => {
+  it("a migration's status has its certificate, and shows the copy, transform and proof stages as started but not the write freeze", async () => {
     const shown = await readMigration(fixture.target.pool, 'vendas');
     expect(shown).toMatchObject({
       id: 'vendas',
@@ -149,14 +149,14 @@ describe('cutover', () => {
     return fixture.migrate('cutover', fixture.plan, ...hooks, ...more);
   };
 
-  it('thaws the source if the freeze command fails or the time limit is exceeded', async () => {
+  it('a cutover makes the source database writable again if the command that stops writes fails or the write freeze lasts too long', async () => {
     await expect(cutover('exit 3')).rejects.toThrow('failed with 3');
     await expect(cutover('true', '--max-freeze', '0.001')).rejects.toThrow('longer than 0.001 s');
     expect(await marks()).toBe('freeze\nthaw\nfreeze\nthaw\n');
     expect((await readMigration(fixture.target.pool, 'vendas'))?.state).toBe('copied');
   });
 
-  it('freezes the source, verifies the last changes and switches', async () => {
+  it('a cutover stops writes to the source database, issues a certificate and switches to the target, after which copying is refused', async () => {
     await writeFile(join(fixture.env.LASTRO_HOME ?? '', 'marks'), '');
     const { certificate } = await cutover('true');
     expect(certificate.freeze).not.toBeNull();

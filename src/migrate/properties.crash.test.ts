@@ -20,7 +20,10 @@ it('either rejects a random schema in assess, or migrates and certifies it', asy
   expect(proven).toBeLessThan(seeds.length);
 });
 
-it.each(seeds)('never certifies unequal rows in random operation sequence %i', checkRandomSequence);
+it.each(seeds)(
+  'no command certifies source and target as equal while their rows differ, in a random sequence of commands and writes (seed %i)',
+  checkRandomSequence,
+);
 
 it('a cutover reads as many rows during the freeze from a table of 1,000,000 rows as from a table of 100,000', async () => {
   const [small, large] = [await measureFreeze(100_000), await measureFreeze(1_000_000)];

@@ -3,8 +3,14 @@ import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migrati
 
 // properties.crash.test.ts runs many more seeds.
 
-it.each([1])('migrates and certifies random schema %i', async (seed) => {
-  expect(await checkRandomSchema(seed)).toBe(true);
-});
+it.each([1])(
+  'migrates a randomly generated SQL Server schema, and certifies that source and target are equal (seed %i)',
+  async (seed) => {
+    expect(await checkRandomSchema(seed)).toBe(true);
+  },
+);
 
-it.each([1])('never certifies unequal rows in random operation sequence %i', checkRandomSequence);
+it.each([1])(
+  'no command certifies source and target as equal while their rows differ, in a random sequence of commands and writes (seed %i)',
+  checkRandomSequence,
+);

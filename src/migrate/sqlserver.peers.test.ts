@@ -65,7 +65,7 @@ const review = async (fixture: MigrationFixture, change: (plan: Plan) => void): 
 };
 
 describe.skipIf(!address)(
-  `a real T-SQL server${address ? '' : ' (skipped: LASTRO_TEST_TDS is not set)'}`,
+  `migrating databases from a real T-SQL server to PostgreSQL${address ? '' : ' (skipped: LASTRO_TEST_TDS is not set)'}`,
   () => {
     let fixture: MigrationFixture | undefined;
 
@@ -133,13 +133,16 @@ describe.skipIf(!address)(
       expect(computed).toHaveLength(4);
     });
 
-    it.each(scripts)('migrates the database that %s creates', async (path) => {
-      const opened = await openBase(batchesOf(await readFile(path, 'utf8')));
-      // Views are skipped, since their drafts may need manual work.
-      const { tables } = await move(opened, (plan) => {
-        plan.views = [];
-      });
-      expect(tables.reduce((sum, { rows }) => sum + rows, 0)).toBeGreaterThan(0);
-    });
+    it.each(scripts)(
+      'migrates and certifies the tables of the sample database that the T-SQL script %s creates',
+      async (path) => {
+        const opened = await openBase(batchesOf(await readFile(path, 'utf8')));
+        // Views are skipped, since their drafts may need manual work.
+        const { tables } = await move(opened, (plan) => {
+          plan.views = [];
+        });
+        expect(tables.reduce((sum, { rows }) => sum + rows, 0)).toBeGreaterThan(0);
+      },
+    );
   },
 );

@@ -169,9 +169,12 @@ INSERT INTO dbo.Numerada (Codigo) VALUES (7), (8);
 afterAll(() => fixture.close());
 
 describe('migrated values', () => {
-  it.each(Object.keys(cases))('migrates the values of column %s as expected', (name) => {
-    expect(rows.map((row) => row[name])).toEqual(cases[name]?.right);
-  });
+  it.each(Object.keys(cases))(
+    'SQL Server values that migrations often corrupt arrive in PostgreSQL with the expected text (column %s)',
+    (name) => {
+      expect(rows.map((row) => row[name])).toEqual(cases[name]?.right);
+    },
+  );
 });
 
 describe('the migration certificate', () => {

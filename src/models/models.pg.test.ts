@@ -89,7 +89,7 @@ describe('champion and challenger roles', () => {
     ).rejects.toThrow('model_roles_one_at_a_time');
   });
 
-  test('overrules the promotion gate only on request, and never rolls back to a version that an earlier rollback removed', async () => {
+  test("promotes a model despite the gate's objections only on explicit request, and never rolls back to a version that was itself rolled back", async () => {
     const post = (path: string, body: object) =>
       call<ModelView>('POST', `/v1/models/${model}/${path}`, 'models:write', body);
     const given = { version: 2, reason: 'Comitê' };

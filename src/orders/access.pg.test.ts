@@ -150,9 +150,12 @@ describe('malformed URLs', () => {
     ['/v1/messages?after=99999999999999999999-1', 400],
     ['/v1/messages?after=1-9999999999999999999', 400],
     ['/v1/messages?after=1-1%00', 400],
-  ])('rejects %s with a 4xx problem', async (path, status) => {
-    const answer = await desk.call<{ type: string }>('GET', path);
-    expect([path, answer.status]).toEqual([path, status]);
-    expect(answer.body.type).toMatch(/^\/problems\//);
-  });
+  ])(
+    'responds with a 4xx problem document to a malformed path or query parameter: %s',
+    async (path, status) => {
+      const answer = await desk.call<{ type: string }>('GET', path);
+      expect([path, answer.status]).toEqual([path, status]);
+      expect(answer.body.type).toMatch(/^\/problems\//);
+    },
+  );
 });

@@ -80,7 +80,7 @@ describe('orders after a database restore', () => {
     },
   );
 
-  it('a restored order is marked as signed again despite a rotated person id key, with only the signers that the order lists', async () => {
+  it('replaying the journal after a restore marks an order as signed by its own signers only, even if the key that pseudonymises CPFs was rotated', async () => {
     const order = await desk.orderFor(plain);
     const { idOf } = desk.deps;
     const rotated = Object.assign(personIds(randomBytes(32)), {
@@ -100,7 +100,7 @@ describe('orders after a database restore', () => {
     expect((await desk.read(order)).failureReason).toBe('cancelada');
   });
 
-  it('an order lost in the restore still counts against a period limit after the person id key is rotated', async () => {
+  it("an order lost in a database restore still counts against its signer's period limit after the key that pseudonymises CPFs is rotated", async () => {
     const [oldKey, company, at] = [randomBytes(32), '00000000000191', new Date()];
     const use = { envelope_id: 'ord_lost', empresa: company, pessoa_id: personIds(oldKey)(a.cpf) };
     const act = { poder: 'sign_credit_contract', canal: 'bankline', valor_centavos: 80, em: at };
@@ -175,7 +175,7 @@ describe('the public order verification route', () => {
     expect(answer).toMatchObject({ hold: 'changed', signable: false });
   });
 
-  it("reports the earliest end of a term of office among the parties' signers as `stableUntil`", async () => {
+  it('the public verification shows a decision as valid until the earliest end of a term of office among the signers of all parties', async () => {
     const borrower = await desk.company([{ ...a, until: '2098-12-31' }], anyOne);
     const guarantor = await desk.company([{ ...b, until: '2097-12-31' }], anyOne);
     const order = await desk.orderFor(borrower.cnpj, {

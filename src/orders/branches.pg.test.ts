@@ -26,16 +26,19 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('orders with quorum', () => {
-  it.each(byEnd.quorum ?? [])('completes the order: $name', ({ name }) => {
-    const order = orderOf(name);
-    expect(order).toMatchObject({
-      status: 'completed',
-      verdict: 'quorum',
-      failureReason: null,
-      waiting: null,
-    });
-    expect(order.parties.map(({ verdict }) => verdict)).toEqual(order.parties.map(() => 'quorum'));
-  });
+  it.each(byEnd.quorum ?? [])(
+    'an order whose parties all have quorum ends as completed, with no failure reason: $name',
+    ({ name }) => {
+      const order = orderOf(name);
+      expect(order).toMatchObject({
+        status: 'completed',
+        verdict: 'quorum',
+        failureReason: null,
+        waiting: null,
+      });
+      expect(order.parties.map(({ verdict }) => verdict)).toEqual(order.parties.map(() => 'quorum'));
+    },
+  );
 });
 
 describe('the people who are asked to sign', () => {
@@ -43,23 +46,29 @@ describe('the people who are asked to sign', () => {
     'signers' in end ? [{ name, signers: end.signers ?? [] }] : [],
   );
 
-  it.each(cases)('notifies exactly the expected signers: $name', async ({ name, signers }) => {
-    const order = await desk.until(
-      orderOf(name).orderKey,
-      ({ notifications }) => notifications.length >= signers.length,
-    );
-    const documents = new Map(
-      order.parties.flatMap(({ people }) => people).map(({ id, document }) => [id, document]),
-    );
-    const recipients = order.notifications.map(({ person }) => documents.get(person ?? ''));
-    expect(recipients.toSorted()).toEqual(signers.toSorted());
-  });
+  it.each(cases)(
+    'an order with quorum notifies the people who may sign it, and nobody else: $name',
+    async ({ name, signers }) => {
+      const order = await desk.until(
+        orderOf(name).orderKey,
+        ({ notifications }) => notifications.length >= signers.length,
+      );
+      const documents = new Map(
+        order.parties.flatMap(({ people }) => people).map(({ id, document }) => [id, document]),
+      );
+      const recipients = order.notifications.map(({ person }) => documents.get(person ?? ''));
+      expect(recipients.toSorted()).toEqual(signers.toSorted());
+    },
+  );
 });
 
 describe('orders without quorum', () => {
-  it.each(byEnd.no_quorum ?? [])('fails the order with its reason: $name', ({ name, expect: end }) => {
-    expect(orderOf(name)).toMatchObject({ status: 'failed', ...end, waiting: null });
-  });
+  it.each(byEnd.no_quorum ?? [])(
+    'an order without quorum ends as failed, with the reason why nobody can sign: $name',
+    ({ name, expect: end }) => {
+      expect(orderOf(name)).toMatchObject({ status: 'failed', ...end, waiting: null });
+    },
+  );
 });
 
 describe('orders that violate the parameters of their bank department (area)', () => {

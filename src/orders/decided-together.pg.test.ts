@@ -169,7 +169,7 @@ it('marks only draft orders as processing, and skips locked orders', async () =>
 });
 
 describe('batched order loading', () => {
-  it('returns each requested order, and null for an unknown key', async () => {
+  it('loading several orders in one batch returns each requested order, and null for an unknown key', async () => {
     const [one, other] = await Promise.all([placed(), placed()]);
     const asked = [one, 'ord_00000000000000000000000000', other, one];
     const loaded = await Promise.all(

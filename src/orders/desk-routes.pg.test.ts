@@ -100,7 +100,7 @@ describe('search', () => {
     ['its CNPJ with punctuation', cnpj.replace(/^(..)(...)(...)(....)(..)$/, '$1.$2.$3/$4-$5')],
     ['the root of its CNPJ', cnpj.slice(0, 8).toLowerCase()],
     ['how its contract begins', 'ct-2026/00'],
-  ])('finds an order by %s', async (_, text) => {
+  ])('the search finds an order by its company or contract, given %s', async (_, text) => {
     const found = await get<{ companies: CompanyView[]; orders: OrderSummary[] }>(
       `/v1/search?q=${encodeURIComponent(text)}`,
     );
@@ -115,7 +115,7 @@ describe('search', () => {
   });
 
   it.each(["' | !", '%%', '\\\\', '&&', '()', "a'b:*", 'ç~^´', '\u{1f600}x'])(
-    'treats %j as literal search text',
+    'the order search treats operators, wildcards and unusual characters as literal text: %j',
     async (text) => {
       expect(keysOf(await get(`/v1/orders?q=${encodeURIComponent(text)}`))).toEqual([]);
     },
@@ -309,7 +309,7 @@ describe('a reminder', () => {
 describe('orders from a spreadsheet', () => {
   const rows = [orderOf('alone'), orderOf('half'), orderOf('alone', { amountCents: -1 })];
 
-  it('validates and simulates each row of a batch', async () => {
+  it('checking a batch of orders returns a simulated verdict for each valid order, and the violations of each invalid one', async () => {
     const { status, body } = await desk.call<{ items: CheckedRow[] }>('POST', '/v1/orders/batch/check', {
       body: { orders: rows },
     });
@@ -333,7 +333,7 @@ describe('orders from a spreadsheet', () => {
       },
     );
 
-  it('creates no orders if any row is invalid', async () => {
+  it('a batch request creates no orders if any order in it is invalid', async () => {
     const before = keysOf(await get('/v1/orders?limit=200'));
     const refused = await create(rows, 'all-or-none');
     expect(refused.status).toBe(422);

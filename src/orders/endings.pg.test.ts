@@ -162,7 +162,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
 });
 
 describe('a draft that was never assembled', () => {
-  it('abandons a draft after thirty days and posts a message', async () => {
+  it('fails an order that is still a draft after thirty days as abandoned, and sends a failure message', async () => {
     const { orderKey } = await waitingOrder();
     await desk.db.query(
       `UPDATE envelopes SET status_envelope = 'rascunho', motivo_espera = NULL, tentativas = 99,
@@ -183,7 +183,7 @@ describe('a draft that was never assembled', () => {
     expect(notified.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
   });
 
-  it("does not end an order when a worker's clock is four days ahead", async () => {
+  it("does not fail a waiting order as overdue just because a worker's clock is four days ahead", async () => {
     const { orderKey } = await waitingOrder();
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 86_400_000 });
     try {

@@ -187,7 +187,7 @@ describe('a repeated Idempotency-Key', () => {
 });
 
 describe('insertOrders', () => {
-  it('insertOrders returns false if another request has just stored a response under the same idempotency key', async () => {
+  it('inserting an order reports a conflict if another request has just stored a response under the same idempotency key', async () => {
     const key = randomUUID();
     const { body } = await post(key);
     const { rows } = await desk.db.query<{ pedido: OrderRequest; parametros: OrderTerms }>(

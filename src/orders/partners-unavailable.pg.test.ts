@@ -50,19 +50,22 @@ describe('an outage of the partners that serve area parameters and reference dat
   it.each([
     ['domains', 'CRD01'],
     ['parameters', 'CRD02'],
-  ] as const)('rejects an order with 503 and Retry-After while %s is down', async (partner, areaId) => {
-    using _ = injectFault({ partner, kind: 'outage' });
-    const answer = await desk.call<{ type: string; detail: string }>('POST', '/v1/orders', {
-      as: await desk.token(areaId, 'orders:write'),
-      body: orderOf('alone', { areaId }),
-    });
-    expect(answer).toMatchObject({ status: 503, body: { type: '/problems/partner-unavailable' } });
-    expect(Number(answer.headers.get('retry-after'))).toBeGreaterThanOrEqual(1);
-    expect(answer.body.detail).toContain(partner);
-    expect(answer.text).not.toMatch(/127\.0\.0\.1|ECONN|socket/);
-    const { rows } = await desk.db.query('SELECT 1 FROM envelopes');
-    expect(rows).toEqual([]);
-  });
+  ] as const)(
+    'rejects an order with 503 and Retry-After while a partner needed to validate it is down: %s',
+    async (partner, areaId) => {
+      using _ = injectFault({ partner, kind: 'outage' });
+      const answer = await desk.call<{ type: string; detail: string }>('POST', '/v1/orders', {
+        as: await desk.token(areaId, 'orders:write'),
+        body: orderOf('alone', { areaId }),
+      });
+      expect(answer).toMatchObject({ status: 503, body: { type: '/problems/partner-unavailable' } });
+      expect(Number(answer.headers.get('retry-after'))).toBeGreaterThanOrEqual(1);
+      expect(answer.body.detail).toContain(partner);
+      expect(answer.text).not.toMatch(/127\.0\.0\.1|ECONN|socket/);
+      const { rows } = await desk.db.query('SELECT 1 FROM envelopes');
+      expect(rows).toEqual([]);
+    },
+  );
 });
 
 describe('an outage of the powers partner', () => {

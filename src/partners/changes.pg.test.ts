@@ -49,7 +49,7 @@ it.each([
   ['0x00ff', 'anyone', true],
   ['x'.repeat(10_000), 'anyone', true],
 ])(
-  "reads a CPF or CNPJ from an event key, or expires all of the partner's responses if the key is unreadable (case %#)",
+  "a partner's change event applies to the CPF or CNPJ in its key, or to everyone if the key is unreadable (case %#)",
   async (key, document, isEveryone) => {
     await database.pool.query("DELETE FROM mudancas_parceiros WHERE parceiro = 'registry'");
     await note('registry', [key], '2026-11-22T12:00:00Z');

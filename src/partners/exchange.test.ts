@@ -136,10 +136,13 @@ describe('partner responses', () => {
     ],
     ['another shape', (_, response) => json(response, '{"plataformas":{}}'), 'malformed'],
     ['a connection closed at once', (_, response) => response.socket?.destroy(), 'connection'],
-  ])('classifies the failure for a response with %s', async (_, answer, reason) => {
-    const partners = await against(answer);
-    expect(await reasonOf(partners.domains(call))).toBe(reason);
-  });
+  ])(
+    'classifies a failed partner call as malformed, rejected, throttled, a server error or a connection error: %s',
+    async (_, answer, reason) => {
+      const partners = await against(answer);
+      expect(await reasonOf(partners.domains(call))).toBe(reason);
+    },
+  );
 
   it.each([
     ['U+0000', '\\u0000', 'malformed'],

@@ -68,7 +68,7 @@ describe('money', () => {
   });
 
   it.each(['', '-1', '1,00', '1.234', '1e3', ' 1', '1.', '.5', 'NaN', '99999999999999.99'])(
-    'rejects %j as an amount',
+    'rejects amount text that is not a plain non-negative decimal with at most two places, or is too large: %j',
     (text) => expect(centsOf(text)).toBeUndefined(),
   );
 
@@ -80,13 +80,13 @@ describe('money', () => {
 });
 
 describe('restrictions on a representative (ressalvas)', () => {
-  it('parses a spending limit per period with usedCents null, leaving the used amount for Lastro to compute', () => {
+  it("reads a partner's spending limit per period, and leaves the amount already used empty for Lastro to compute", () => {
     const given = { tipo: 'limite_periodo', valor_maximo: '100000.00', periodo: 'mes', produtos: ['credit'] };
     const read = { kind: 'period_limit', maxCents: 10_000_000, usedCents: null, period: 'month' };
     expect(readReservation(given)).toEqual({ ...read, products: ['credit'] });
   });
 
-  it('keeps an amount limit inclusive, because the quorum contract blocks only higher amounts', () => {
+  it("converts a partner's amount limit to cents without adding a cent, because the quorum engine already allows the limit amount itself", () => {
     expect(readReservation({ tipo: 'limite_valor', valor_maximo: '100000.00' })).toEqual({
       kind: 'value_limit',
       maxCents: 10_000_000,
@@ -145,7 +145,7 @@ describe('signer groups', () => {
     ]);
   });
 
-  it('returns memberships that never overlap and cover the same days as the input', () => {
+  it("merging a person's terms of office gives periods that never overlap and cover exactly the same days as the original terms", () => {
     const term = fc.tuple(dateArbitrary, dateArbitrary).map((pair) => pair.toSorted());
     fc.assert(
       fc.property(fc.array(term, { minLength: 1, maxLength: 6 }), dateArbitrary, (terms, day) => {
@@ -214,7 +214,7 @@ describe('signing rules', () => {
     });
   });
 
-  it('marks a rule that cannot be parsed with certainty as coverage: unknown', () => {
+  it("marks a partner's signing rule as not fully understood if it has an unknown field, an inverted amount range, free text or no signers", () => {
     const unread = { id: 'R1', version: 3, effect: 'permit', coverage: 'unknown', power: 'sign' };
     expect(readRule({ ...rule, firma_reconhecida: true }, 'sign')).toEqual(unread);
     expect(readRule({ ...rule, faixa: { de: '2.00', ate: '1.00' } }, 'sign')).toEqual(unread);
@@ -224,7 +224,7 @@ describe('signing rules', () => {
     expect(readRule({ ...rule, combinacoes: [] }, 'sign')).toMatchObject({ coverage: 'unknown' });
   });
 
-  it('treats a rule as a prohibition with coverage: unknown if its effect is unrecognised or it forbids only some signer combinations', () => {
+  it("treats a partner's rule as a prohibition that needs review if its effect is unrecognised or it forbids only some signer combinations", () => {
     expect(readRule({ ...rule, efeito: 'condiciona' }, 'sign')).toMatchObject({
       effect: 'forbid',
       coverage: 'unknown',

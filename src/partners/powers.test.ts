@@ -34,7 +34,7 @@ describe('a powers service response', () => {
     expect(powers.groups[0]?.members[0]?.person).toBe('1');
   });
 
-  it('replaces group, rule and alternative ids that look like CPFs', () => {
+  it("replacing people's CPFs with opaque ids also replaces any group, rule or alternative id that looks like a CPF", () => {
     const cpf = '52998224725';
     const given = { id: cpf, members: [{ person: '1' }] };
     const alternatives = [{ id: cpf, requires: [{ group: cpf, min: 1 }] }];
@@ -59,7 +59,7 @@ describe('a powers service response', () => {
         grupos: [{ id: 'A', membros: [{ cpf: '1', desde: '2026-02-01', ate: '2026-01-01' }, { cpf: '2' }] }],
       },
     ],
-  ])('rejects a response with %s', (_, change) => {
+  ])('rejects an inconsistent response from the signing powers service: %s', (_, change) => {
     expect(() => readPowers({ ...answer, ...change }, asked)).toThrow();
   });
 

@@ -84,7 +84,7 @@ describe('the response cache', () => {
     expect(failure).toMatchObject({ reason: 'connection' });
   });
 
-  it('shares one load, and its failure, between concurrent callers', async () => {
+  it('concurrent callers for the same uncached key share one partner request, and all fail if it fails', async () => {
     const { cache } = open();
     let loads = 0;
     const load = async () => {
@@ -108,7 +108,7 @@ describe('the response cache', () => {
     expect((await patient).value).toBe(1);
   });
 
-  it('does not cache values that the keeps predicate of the cache rule rejects', async () => {
+  it("does not cache a response that the caller's cache rule excludes, such as a null value", async () => {
     const { cache } = open();
     const rule = { ...long, keeps: (value: unknown) => value !== null };
     expect((await cache.get(rule, 'k', call, async () => answerOf(null))).value).toBeNull();
@@ -125,7 +125,7 @@ describe('the response cache', () => {
     await delay(50);
   });
 
-  it('bypasses the cache when replaying a response stored as evidence', async () => {
+  it('does not cache a partner response that is replayed from stored evidence', async () => {
     const { cache } = open();
     const recorded = { raw: '', sha256: '', receivedAt: '' };
     await cache.get(long, 'k', { ...call, recorded }, async () => answerOf('old'));

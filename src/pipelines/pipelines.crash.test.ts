@@ -29,11 +29,14 @@ describe('pipeline crash recovery', () => {
     expect(await stateAfterCrashes(seed)).toEqual(calm);
   });
 
-  it.each(failpoints)('recovers from a SIGKILL at %s', async (point) => {
-    const { world, killed } = await stateAfterKill(point, 1);
-    expect(killed).toBe(true);
-    expect(world).toEqual(calm);
-  });
+  it.each(failpoints)(
+    'a pipeline killed with SIGKILL at the step %s recovers to the same state as an uninterrupted run',
+    async (point) => {
+      const { world, killed } = await stateAfterKill(point, 1);
+      expect(killed).toBe(true);
+      expect(world).toEqual(calm);
+    },
+  );
 
   it.each(planFailpoints)(
     'leaves nothing behind except a scratch branch when pipeline plan is killed with SIGKILL at %s',
@@ -53,4 +56,5 @@ describe('input order independence', () => {
     replaysAgree({ full: true, numRuns: 40 }));
 });
 
-it('deletes all earlier rows on a truncate record', () => truncatesAgree(40));
+it("a truncate record in a source's change log deletes all earlier rows from silver", () =>
+  truncatesAgree(40));

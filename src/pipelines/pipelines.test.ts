@@ -117,7 +117,7 @@ describe('ranges', () => {
   const day = (n: number): Date => new Date(n * dayMs);
   const windows = fc.uniqueArray(fc.integer({ min: 0, max: 30 }), { maxLength: 12 });
 
-  it('the gaps found in a time range and the covered windows together fill the range without overlap', () => {
+  it('the gaps computed for a time range cover exactly the days that no existing window covers, each day once', () => {
     fc.assert(
       fc.property(windows, fc.integer({ min: 1, max: 7 }), (starts, span) => {
         const covered = starts.map((n) => ({ from: day(n), to: day(n + 1) }));
@@ -178,7 +178,7 @@ it('reports all errors of an invalid declaration at once', () => {
   );
 });
 
-it('rejects invalid and misspelled options with their paths', () => {
+it('rejects invalid and misspelled options in a pipeline definition, and names the path of each option', () => {
   const base = {
     name: 'x',
     about: '',
@@ -240,7 +240,7 @@ describe('days in a time zone', () => {
     );
   });
 
-  it('reads a stream window of any length with one request', () => {
+  it('a pipeline that reads from a stream plans a single read for a window, even one that spans a whole day of minutes', () => {
     const pipeline = definePipeline({
       name: 'limites',
       about: 'limits',

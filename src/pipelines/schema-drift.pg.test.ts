@@ -52,7 +52,7 @@ describe('schema drift', () => {
       ]);
     });
 
-    it('stores a mistyped value in a companion text column in evolve mode', async () => {
+    it("in the schema contract's evolve mode, a value of the wrong type is stored in an extra text column and the typed column is null", async () => {
       const pipeline = contract('evolve', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       expect(await one(pipeline)).toMatchObject({ state: 'done' });
@@ -129,7 +129,7 @@ describe('schema drift', () => {
   });
 
   describe('new field', () => {
-    it('adds a text column for a new field in evolve mode', async () => {
+    it('adds a text column for an undeclared field when the schema contract allows changes (evolve mode)', async () => {
       const pipeline = contract('evolve');
       api.handler = changed({ ...row(2), novoCampo: 1.5 });
       expect(await one(pipeline)).toMatchObject({
@@ -141,15 +141,18 @@ describe('schema drift', () => {
     it.each([
       ['quarantine_row', 1, 'linha'],
       ['quarantine_value', 2, 'valor'],
-    ] as const)('quarantines a new field in %s mode', async (mode, rows, alcance) => {
-      const pipeline = contract(mode);
-      api.handler = changed({ ...row(2), novoCampo: 1.5 });
-      await one(pipeline);
-      expect(await silver(pipeline)).toHaveLength(rows);
-      expect(await quarantine(pipeline)).toMatchObject([
-        { alcance, coluna: 'novoCampo', motivo: 'campo_novo' },
-      ]);
-    });
+    ] as const)(
+      "quarantines an undeclared field, or its whole row, when the schema contract's mode is %s",
+      async (mode, rows, alcance) => {
+        const pipeline = contract(mode);
+        api.handler = changed({ ...row(2), novoCampo: 1.5 });
+        await one(pipeline);
+        expect(await silver(pipeline)).toHaveLength(rows);
+        expect(await quarantine(pipeline)).toMatchObject([
+          { alcance, coluna: 'novoCampo', motivo: 'campo_novo' },
+        ]);
+      },
+    );
 
     it('in freeze mode, a run fails on a new field', async () => {
       const pipeline = contract('freeze');
@@ -161,7 +164,7 @@ describe('schema drift', () => {
     });
   });
 
-  it('reads JSON numbers unchanged in a decimal-comma column, and quarantines text in another notation', async () => {
+  it('in a decimal-comma column, reads the JSON number 1234.56 and the text "1.234,56" alike, and quarantines the text "1,234.56"', async () => {
     const pipeline = contract('quarantine_row', {
       columns: { id: { type: 'int' }, valor: { type: 'decimal(12,4)', decimal: ',' } },
     });
@@ -179,7 +182,7 @@ describe('schema drift', () => {
     expect(await quarantine(pipeline)).toMatchObject([{ registro: '{"id":3,"valor":"1,234.56"}' }]);
   });
 
-  it('converts epochs to instants and to dates in a time zone', async () => {
+  it('converts Unix timestamps in seconds or milliseconds to timestamps, or to dates in a declared time zone', async () => {
     const pipeline = contract('quarantine_row', {
       columns: {
         id: { type: 'int' },
@@ -193,7 +196,7 @@ describe('schema drift', () => {
     expect(await silver(pipeline)).toEqual([{ id: 1, em: '2024-01-02 00:00:00.25+00', dia: '2024-01-01' }]);
   });
 
-  it('adds columns for the siblings of a nested field, and for a scalar that replaces its object', async () => {
+  it('if only one field of a nested object is declared, adds columns for its other fields and for a plain value sent in place of the object', async () => {
     const pipeline = contract('evolve', {
       columns: { id: { type: 'int' }, cidade: { type: 'string', from: 'end.cidade' } },
     });

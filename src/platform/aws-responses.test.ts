@@ -121,7 +121,7 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
     ['GetTable folha', denied, ['gold.old', 'silver.old']],
     ['GetDatabases', denied, ['gold.old']],
   ])(
-    'publishing to a shared Glue catalog continues with a warning if the request %s fails with %s',
+    "publishing to a shared Glue catalog only warns if a lookup outside Lastro's own databases (%s) fails with %s",
     async (request, error, removed) => {
       const { publishAll, warnings } = await open({ [request]: error });
       expect(await publishAll()).toEqual({ published: ['gold.envelopes'], removed });
@@ -130,7 +130,7 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
   );
 
   it.each(['GetTable gold', 'CreateTable gold', 'DeleteTable silver'])(
-    'publishing to a shared Glue catalog fails if the request %s is denied',
+    "publishing to a shared Glue catalog fails if a request on one of Lastro's own databases (%s) is denied",
     async (request) => {
       const { publishAll } = await open({ [request]: denied });
       await expect(publishAll()).rejects.toThrow(`${request} failed`);

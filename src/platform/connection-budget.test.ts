@@ -3,7 +3,7 @@ import { parseConfig } from './config.ts';
 import { connectionBudget } from './connection-budget.ts';
 
 it.each([{}, { api: true }, { worker: true }])(
-  'the pools of a process that runs %o add up to DATABASE_POOL',
+  'the database connection pools of a process with the roles %o add up to the DATABASE_POOL setting',
   (parts) => {
     for (const size of [7, 10, 25, 200]) {
       const { main, total } = connectionBudget(parseConfig({ DATABASE_POOL: String(size) }), parts);

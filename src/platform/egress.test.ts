@@ -109,8 +109,11 @@ it.each([
   ['https://api.example:8443', 'api.example:8443', undefined],
   ['https://api.example:8444', 'api.example:8443', 'proxy.example'],
   ['https://api.example', '*', undefined],
-])('a request to %s with NO_PROXY=%s uses the proxy %s', (url, noProxy, proxy) => {
-  vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
-  vi.stubEnv('NO_PROXY', noProxy);
-  expect(proxyOf(new URL(url))?.hostname).toBe(proxy);
-});
+])(
+  'for a request to %s with NO_PROXY=%s, the chosen proxy is %s (undefined means a direct connection)',
+  (url, noProxy, proxy) => {
+    vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
+    vi.stubEnv('NO_PROXY', noProxy);
+    expect(proxyOf(new URL(url))?.hostname).toBe(proxy);
+  },
+);

@@ -8,8 +8,11 @@ it.each([
   ["the container's limit", 2 ** 28, 2 ** 28],
   ["the machine's memory if no limit is known", 0, totalmem()],
   ["the machine's memory in an unlimited cgroup", 2 ** 64, totalmem()],
-])('lastro_process_memory_limit_bytes is %s', async (_, constrained, expected) => {
-  vi.spyOn(process, 'constrainedMemory').mockReturnValue(constrained);
-  const lines = (await openMetrics('api').metrics()).split('\n');
-  expect(lines).toContain(`lastro_process_memory_limit_bytes{service="api"} ${expected}`);
-});
+])(
+  "the process memory limit metric reports the container's limit, or else the machine's memory: %s",
+  async (_, constrained, expected) => {
+    vi.spyOn(process, 'constrainedMemory').mockReturnValue(constrained);
+    const lines = (await openMetrics('api').metrics()).split('\n');
+    expect(lines).toContain(`lastro_process_memory_limit_bytes{service="api"} ${expected}`);
+  },
+);

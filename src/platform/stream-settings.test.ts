@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { parseConfig } from './config.ts';
 import { streamSettings } from './stream-settings.ts';
 
-it('reads names and addresses of streams', () => {
+it("parses a setting that lists named Kafka, Kinesis and outbox streams into each stream's name and connection details", () => {
   expect(
     streamSettings.parse(
       ' powers=kafka://a:9092,b:9093/partners.powers\n people=kafka+ssl://desk:p%40ss@c:9096/people\n cards=kinesis://sa-east-1/card.events messages=outbox: ',
@@ -27,7 +27,7 @@ it('reads names and addresses of streams', () => {
   ]);
 });
 
-it("parses a Kafka stream's named connection and key format, and accepts the same broker address formats in KAFKA_BROKERS", () => {
+it("parses a Kafka stream's connection name and key format; KAFKA_BROKERS also accepts a connection name, a broker list or a URL", () => {
   expect(streamSettings.parse('contas=kafka:main/ex.contas?key=long')).toEqual([
     { name: 'contas', source: { kind: 'kafka', topic: 'ex.contas', connection: 'main', keyFormat: 'long' } },
   ]);

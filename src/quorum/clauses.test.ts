@@ -22,7 +22,7 @@ const clauses: Clause[] = JSON.parse(
 
 describe('clauses of by-laws, articles, powers of attorney and registry manuals', () => {
   it.each(clauses.filter(({ right }) => right))(
-    'decides clause $id as expected: $clause',
+    'gives the expected verdict and signer combinations for a signing clause from a legal document ($id): $clause',
     ({ right, case: input }) => {
       const parsed = parseInput(input);
       if (!parsed.ok) throw new Error(JSON.stringify(parsed.violations));
@@ -32,7 +32,7 @@ describe('clauses of by-laws, articles, powers of attorney and registry manuals'
   );
 
   it.each(clauses.filter(({ refusedAt }) => refusedAt))(
-    'rejects clause $id with a reason: $clause',
+    'rejects as invalid input, with a reason, a legal signing clause that quorum rules cannot express ($id): $clause',
     ({ refusedAt, case: input }) => {
       const parsed = parseInput(input);
       expect(parsed.ok ? [] : parsed.violations).toEqual([
@@ -41,7 +41,7 @@ describe('clauses of by-laws, articles, powers of attorney and registry manuals'
     },
   );
 
-  it('rejects only the two clauses that no contract version can express', () => {
+  it('of the 34 sample signing clauses from legal documents, only two are marked as impossible to express in quorum rules', () => {
     expect(clauses.filter(({ refusedAt }) => refusedAt).map(({ id }) => id)).toEqual(['C24', 'C27']);
     expect(clauses).toHaveLength(34);
   });

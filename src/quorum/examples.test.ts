@@ -13,7 +13,7 @@ const examples = [
 ].map(([, title = '', input = '', decision = '']) => ({ title, input, decision }));
 
 describe('the worked examples of docs/desk/quorum-examples.md', () => {
-  it('finds all ten worked examples', () => {
+  it('the documentation page of quorum examples contains ten worked examples, each with an input and a decision', () => {
     expect(examples).toHaveLength(10);
   });
 

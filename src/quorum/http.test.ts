@@ -138,12 +138,15 @@ describe('POST /v1/quorum/decisions', () => {
     ['two lists of cases', '{"cases":[],"cases":[]}', '/cases'],
     ['cases with something beside them', '{"cases":[],"limit":1}', '/limit'],
     ['too many cases', `{"cases":[${'{},'.repeat(1_000)}{}]}`, '/cases'],
-  ])('rejects a request with %s', async (_, body, pointer) => {
-    const answer = await post(body);
-    expect([400, 422]).toContain(answer.statusCode);
-    if (answer.statusCode === 422)
-      expect(answer.json().violations.map((one: { pointer: string }) => one.pointer)).toContain(pointer);
-  });
+  ])(
+    'the decision route responds with 400 or 422 to a body that is not a well-formed case or batch of cases: %s',
+    async (_, body, pointer) => {
+      const answer = await post(body);
+      expect([400, 422]).toContain(answer.statusCode);
+      if (answer.statusCode === 422)
+        expect(answer.json().violations.map((one: { pointer: string }) => one.pointer)).toContain(pointer);
+    },
+  );
 
   it('refuses a body that is not UTF-8', async () => {
     const answer = await post(Buffer.from(example.replace('credit', 'cr\u00e9dit'), 'latin1'));
@@ -202,7 +205,7 @@ describe('rule templates', () => {
   const make = (body: object) =>
     app.inject({ method: 'POST', url: '/v1/quorum/rules', headers, body: { power: 'sign', ...body } });
 
-  it("lists the templates, and generates rules and signers from each one's example values", async () => {
+  it('lists the 20 rule templates, and each one generates rules with at least one signer combination from its example values', async () => {
     const { items } = (await app.inject({ url: '/v1/quorum/templates', headers })).json();
     expect(items).toHaveLength(20);
     for (const { id } of items) {
@@ -212,7 +215,7 @@ describe('rule templates', () => {
     }
   });
 
-  it('generates rules that the decision route accepts', async () => {
+  it('rules generated from a template are accepted by the decision route, which finds the same signer combinations', async () => {
     const parameters = { administradores: ['p1', 'p2', 'p3'], limite: 5_000_000 };
     const {
       clause: _,
@@ -236,12 +239,15 @@ describe('rule templates', () => {
       { template: 'isoladamente', parameters: { administradores: ['p1', '529.982.247-25'] } },
       '/parameters/administradores/1',
     ],
-  ])('rejects the request %j with a pointer to the invalid value', async (body, pointer) => {
-    const answer = await make(body);
-    expect(answer.statusCode).toBe(422);
-    expect(answer.json()).toMatchObject({ type: '/problems/validation-failed' });
-    expect(answer.json().violations[0].pointer).toBe(pointer);
-  });
+  ])(
+    'a request to generate rules with an unknown template or an invalid parameter gets 422 and a pointer to the invalid value: %j',
+    async (body, pointer) => {
+      const answer = await make(body);
+      expect(answer.statusCode).toBe(422);
+      expect(answer.json()).toMatchObject({ type: '/problems/validation-failed' });
+      expect(answer.json().violations[0].pointer).toBe(pointer);
+    },
+  );
 });
 
 describe('GET /.well-known/jwks.json', () => {

@@ -21,7 +21,7 @@ it('neither overwrites nor deletes files that appear during the restore', async 
   expect(await readFile(join(folder, 'PG_VERSION'), 'utf8')).toBe('another database');
 });
 
-it('refuses a path that is a file', async () => {
+it('refuses to restore into a path that is a file, and leaves the file unchanged', async () => {
   const path = await newPath();
   await writeFile(path, 'kept');
   await expect(fillEmptyFolder(path, async () => {})).rejects.toThrow(`cannot restore into ${path}`);

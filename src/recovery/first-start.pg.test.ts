@@ -34,16 +34,19 @@ it.each([
   ['BACKUP_STORE', 'backup/base/7/bkp_1/backup.json'],
   ['OBJECT_STORE', 'audit/seals/000000000001-0.jws'],
   ['OBJECT_STORE', 'journal/head'],
-])('refuses to start with a new LASTRO_HOME if %s contains %s', async (setting, key) => {
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
-  const store = await openDirectoryStore(join(folder.path, 'store'));
-  await store.put(key, 'x');
-  await expect(start({ LASTRO_HOME: join(folder.path, 'home'), [setting]: store.url })).rejects.toThrow(
-    `${store.url} has`,
-  );
-});
+])(
+  'refuses to start with a new LASTRO_HOME if the store in %s holds data of an earlier installation (%s)',
+  async (setting, key) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
+    const store = await openDirectoryStore(join(folder.path, 'store'));
+    await store.put(key, 'x');
+    await expect(start({ LASTRO_HOME: join(folder.path, 'home'), [setting]: store.url })).rejects.toThrow(
+      `${store.url} has`,
+    );
+  },
+);
 
-it('recognises the database of any release, whichever tables it has', async () => {
+it("the startup check does not take a Lastro database for empty when it lacks the recovery tables, as an older release's does", async () => {
   const { pool, drop } = await testDatabase();
   try {
     await pool.query('DROP TABLE epocas, recovery_state CASCADE');

@@ -121,7 +121,7 @@ describe('a restore', () => {
 });
 
 describe("a restore rehearsal that shares the original server's backup store", () => {
-  it('a restore rehearsal does not take over the object store while the original server is active', async () => {
+  it('a trial restore from the backups of a server that is still running leaves reconciliation unfinished and writes no journal head', async () => {
     const home = join(root, 'rehearsal');
     const env = { ...process.env, ...(await newSecrets()), LASTRO_HOME: home, OBJECT_STORE: store.url };
     const program = fileURLToPath(new URL('../entry/lastro.ts', import.meta.url));
@@ -140,7 +140,7 @@ describe("a restore rehearsal that shares the original server's backup store", (
     expect(await readHead(store)).toBeUndefined();
   });
 
-  it('a rehearsal server cannot store a new timeline while the original server is active, and a later restore never picks its timeline silently', async () => {
+  it('a trial restore cannot archive its WAL timeline while the original server writes; if both timelines grow, a restore requires --timeline', async () => {
     const rehearsal = await restore({ at: between });
     expect(await rehearsal.acts()).toEqual(['first', 'second']);
     const refused = startReceiver(store, { LASTRO_HOME: rehearsal.home }, { quietMs: 120_000 });

@@ -224,7 +224,7 @@ describe('the report lifecycle', () => {
 });
 
 describe('another user’s report', () => {
-  it('returns 404 when another user gets, cancels, marks or downloads a report', async () => {
+  it('returns 404 when another user gets, cancels or downloads a report, or marks it as read', async () => {
     const { reportId } = (await ask(eventsOf('ord-9'))).body;
     const other = await desk.token('CRD02', 'reports:read reports:write');
     const client = await mintToken({

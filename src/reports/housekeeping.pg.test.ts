@@ -185,7 +185,7 @@ describe('old report rows', () => {
 });
 
 describe('reportsThatMayContain', () => {
-  it("finds the reports that cover an order's area and period, except those only about another order", async () => {
+  it('finding the reports that may contain an order matches its area and creation date, and skips reports filtered to another order', async () => {
     const area = { kind: 'area-orders', parameters: { areaId: 'CRD01' } };
     const placed = async (change: object) => {
       const id = await fixture.place('e', 'ord-1', change);

@@ -87,7 +87,7 @@ it('rejects invalid schedules, and records why a due schedule produced no report
   ]);
 });
 
-it('submits scheduled reports on their own queue, apart from housekeeping', async () => {
+it('the scheduling job submits a due scheduled report, and the housekeeping job does not', async () => {
   await desk.db.query('DELETE FROM relatorios_programados');
   await makeDue((await schedule({ days: 7 })).body.scheduleId);
   const before = (await requests()).length;

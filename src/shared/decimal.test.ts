@@ -10,7 +10,7 @@ describe('fixed-point decimals', () => {
     ['-0.0050', 2, -1n],
     ['1.9500', 4, 19_500n],
     ['922337203685477.5807', 4, 9_223_372_036_854_775_807n],
-  ])('parses %s to %i decimal places', (text, places, value) => {
+  ])('parses the decimal text %s into an integer scaled to %i decimal places', (text, places, value) => {
     expect(decimalOf(text, places)).toBe(value);
   });
 

@@ -56,7 +56,7 @@ export const portSuite = (open: () => PortSetup): void => {
     expect(texts((await table.get(['tipos', 'absent'])).items)).toEqual(texts([everyType('tipos')]));
   });
 
-  it('removes an order only if every attribute is unchanged', async () => {
+  it('deletes an order from the DynamoDB table only if none of its attributes has changed since it was read', async () => {
     const { table, set } = open();
     const item = everyType('condicao');
     const changes: Item[] = [
@@ -155,7 +155,7 @@ export const portSuite = (open: () => PortSetup): void => {
     );
   });
 
-  it('resumes a scan from a saved position', async () => {
+  it('a scan of the DynamoDB orders table resumes from a page position saved as JSON, without repeating an order', async () => {
     const { table } = open();
     const ids = new Set<string>();
     let from: PagePosition | undefined;

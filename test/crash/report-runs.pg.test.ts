@@ -53,7 +53,7 @@ describe('report runs', () => {
     });
   });
 
-  it('cancels the report exactly once when its run is cancelled', async () => {
+  it("cancelling a report's run also cancels the report, with exactly one audit entry", async () => {
     const id = await fixture.place('client', 'ord-1');
     const { run, ended } = await endless(id);
     await expect.poll(async () => (await reportOf(id)).progress?.rows).toBe(3);

@@ -152,7 +152,7 @@ describe.skipIf(missing)(`the production guide (${missing ?? 'as local processes
     expect(unwanted.filter((name) => existsSync(join(app, 'node_modules', name)))).toEqual([]);
   });
 
-  it("the guide's installation steps start a desk with the configured adapter, pipeline and alert route", async () => {
+  it("the production guide's installation steps start a desk with the configured partner adapter, pipeline and alert route", async () => {
     expect(await follow('Installing', checkout)).toMatch(/ok +partners +powers\n +ok +pipelines +fees/);
     // The worker runs the pipeline on its schedule, in a child process.
     await expect

@@ -182,7 +182,7 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
     expect(await archivedOrders()).toEqual(others);
   });
 
-  it('consolidates files from the source bucket', async () => {
+  it('`lastro consolidate` loads JSON files from the S3 bucket that Terraform created for input files into a table listed in Glue', async () => {
     const s3 = new S3Client(as('tester'));
     for (const id of [1, 2, 3])
       await s3.send(

@@ -37,7 +37,7 @@ const copyPlan = async (): Promise<string> => {
   return plan;
 };
 
-it('the consórcio database migrates and validates with the reviewed plan, and gives the same results as the legacy database', async () => {
+it('the legacy consórcio database migrates with the supplied plan file, passes validation, and gives the same calculation results afterwards', async () => {
   const env = { LASTRO_HOME: home, MIGRATE_SOURCE: source.url, CONSORCIO_URL: target.url };
   const options = { pool: target.pool, env };
   const plan = await copyPlan();

@@ -26,7 +26,7 @@ describe('docs/desk/orders.md', () => {
     expect(statuses).toEqual([]);
   });
 
-  it('the guide lists exactly the message types that have no orderKey', async () => {
+  it('docs/desk/orders.md names exactly the message types that have no orderKey field in the OpenAPI document', async () => {
     const schemas: Record<string, Schema> = JSON.parse(await read('surface/current/openapi.json')).components
       .schemas;
     const types = (schemas['Message']?.anyOf ?? []).flatMap(({ $ref = '' }) => {

@@ -27,7 +27,7 @@ const run = (register: typeof erase, ...args: string[]) =>
   runCommand(register, args, { pool: t.database.pool, env: { LASTRO_HOME: t.home } });
 
 describe('user-edited files', () => {
-  it('reads routes and mappings in Windows-1252 or with a byte order mark', async () => {
+  it('reads an alert routing file in Windows-1252, and a DynamoDB table mapping file in Windows-1252 or with a byte order mark', async () => {
     expect(await readSettingFile('ROUTES', fixture('config/routes-windows-1252.yml'))).toContain(
       'Gerência de Operações',
     );
@@ -59,7 +59,7 @@ describe('typed values', () => {
     await expect(t.lastro(['ledger', '--from', '12/31/2026'])).rejects.toThrow('found "12/31/2026"');
   });
 
-  it('rejects a number that may have a thousands separator', () => {
+  it('rejects a setting or query parameter such as 30.000, in which the point may be a thousands separator', () => {
     expect(() => parseConfig({ PARTNERS_TIMEOUT_MS: '30.000', RATE_LIMIT_PER_MINUTE: '6.000' })).toThrow(
       /PARTNERS_TIMEOUT_MS: expected a number without a thousands separator/,
     );

@@ -16,7 +16,7 @@ const secondPersonRequired = { status: 403, body: { type: '/problems/second-pers
 
 // The tests of each action share one approval request, and run in order.
 describe.each(steps.map((step) => [step.name, step] as const))(
-  'four-eyes approval of this action: %s',
+  "an action that needs a second person's approval (four-eyes rule): %s",
   (_name, step) => {
     let request: Request;
     beforeAll(async () => {
@@ -41,7 +41,7 @@ describe.each(steps.map((step) => [step.name, step] as const))(
     });
 
     it.each(Object.entries(guises('ana')))(
-      'an approval request cannot be approved by its author %s',
+      'the author of an approval request cannot approve it, when signed in %s',
       async (_, claims) => {
         const reply = await request.approve(await bank.person('ana', claims));
         expect(reply).toMatchObject(step.isRepeated ? { status: 200 } : secondPersonRequired);
@@ -63,7 +63,7 @@ describe.each(steps.map((step) => [step.name, step] as const))(
 
     if (step.gain === 'excluded')
       it.each(Object.entries(guises('bia')))(
-        'an approved action has no effect for its own approver, who signs in %s',
+        'a person who approves an action that would benefit them gains nothing from it, when signed in %s',
         async (_, claims) => {
           expect(await request.isInEffect(await bank.person('bia', claims))).toBe(false);
         },
@@ -85,7 +85,7 @@ type Operation = {
   responses: Record<string, { $ref?: string }>;
 };
 
-it('the four-eyes cases cover every approval operation in the OpenAPI document', async () => {
+it('every approval operation in the OpenAPI document is among the actions tested for second-person (four-eyes) approval', async () => {
   const { paths, components } = await bank.get('/openapi.json', bank.system);
   const wording = /\/(approv(e|al)|confirm|grant)\b|second.person|another person|two people|four.eyes/i;
   const approvals = Object.entries<Record<string, Operation>>(paths).flatMap(([path, operations]) =>

@@ -33,7 +33,7 @@ describe('the generated files of the Terraform module', () => {
 });
 
 describe('IAM policies', () => {
-  it('the IAM description lists exactly the AWS SDK commands that the source code uses', async () => {
+  it('the table of IAM actions needed per AWS SDK command lists exactly the commands that the source code uses', async () => {
     const source = (await readTree()).filter(
       (file) => file.path.startsWith('src/') && isTypeScript(file) && !isTest(file.path),
     );

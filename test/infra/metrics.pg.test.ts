@@ -49,7 +49,7 @@ afterAll(() => opened.disposeAsync());
 
 const isExported = (name: string): boolean => samples.some((line) => line.startsWith(`${name}{`));
 
-it('an idle process exports every metric that the infrastructure names', async () => {
+it('an idle process exports every metric that the Terraform and CDK code refers to, or whose absence fires an alert', async () => {
   const infra = join(import.meta.dirname, '../../infra');
   const exclude = ['node_modules', 'cdk.out', '**/.terraform'];
   const files = await Array.fromAsync(glob('**/*.{ts,tf,hcl,json}', { cwd: infra, exclude }), (path) =>
@@ -74,20 +74,23 @@ it('an idle process exports every metric that the infrastructure names', async (
 it.each([
   ['scaling', 0],
   ['active_region', 1],
-] as const)('the %s metric reaches CloudWatch with its dimensions', (key, idleValue) => {
-  const { name, dimensions } = deployment.metrics[key];
-  const sample = samples.find((line) => line.startsWith(`${name}{service="${dimensions.service}"} `));
-  // The value may exceed the idle value, because a job may have become due a moment ago.
-  expect(Number(sample?.split(' ')[1])).toBeGreaterThanOrEqual(idleValue);
-  const { processors, exporters } = parse(collectorConfig());
-  const included = processors['filter/cloudwatch'].metrics.include.metric_names;
-  expect(name).toMatch(new RegExp(`^(${included.join('|')})$`));
-  expect(exporters.awsemf).toMatchObject({
-    namespace: deployment.metrics.namespace,
-    log_group_name: deployment.metrics.log_group,
-    metric_declarations: [{ dimensions: expect.arrayContaining([Object.keys(dimensions)]) }],
-  });
-});
+] as const)(
+  'the metric for the AWS %s alarm is exported, and the collector is configured to send it to CloudWatch with its dimensions',
+  (key, idleValue) => {
+    const { name, dimensions } = deployment.metrics[key];
+    const sample = samples.find((line) => line.startsWith(`${name}{service="${dimensions.service}"} `));
+    // The value may exceed the idle value, because a job may have become due a moment ago.
+    expect(Number(sample?.split(' ')[1])).toBeGreaterThanOrEqual(idleValue);
+    const { processors, exporters } = parse(collectorConfig());
+    const included = processors['filter/cloudwatch'].metrics.include.metric_names;
+    expect(name).toMatch(new RegExp(`^(${included.join('|')})$`));
+    expect(exporters.awsemf).toMatchObject({
+      namespace: deployment.metrics.namespace,
+      log_group_name: deployment.metrics.log_group,
+      metric_declarations: [{ dimensions: expect.arrayContaining([Object.keys(dimensions)]) }],
+    });
+  },
+);
 
 it("the services' database role can create the schemas of a data migration, but cannot alter Lastro's tables", async () => {
   const client = new pg.Client(databaseUrl);

@@ -52,28 +52,31 @@ const runTask = async (args: string[], container: object, pages: string[][] = []
   );
 };
 
-describe.skipIf(!hasTools)('lastro-task (needs the AWS CLI and jq)', () => {
-  it('lastro-task passes its arguments to the container unchanged, prints every page of output and returns the exit code', async () => {
-    const command = ['sql', '--json', `SELECT 'a "b" $c'\nFROM t`];
-    const result = await runTask(command, { exitCode: 3 }, [['one', '{"level":"warn"}'], [], ['two']]);
-    expect(result).toMatchObject({
-      code: 3,
-      stdout: 'one\ntwo\n',
-      stderr: expect.stringContaining('{"level":"warn"}'),
-      started: {
-        taskDefinition: 'lastro-command',
-        networkConfiguration,
-        overrides: { containerOverrides: [{ name: 'command', command }] },
-      },
+describe.skipIf(!hasTools)(
+  'the lastro-task script, which runs a Lastro command as an ECS task (needs the AWS CLI and jq)',
+  () => {
+    it('lastro-task passes its arguments to the container unchanged, prints every page of output and returns the exit code', async () => {
+      const command = ['sql', '--json', `SELECT 'a "b" $c'\nFROM t`];
+      const result = await runTask(command, { exitCode: 3 }, [['one', '{"level":"warn"}'], [], ['two']]);
+      expect(result).toMatchObject({
+        code: 3,
+        stdout: 'one\ntwo\n',
+        stderr: expect.stringContaining('{"level":"warn"}'),
+        started: {
+          taskDefinition: 'lastro-command',
+          networkConfiguration,
+          overrides: { containerOverrides: [{ name: 'command', command }] },
+        },
+      });
     });
-  });
 
-  it('lastro-task reports an upgrade task whose container never started', async () => {
-    const result = await runTask(['--upgrade'], { reason: 'CannotPullContainerError' });
-    expect(result).toMatchObject({
-      code: 125,
-      stderr: expect.stringContaining('the command did not run: CannotPullContainerError'),
-      started: { taskDefinition: 'lastro-upgrade' },
+    it('the lastro-task script exits with 125 and prints the reason if the container of the ECS upgrade task never started', async () => {
+      const result = await runTask(['--upgrade'], { reason: 'CannotPullContainerError' });
+      expect(result).toMatchObject({
+        code: 125,
+        stderr: expect.stringContaining('the command did not run: CannotPullContainerError'),
+        started: { taskDefinition: 'lastro-upgrade' },
+      });
     });
-  });
-});
+  },
+);

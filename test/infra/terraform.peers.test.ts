@@ -67,7 +67,7 @@ it.skipIf(!hasCheckov)('checkov reports no unsuppressed finding (needs checkov o
   expect(summary.passed).toBeGreaterThan(0);
 });
 
-it('the guide stops the services before the apply that restores the database', async () => {
+it('the database restore steps in docs/operations/aws.md stop the services before the Terraform apply that restores', async () => {
   const guide = await readFile(join(module, '../../docs/operations/aws.md'), 'utf8');
   const section = guide.split(/^## /m).find((text) => text.startsWith('Restoring the database')) ?? '';
   const [, stop, restore] = section.split(/^\d\. /m);

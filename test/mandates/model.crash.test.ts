@@ -8,7 +8,7 @@ import { disagreements, seedsFrom } from './trial.ts';
 const firstSeeds = [171, ...Array.from({ length: 10 }, (_, n) => 1_000 + n * 100)];
 
 test.each(firstSeeds)(
-  'real orders agree with the reference model in 100 random mandate histories from seed %i',
+  "the desk's order outcomes match a reference implementation in 100 random histories of mandate changes and orders, from seed %i",
   async (first) => {
     const desk = await openModelDesk();
     onTestFinished(desk.close);
@@ -17,7 +17,7 @@ test.each(firstSeeds)(
 );
 
 // If a feature is too rare in these stories, make the generator produce it more often.
-test('each mandate feature has an effect in at least four of 99 consecutively seeded mandate histories', () => {
+test('every mandate feature, such as delegation or revocation, affects the outcome of at least four of 99 randomly generated test histories', () => {
   const drawn = Array.from({ length: 99 }, (_, n) => storyOf(172 + n));
   const stories = drawn.map(({ story }) => story);
   expect(rareFeatures(stories, 4)).toEqual([]);

@@ -8,13 +8,13 @@ import { chosenSeeds, disagreements } from './trial.ts';
 // generator loses a feature here, add a seed that has it.
 const seeds = [174, 205, 220, 237, 243, 249];
 
-test('real orders agree with the reference model on random mandates and histories', async () => {
+test("the desk's order outcomes match a reference implementation in random histories of mandate changes and orders", async () => {
   const desk = await openModelDesk();
   onTestFinished(desk.close);
   expect((await disagreements(desk, chosenSeeds ?? seeds)).join('\n')).toBe('');
 }, 600_000);
 
-test('each mandate feature has an effect in at least one of the random mandate histories', () => {
+test("the random test histories cover every mandate feature, such as delegation or revocation: each affects at least one history's outcome", () => {
   const stories = seeds.map((seed) => storyOf(seed).story);
   expect(rareFeatures(stories, 1)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { exampleOrder, startExamplePartner } from '../services/example-partner.t
 import { freePort } from '../services/free-port.ts';
 import { installed, launcher, run, start } from './install.ts';
 
-it('examples/partner connects a powers service to the installed package, across token expiries', async () => {
+it('the installed package keeps reading signing rules from the partner service of examples/partner after its access tokens expire', async () => {
   const project = await installed();
   const folder = join(project, 'partner');
   await using partner = await startExamplePartner(

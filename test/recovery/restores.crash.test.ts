@@ -55,7 +55,7 @@ describe.each([
 
 describe('point-in-time recovery of signatures, order withdrawals, limit usage, mandate changes and secret rotations', () => {
   it.each(Array.from({ length: seeds }, (_, at) => 2_001 + at))(
-    'keeps the desk consistent through random changes and restores with seed %i',
+    'signatures, withdrawals, limit usage, mandates and secrets stay consistent through random changes and point-in-time restores (seed %i)',
     async (seed) => {
       const { draw, names } = sequenceOf(deskSteps, seed);
       const sequence = ['place', ...names, 'restore'];

@@ -78,7 +78,7 @@ export const reportSuite = (
     };
 
     it.each(choices.flatMap(({ formats, ...choice }) => formats.map((format) => ({ format, ...choice }))))(
-      'produces $format reports that match the source rows',
+      'produces $format reports whose rows match the orders that they were generated from',
       async ({ format, kinds = reportCases([]).map(({ kind }) => kind), unmasked = [false, true] }) => {
         for (const kind of kinds) for (const each of unmasked) await check(kind, format, each);
       },

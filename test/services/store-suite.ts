@@ -137,7 +137,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
     });
 
     if (noConditionalPut) {
-      it(`skips the conditional put test because ${noConditionalPut}`, () => {});
+      it(`concurrent create-if-absent writes are not tested on this object store, because ${noConditionalPut}`, () => {});
     } else {
       it('lets exactly one of many concurrent conditional puts create a key', async () => {
         const writers = Array.from({ length: 10 }, (_, i) =>

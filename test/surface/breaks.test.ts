@@ -18,9 +18,12 @@ describe('breaking changes in input schemas', () => {
     ['a lost enum value', { enum: ['a', 'b'] }, { enum: ['a'] }, [': "b" was removed']],
     ['text that becomes an enum', text, { enum: ['a'] }, [': string was removed']],
     ['a new limit', text, { ...text, maxLength: 9 }, [': maxLength changed from none to 9']],
-  ])('classifies this input change correctly: %s', (_, released, current, breaks) => {
-    expect(schemaBreaks(released, current, 'input')).toEqual(breaks);
-  });
+  ])(
+    'reports an input schema change as breaking only if it rejects input that was valid before: %s',
+    (_, released, current, breaks) => {
+      expect(schemaBreaks(released, current, 'input')).toEqual(breaks);
+    },
+  );
 });
 
 describe('breaking changes in output schemas', () => {
@@ -37,11 +40,14 @@ describe('breaking changes in output schemas', () => {
       { type: 'function', parameters: object({ 0: text }, ['0']) },
       ['(…).0: became required'],
     ],
-  ])('classifies this output change correctly: %s', (_, released, current, breaks) => {
-    expect(schemaBreaks(released, current, 'output')).toEqual(breaks);
-  });
+  ])(
+    'reports an output schema change as breaking only if code written for the released schema could fail: %s',
+    (_, released, current, breaks) => {
+      expect(schemaBreaks(released, current, 'output')).toEqual(breaks);
+    },
+  );
 
-  it('follows recursive schema references', () => {
+  it('detects a removed field as a breaking change in a schema that refers to itself', () => {
     const tree = (properties: Record<string, Schema>): Schema => ({
       $ref: '#/$defs/Tree',
       $defs: { Tree: object({ ...properties, child: { $ref: '#/$defs/Tree' } }) },
@@ -64,7 +70,7 @@ describe('baseline comparison', () => {
     ['lake-tables.json', ['gold.envelopes', 'area_id'], /^gold.envelopes area_id: was removed/],
     ['types.json', ['$defs', 'Silver', 'properties', 'key'], /key: was removed/],
   ])(
-    'reports no breaking change for an unchanged %s, and reports one when %j is removed',
+    'the compatibility check passes an unchanged public interface file %s, and reports a breaking change when its entry %j is removed',
     (file, path, expected) => {
       const part = parts.find((each) => each.file === file);
       const [released, copy] = [readSurfaceFile('0.2.0', file), readSurfaceFile('0.2.0', file)];

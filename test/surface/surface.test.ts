@@ -19,7 +19,7 @@ const untypedJson = {
   'lastro sql': 'the columns of the query',
 };
 
-it('json-output.json has a shape for every command that takes --json', async () => {
+it('the recorded public interface (json-output.json) describes the output fields of every command that takes --json', async () => {
   const { commands } = await liveOf(jsonOutput);
   const untyped = Object.keys(commands).filter((name) => Object.keys(commands[name]).length === 0);
   expect(

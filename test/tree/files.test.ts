@@ -110,7 +110,7 @@ describe('repository files', () => {
     );
   });
 
-  it('the crash suite runs every file that declares a long test', () => {
+  it('every file that declares a long-running test is a .crash.test.ts file or is imported by one', () => {
     const imports = code.flatMap(importsOf);
     const reached = new Set(code.map(({ path }) => path).filter((path) => path.endsWith('.crash.test.ts')));
     // Iteration also visits the files that are added during it.
@@ -168,7 +168,7 @@ describe('source scanning helpers', () => {
     ).toEqual([]);
   });
 
-  it('parses multi-line, type-only and dynamic imports', () => {
+  it('the source scanner behind the import checks finds multi-line, type-only and dynamic imports', () => {
     const text = `import {\n  a,\n} from './a.ts';\nimport type { B } from "../b.ts";\nimport 'node:fs';\nconst c = import('./c.ts');`;
     expect(importsOf({ path: 'src/x/y.ts', text })).toEqual([
       { from: 'src/x/y.ts', to: 'src/x/a.ts', relative: true, typeOnly: false },

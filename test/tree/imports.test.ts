@@ -37,7 +37,7 @@ describe('imports', () => {
     expect(foreign.filter(({ to }) => builtinModules.includes(to))).toEqual([]);
   });
 
-  it("limits the portal's imports to its own folder and packages", async () => {
+  it("the portal imports only its own files, its declared dependencies and the API client's types", async () => {
     const portal = JSON.parse(
       (await readTree(['portal'])).find(({ path }) => path === 'portal/package.json')?.text ?? '{}',
     ) as typeof manifest;
@@ -81,7 +81,7 @@ describe('import rules', () => {
       "import {\n  b,\n  c,\n} from '../../archive/x.ts';",
       'only src/archive/archive.ts',
     ],
-  ])('the import rules forbid the file %s to contain %s', (from, line, words) => {
+  ])('the module boundary check reports a forbidden import: file %s with %s', (from, line, words) => {
     expect(fault(from, line)).toContain(words);
   });
 
@@ -93,7 +93,7 @@ describe('import rules', () => {
     ['src/entry/a.ts', "import { routes } from '../orders/http.ts';"],
     ['src/entry/a.ts', "load: () => import('../quorum/cli.ts')"],
     ['src/orders/a.pg.test.ts', "import { b } from '../../sandbox/b.ts';"],
-  ])('the import rules allow the file %s to contain %s', (from, line) => {
+  ])('the module boundary check accepts a permitted import: file %s with %s', (from, line) => {
     expect(fault(from, line)).toBeUndefined();
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { authorityWords, doubtWords } from './signed-pdf.ts';
 
-it("warns in the headline if the signers' authority depends on an assumption", () => {
+it("the signed PDF's headline warns that the signers are only assumed to have held office if the company was registered after they signed", () => {
   const wordsIf = (beforeRecord: boolean) =>
     authorityWords({
       status: 'valid',

@@ -66,7 +66,7 @@ export const companyTests = (): void => {
   });
 
   longTest(
-    "treats a term's past end date as a dismissal, and warns that a free-text clause sends orders to human review",
+    'the company form dismisses by default a representative whose term has ended, and warns that a free-text clause sends orders to review',
     async () => {
       await as('Ana Moreira', '/empresas/nova');
       await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
@@ -87,34 +87,37 @@ export const companyTests = (): void => {
     },
   );
 
-  longTest("imports a spreadsheet, and lets the company's representative send a document", async () => {
-    const { cnpj } = demo('joint').company;
-    await as('Ana Moreira', '/empresas/planilha');
-    const open = (cpf: string) =>
-      page.locator('input[type=file]').setInputFiles({
-        name: 'a.csv',
-        mimeType: 'text/csv',
-        buffer: Buffer.from(
-          `CNPJ;Empresa;CPF;Nome;Cargo;Teto\n${cnpj};Própria Ltda;${cpf};Davi Pacheco;sócio;900\n`,
-        ),
-      });
-    const readAsCeiling = () =>
-      page.getByLabel('A coluna “Teto” parece conter uma alçada').selectOption('Como Alçada');
-    await open('1');
-    await readAsCeiling();
-    await page.getByText('Linha 2, CPF: Informe um CPF válido').waitFor();
-    await open(cpfNumber(2));
-    await readAsCeiling();
-    await page.getByText(/^Davi Pacheco .* sócio/).waitFor();
-    await approve(await propose());
+  longTest(
+    'registers a company from a spreadsheet, after which its representative can sign in and upload a document for the bank to check',
+    async () => {
+      const { cnpj } = demo('joint').company;
+      await as('Ana Moreira', '/empresas/planilha');
+      const open = (cpf: string) =>
+        page.locator('input[type=file]').setInputFiles({
+          name: 'a.csv',
+          mimeType: 'text/csv',
+          buffer: Buffer.from(
+            `CNPJ;Empresa;CPF;Nome;Cargo;Teto\n${cnpj};Própria Ltda;${cpf};Davi Pacheco;sócio;900\n`,
+          ),
+        });
+      const readAsCeiling = () =>
+        page.getByLabel('A coluna “Teto” parece conter uma alçada').selectOption('Como Alçada');
+      await open('1');
+      await readAsCeiling();
+      await page.getByText('Linha 2, CPF: Informe um CPF válido').waitFor();
+      await open(cpfNumber(2));
+      await readAsCeiling();
+      await page.getByText(/^Davi Pacheco .* sócio/).waitFor();
+      await approve(await propose());
 
-    await as('Davi Pacheco', '/empresas');
-    await heading('Própria Ltda').waitFor();
-    expect(await link('Propor alteração').count()).toBe(0);
-    await page.locator('input[type=file]').setInputFiles(pdf('procuração.pdf'));
-    await page.getByText('O banco confere o documento').waitFor();
-    await link('procuração.pdf').waitFor();
-    await go(`/empresas/${cnpjNumber(1)}`);
-    await page.getByText('Esta empresa não está cadastrada').waitFor();
-  });
+      await as('Davi Pacheco', '/empresas');
+      await heading('Própria Ltda').waitFor();
+      expect(await link('Propor alteração').count()).toBe(0);
+      await page.locator('input[type=file]').setInputFiles(pdf('procuração.pdf'));
+      await page.getByText('O banco confere o documento').waitFor();
+      await link('procuração.pdf').waitFor();
+      await go(`/empresas/${cnpjNumber(1)}`);
+      await page.getByText('Esta empresa não está cadastrada').waitFor();
+    },
+  );
 };

@@ -33,7 +33,7 @@ const save = async (name: string, body: ArrayBuffer): Promise<string> => {
 };
 
 export const formatTests = (): void => {
-  it('shows the same date, time, amount and names in every display format, and exact values in data formats', async () => {
+  it("an order's date, amount and names agree in the portal and in PDFs, and its timestamp is exact in CSV, JSON, Parquet and XLSX reports", async () => {
     const contractId = 'CT-VIRADA';
     const { orderKey, decidedAt } = await desk.decide(
       orderOf('joint', { contractId, amountCents: 123_456_789 }),

@@ -78,7 +78,7 @@ export const newOrderTests = (): void => {
     expect(await page.getByLabel('Valor').inputValue()).toBe('125.000,00');
   });
 
-  it('previews and submits the signers of a clause entered by the user if the bank department does not look up signing powers', async () => {
+  it('if the bank department does not look up signing powers, the user enters a signing clause, previews who may sign and submits the order', async () => {
     await as('Ana Moreira', '/ordens/nova');
     // Use a signing platform that does not require account access, because these signers are not authorised
     // users of any bank account.

@@ -63,21 +63,24 @@ export const orderSheetTests = (): void => {
     expect(await orders()).toBe(before + 2);
   });
 
-  longTest("lets the user change a file's sheet and columns, and warns about duplicate rows", async () => {
-    await openSheet();
-    await openFile('aba-oculta.xlsx');
-    await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();
-    expect(await page.getByLabel('Contrato da linha 1').inputValue()).toBe('DEZ-1');
-    await page.getByLabel('Aba', { exact: true }).selectOption('Novembro');
-    await button('Criar 2 ordens').waitFor();
-    await page.getByLabel('Coluna de Contrato').selectOption('');
-    await page.getByText('Colunas que não foram usadas: Contrato.').waitFor();
-    expect(await inaccessible()).toEqual([]);
-    await openFile('linha-repetida.csv');
-    await page.getByText('Igual à linha 3').waitFor();
-    await page.getByText('Confira antes de criar').waitFor();
-    await openFile('contrato-cientifico.csv');
-    await page.getByText('A planilha encurtou este número').first().waitFor();
-    await page.getByText('2 linhas precisam de correção').waitFor();
-  });
+  longTest(
+    'lets the user choose the worksheet and column mapping of an uploaded order spreadsheet, and warns about duplicate rows',
+    async () => {
+      await openSheet();
+      await openFile('aba-oculta.xlsx');
+      await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();
+      expect(await page.getByLabel('Contrato da linha 1').inputValue()).toBe('DEZ-1');
+      await page.getByLabel('Aba', { exact: true }).selectOption('Novembro');
+      await button('Criar 2 ordens').waitFor();
+      await page.getByLabel('Coluna de Contrato').selectOption('');
+      await page.getByText('Colunas que não foram usadas: Contrato.').waitFor();
+      expect(await inaccessible()).toEqual([]);
+      await openFile('linha-repetida.csv');
+      await page.getByText('Igual à linha 3').waitFor();
+      await page.getByText('Confira antes de criar').waitFor();
+      await openFile('contrato-cientifico.csv');
+      await page.getByText('A planilha encurtou este número').first().waitFor();
+      await page.getByText('2 linhas precisam de correção').waitFor();
+    },
+  );
 };

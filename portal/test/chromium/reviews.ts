@@ -54,7 +54,7 @@ export const reviewTests = (): void => {
   });
 
   longTest(
-    "reuses a reviewer's answer for later orders of the same contract, and lets a second person approve that answer's amount limit",
+    "a reviewer's answer also decides later orders of the same contract, up to an amount limit that a second person approves",
     async () => {
       const place = async (amountCents: number) => {
         const { orderKey } = await desk.place(

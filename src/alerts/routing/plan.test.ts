@@ -139,7 +139,7 @@ describe('notification suppression', () => {
     ]);
   });
 
-  it('suppresses an inhibited alert, but does not treat a label missing from both alerts as equal', () => {
+  it('suppresses an alert while its inhibiting alert fires for the same partner, but not if both alerts lack the partner label', () => {
     const cause = alertOf('PartnerAway', { partner: 'powers' });
     const follows = alertOf('OrdersWait', { partner: 'powers' });
     const other = alertOf('OrdersWait', { partner: 'people' });

@@ -28,7 +28,7 @@ const sorted = (alerts: Expected[]): string[] =>
     .sort();
 
 it.each(tests)(
-  'produces the alerts that the promtool test expects: $name',
+  'the built-in rule evaluator fires the same alerts that the Prometheus rule unit test expects: $name',
   ({ interval, input_series, alert_rule_test }) => {
     const momentAt = promtoolContext(input_series, durationMs(interval));
     const evaluate = openEvaluation(rules, (rule, error) => expect.unreachable(`${rule}: ${String(error)}`));

@@ -97,14 +97,14 @@ it('restores only the order versions archived from the target DynamoDB table, an
   expect(stderr).toContain('1 order archived from table first was left out; --from-table first restores it');
 });
 
-it('restores the orders of all tables into a new table', async () => {
+it('restores the orders archived from two different DynamoDB tables into a new, empty DynamoDB table', async () => {
   await archiveTwoTables();
   await createTable('empty');
   await archive('empty', 'restore', '--area', 'CRD01');
   expect(await versionsIn('empty')).toEqual({ a1: 1, b1: 1, both: 2 });
 });
 
-it("restores another table's orders with --from-table", async () => {
+it('`archive restore --from-table` restores the orders archived from one DynamoDB table into another, and rejects an unknown table name', async () => {
   await archiveTwoTables();
   await expect(archive('second', 'restore', '--area', 'CRD01', '--from-table', 'frist')).rejects.toThrow(
     'expected an archived table (first, second), found frist',
@@ -113,14 +113,14 @@ it("restores another table's orders with --from-table", async () => {
   expect(await versionsIn('second')).toEqual({ a1: 1, both: 2 });
 });
 
-it("restores another table's order by its id, with a warning", async () => {
+it('restores an order requested by id even if it was archived from a different DynamoDB table, and prints a warning', async () => {
   await archiveTwoTables();
   const { stderr } = await archive('second', 'restore', '--order', 'a1', '--order', 'both');
   expect(await versionsIn('second')).toEqual({ a1: 1, both: 1 });
   expect(stderr).toBe('a1: archived from table first, not from second\n');
 });
 
-it('restores the newest order versions into a DynamoDB table and its copy, after the copy was archived too', async () => {
+it("restores each order's newest archived version into both a DynamoDB table and its copy, even if the copy archived an older version later", async () => {
   for (const table of ['first', 'copy']) await createTable(table);
   await archiveOrders('first', { o1: 1, o2: 1 });
   await archiveOrders('first', { o2: 2 });

@@ -98,7 +98,7 @@ describe('an archive receipt', () => {
 });
 
 describe('delayed deletion', () => {
-  it('keeps verified orders in DynamoDB until the delay ends, and keeps receipts valid across a compaction', async () => {
+  it('with a deletion delay, archived orders stay in DynamoDB until it ends, and their archive receipts stay valid after a compaction', async () => {
     const items = fill(5);
     const limits = { ...archive.deps.limits, batchOrders: 2 };
     expect((await archive.run({ removeDelayMs: 3_600_000, limits })).counts).toMatchObject({

@@ -40,7 +40,7 @@ const theirs: Item = {
 };
 
 describe('a table mapping', () => {
-  it('maps an item to a standard order and back', () => {
+  it('maps a DynamoDB item with custom attribute names to the standard order schema, and back to the same item', () => {
     const order = asOrder(theirs, mapping) as Item;
     expect(order).toMatchObject({
       ordem_id: { S: '7' },
@@ -57,11 +57,11 @@ describe('a table mapping', () => {
     expect(keyOf(mapping, '7')).toEqual({ pk: theirs.pk, sk: theirs.sk });
   });
 
-  it('builds the DynamoDB key of an order id that contains a String.replace pattern', () => {
+  it('inserts an order id that contains `$&` literally into the DynamoDB key template', () => {
     expect(keyOf(mapping, '$&')).toEqual({ pk: { S: 'ORDER#$&' }, sk: { S: 'ORDER#$&' } });
   });
 
-  it("removes the person's id from both the original and the mapped attributes when anonymising", () => {
+  it("anonymising an order removes the person's id from its original DynamoDB attributes and from those mapped to the standard schema", () => {
     const order = asOrder(theirs, mapping) as Item;
     for (const person of ['4711', '12']) {
       const text = canonicalItem(storedItem(anonymous(order, person, openFinder([]))));
@@ -69,7 +69,7 @@ describe('a table mapping', () => {
     }
   });
 
-  it('skips an item whose keys do not match the order pattern', () => {
+  it('does not treat a DynamoDB item as an order if its partition or sort key does not match the configured key template', () => {
     expect(asOrder({ ...theirs, pk: { S: 'CLIENT#7' } }, mapping)).toBeNull();
     expect(asOrder({ ...theirs, sk: { S: 'SIGNER#1' } }, mapping)).toBeNull();
   });
@@ -85,12 +85,15 @@ describe('a table mapping', () => {
     ['05/11/2018 00:00', '2018-11-05T02:00:00.000Z'],
     ['31/02/2024', '31/02/2024'],
     ['soon', 'soon'],
-  ])('the table mapping converts the creation date %s to %s', (text, instant) => {
-    const order = asOrder({ ...theirs, createdAt: { S: text } }, mapping);
-    expect(order?.data_criacao).toEqual({ S: instant });
-  });
+  ])(
+    "converts a DynamoDB item's creation date to an ISO timestamp in UTC, and leaves an invalid date unchanged: %s gives %s",
+    (text, instant) => {
+      const order = asOrder({ ...theirs, createdAt: { S: text } }, mapping);
+      expect(order?.data_criacao).toEqual({ S: instant });
+    },
+  );
 
-  it('round-trips arbitrary items through the mapping and the archive', () => {
+  it('any DynamoDB item is unchanged after it is mapped to the standard order schema, converted to an archive row and converted back', () => {
     const places = Object.values(mapping.attributes).map(String);
     const item = fc
       .tuple(anyOrder, fc.dictionary(fc.constantFrom(...places, '_original', 'ordem_id_'), anyValue))

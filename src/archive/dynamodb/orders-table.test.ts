@@ -77,7 +77,7 @@ describe('the in-memory table that the crash tests use', () => {
 });
 
 describe('unchangedCondition', () => {
-  it('unchangedCondition returns null for an order that has no version and too many attributes to compare', () => {
+  it('builds no conditional-delete expression for an order that has no version number and too many attributes to compare', () => {
     const many = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`a${at}`, { BOOL: true }]));
     const { versao: _version, ...old } = order('x', many);
     expect(unchangedCondition(old)).toBeNull();

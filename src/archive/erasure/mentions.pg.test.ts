@@ -64,7 +64,7 @@ const archiveMentions = async (): Promise<void> => {
 };
 
 describe('an erasure', () => {
-  it("reports mentions of the person in other people's orders, and replaces those that may be changed", async () => {
+  it("an erasure reports the person's CPF in other people's orders and replaces it, except in numeric attributes or under a retention period", async () => {
     await archiveMentions();
     await transaction(database.pool, (tx) =>
       changeArea(tx, 'CAMB1', { retentionMonths: 240 }, { by: 'ana', now: new Date() }),

@@ -26,18 +26,24 @@ const forms: Record<string, AttributeValue> = {
   'a set in an entry': { L: [entry({ SS: ['outra', person] })] },
 };
 
-it.each(Object.entries(forms))('finds and anonymises a participant stored as %s', (_, participantes) => {
-  const item = order('o1', { participantes });
-  expect(role(item)).toBe('participant');
-  expect(itemOf(rowOf(item))).toEqual(item);
-  expect(role(anonymous(item, person, openFinder([])))).toBeNull();
-});
+it.each(Object.entries(forms))(
+  "finds and anonymises a person among an order's participants, whatever DynamoDB type holds the participants: %s",
+  (_, participantes) => {
+    const item = order('o1', { participantes });
+    expect(role(item)).toBe('participant');
+    expect(itemOf(rowOf(item))).toEqual(item);
+    expect(role(anonymous(item, person, openFinder([])))).toBeNull();
+  },
+);
 
-it.each([{ N: '88' }, { SS: ['88'] }, { NS: ['88'] }])('reads a contract id stored as %j', (contrato_id) => {
-  const item = order('o1', { contrato_id });
-  expect(rowOf(item).contrato_id).toBe('88');
-  expect(itemOf(rowOf(item))).toEqual(item);
-});
+it.each([{ N: '88' }, { SS: ['88'] }, { NS: ['88'] }])(
+  "fills the archive's contract id column when DynamoDB stores the id as a number or a one-element set: %j",
+  (contrato_id) => {
+    const item = order('o1', { contrato_id });
+    expect(rowOf(item).contrato_id).toBe('88');
+    expect(itemOf(rowOf(item))).toEqual(item);
+  },
+);
 
 it('an erased person is no longer found in any anonymised order', () => {
   fc.assert(

@@ -38,7 +38,7 @@ describe('personal identifiers', () => {
     },
   );
 
-  it("extracts identifiers from the person's own entry, and phones only from attributes named like a phone", () => {
+  it("collects a person's CPF, e-mail and phone from their own participant entry only, and a phone only if the attribute's name suggests one", () => {
     const entry = (id: string, more: Item) => ({ M: { cliente_participante_id: { S: id }, ...more } });
     const item = order('o1', {
       participantes: {
@@ -91,7 +91,7 @@ describe('mentions of a person', () => {
     expect(withoutMentions(withNote(note), finder)).toEqual(withNote(note));
   });
 
-  it('finds mentions in attribute names, lists, sets and numbers, leaves numbers unchanged, and masks matching attribute names in reported paths', () => {
+  it("finds a person's identifiers in attribute names, lists, sets and numbers, replaces all but the numbers, and masks them in reported paths", () => {
     const item = order('o1', {
       etiquetas: { SS: ['a', email.value] },
       lista: { L: [{ M: { texto: { S: phone.value } } }] },
@@ -110,7 +110,7 @@ describe('mentions of a person', () => {
     ]);
   });
 
-  it('never lets the fast prefilter reject a row that contains a mention', () => {
+  it("the quick pre-check for a person's identifiers never skips a row in which the full scan finds one", () => {
     const around = anyText({ maxLength: 8 });
     const written = fc.constantFrom('12345678909', '123.456.789-09', email.value, '(11) 98765-4321');
     fc.assert(

@@ -29,7 +29,7 @@ const changes: Record<string, (metadata: TableMetadata) => TableMetadata> = {
 };
 
 it.each(Object.entries(changes))(
-  "an erasure leaves no copy of the person's id in the object store when %s",
+  "an erasure leaves no copy of the person's id in the object store, even if Iceberg metadata would keep old snapshots: %s",
   async (_, change) => {
     const site = await openInstallation();
     const snapshots = await openSnapshots(site);

@@ -9,7 +9,7 @@ eachTestArchive((made) => {
   ({ table, archive } = made);
 });
 
-it('verifies a file that is large enough for worker threads', async () => {
+it('archives and verifies a batch of 2,500 orders, which is large enough to be verified in worker threads', async () => {
   for (let n = 0; n < 2_500; n++) table.set(order(`order-${n}`));
   const { counts } = await archive.run();
   expect(counts).toMatchObject({ batches: 1, archived: 2_500, removed: 2_500 });

@@ -90,7 +90,7 @@ describe('reading the archive with other engines', () => {
     }
   });
 
-  it("icebird reads every archived order unchanged from the table's metadata", async () => {
+  it("icebird, an independent Iceberg reader, reads every archived order unchanged, starting from the table's metadata file", async () => {
     const { metadata, metadataLocation } = await loadTable(archive.lake, archivedOrdersTable);
     // icebird reads with fetch, and Node's fetch does not support `file:` URLs.
     vi.stubGlobal('fetch', async (input: string | URL | Request, init?: RequestInit): Promise<Response> => {

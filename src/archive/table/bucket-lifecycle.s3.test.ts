@@ -98,7 +98,7 @@ describe('bucket lifecycle rules', () => {
     expect(config?.match(/<NoncurrentDays>\d+/g)).toEqual(['<NoncurrentDays>36']);
   });
 
-  it('rejects an object store that is a directory', () => {
+  it('refuses to open a bucket for lifecycle rules if the object store is a local directory instead of S3', () => {
     expect(() => openBucket('file:///x', { region: 'r' })).toThrow(/expected an object store in S3/);
   });
 });

@@ -95,7 +95,7 @@ describe('the row encoding of orders', () => {
     );
   });
 
-  it('stores modelled attributes in their columns, and the rest in _atributos', () => {
+  it("stores an order's known attributes in their own archive columns, and all other attributes in the catch-all column _atributos", () => {
     const row = rowOf(
       order({
         metadados: { M: { canal: { S: 'web' } } },

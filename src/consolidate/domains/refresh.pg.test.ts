@@ -93,7 +93,7 @@ describe('SQL model refresh', () => {
   });
 });
 
-it('records each stale day once for a SQL model omitted from runs, and refreshes those days when a run includes the model', async () => {
+it('if runs ingest data without refreshing a SQL model, each affected day is marked stale once and is refreshed when the model next runs', async () => {
   const marks = async () =>
     (await database.pool.query("SELECT FROM sql_model_stale WHERE table_name = 'kconnect.simple'")).rowCount;
   await fixture.put('a.json', '{"n":1}');
@@ -110,7 +110,7 @@ it('records each stale day once for a SQL model omitted from runs, and refreshes
 });
 
 describe('rollback', () => {
-  it('rolls back events, quarantine entries, SQL models, processed-file records and the ledger in one commit, sends feedback, and lets the next run ingest the files again', async () => {
+  it('rolling back a run undoes its rows, quarantine, SQL models and ledger entry, queues a rollback message, and lets its files be ingested again', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('t+0+0000000000.json', '{"n":1,"v":"a"}');
     await fixture.run({ ...deps, clock: dayLater(0) });

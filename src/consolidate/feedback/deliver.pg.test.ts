@@ -56,7 +56,7 @@ const dueNow = () =>
   database.pool.query('UPDATE consolidate_feedback SET next_attempt_at = clock_timestamp()');
 
 describe('feedback', () => {
-  it('delivers one feedback message per batch and per changed record despite broker failures, and dead-letters schema violations once', async () => {
+  it('publishes a Kafka message per committed batch and per changed record despite broker failures, and dead-letters schema violations once', async () => {
     await fill();
     // The broker is down; the lake commit succeeded regardless.
     const kafka = openKafka({ brokers: [`127.0.0.1:${await freePort()}`], timeoutMs: 300 });
@@ -95,7 +95,7 @@ describe('feedback', () => {
     expect((await database.pool.query('SELECT FROM consolidate_feedback')).rowCount).toBe(0);
   });
 
-  it('keeps batches within the size limit of the broker, and dead-letters oversized or unknown-schema messages without blocking others', async () => {
+  it("keeps each Kafka send within the broker's size limit, and dead-letters oversized or unknown-schema messages without blocking others", async () => {
     const { runId } = await fixture.run();
     const about = { type: 'consolidate.domain_changed', runId, domain: 'n', table: 'kconnect.n', key: 'k' };
     const messages = Array.from({ length: 10 }, (_, n) => {
@@ -172,7 +172,7 @@ const startServiceNow = async () => {
 };
 
 describe('incidents', () => {
-  it('opens one incident for failed runs, updates it, resolves it on success, and tolerates a ServiceNow outage', async () => {
+  it('opens one ServiceNow incident for repeated failed runs, updates it, resolves it when a run succeeds, and tolerates a ServiceNow outage', async () => {
     const serviceNow = await startServiceNow();
     const settings = { url: serviceNow.url, token: 'secret' };
     const notices: string[] = [];

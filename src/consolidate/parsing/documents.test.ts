@@ -81,7 +81,7 @@ describe('the JSON grammar', () => {
     '[1e99999, 123456789012345678901234567890]',
     '["\\udc00", "\\ud800x"]',
     '['.repeat(500) + ']'.repeat(500),
-  ])('accepts valid document %#', (text) => {
+  ])('reads a valid JSON edge case as one document with its text unchanged (case %#)', (text) => {
     expect(read(text)).toEqual([text]);
   });
 

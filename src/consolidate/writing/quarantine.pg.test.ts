@@ -75,7 +75,7 @@ describe('quarantine', () => {
     expect(await listQuarantine(fixture.deps, table)).toHaveLength(2);
   });
 
-  it('replays an entry exactly once per table at its original position, even with concurrent replays', async () => {
+  it('a quarantined document is replayed once, at its original position, even by concurrent replays, and only into the requested table', async () => {
     await fixture.put('t+0+0000000007.json', `{"a":1}\n${deep(9)}\n{"a":3}`);
     await fixture.put('packed.json.gz', gzipSync(deep(7)));
     const limits = withDepth(5);
@@ -126,7 +126,7 @@ describe('quarantine', () => {
 });
 
 describe('table lease', () => {
-  it('names the lease holder, replaces a dead holder, and rejects the late commit of a zombie run', async () => {
+  it("consolidation fails while another process holds the table's lease, takes over an expired lease, and rejects the former holder's commit", async () => {
     await fixture.put('a.json', '{"a":1}');
     await fixture.put('bad.json', '{');
     const lease = { name: leaseName(table), holder: 'consolidate@other:1', ttlMs: 60_000 };

@@ -111,7 +111,7 @@ it.each([
 });
 
 describe('access explain', () => {
-  it("shows a token's rights, their sources and the ignored claims", async () => {
+  it("`access explain` shows a token's rights, the role that grants each one, and the claims that are ignored", async () => {
     const { stdout } = await access('explain', await person('ana'));
     expect(stdout).toContain('kind      person (the claim auth_time shows a sign-in)');
     expect(stdout).toContain('from      role cards: orders:write in CRD02');
@@ -119,7 +119,7 @@ describe('access explain', () => {
     expect(stdout).toContain('not mapped: offline_access');
   });
 
-  it('explains why a token is rejected', async () => {
+  it('`access explain` says why a token is rejected, naming the expected and the actual audience', async () => {
     await expect(access('explain', await issuer.token({ aud: 'account', sub: 'x' }))).rejects.toThrow(
       'expected the audience ("aud") lastro, found account',
     );

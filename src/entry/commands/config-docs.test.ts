@@ -4,7 +4,7 @@ import { parseConfig } from '../../platform/config.ts';
 import { configurationDocs, effectiveSettings } from './config-docs.ts';
 
 describe('docs/reference/configuration.md', () => {
-  it('matches the settings definitions (regenerate with npx lastro config docs > docs/reference/configuration.md)', async () => {
+  it('docs/reference/configuration.md is up to date with the settings (regenerate with npx lastro config docs > docs/reference/configuration.md)', async () => {
     const written = await readFile(
       new URL('../../../docs/reference/configuration.md', import.meta.url),
       'utf8',
@@ -22,7 +22,7 @@ describe('docs/reference/configuration.md', () => {
 });
 
 describe('effectiveSettings', () => {
-  it('hides secrets and reports the source of each value', () => {
+  it('the listing of effective settings hides secrets, and says whether each value comes from the environment, is a default or is unset', () => {
     const env = {
       DATABASE_URL: 'postgres://lastro:hush@db/lastro',
       LASTRO_PORT: '9090',

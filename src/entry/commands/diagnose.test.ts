@@ -59,7 +59,7 @@ describe('diagnose', () => {
     expect(JSON.stringify(of('database'))).not.toContain('hush');
   });
 
-  it('distinguishes an OIDC issuer from another server, and warns about a port in use', async () => {
+  it("diagnose passes an OIDC_ISSUER only if it serves a discovery document, and warns if another program uses the API's port", async () => {
     const server = createServer((request, response) => {
       const discovery = request.url === '/good/.well-known/openid-configuration';
       response.end(

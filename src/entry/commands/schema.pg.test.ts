@@ -64,7 +64,7 @@ it('decides orders with a role that cannot alter tables, after another role has 
   await expect(pool.query('DROP TABLE envelopes')).rejects.toThrow('must be owner');
 });
 
-it('in a schema other than public, the --grant-to role can decide orders, start a database epoch and write the recovery journal', async () => {
+it('in a schema other than public, the database role named by --grant-to can decide orders and write the records used for disaster recovery', async () => {
   await using opened = new AsyncDisposableStack();
   const server = await testDatabase();
   opened.defer(server.drop);

@@ -61,11 +61,14 @@ it.each([
   ['smtp', { SMTP_URL: `smtp://u:hunter2@127.0.0.1:${closed}` }, 'ECONNREFUSED'],
   ['stream a', { LASTRO_STREAMS: 'a=kafka:main/topic' }, 'no entry kafka.main'],
   ['kafka feedback', { KAFKA_BROKERS: `kafka+ssl://u:hunter2@127.0.0.1:${closed}` }, 'nothing listens'],
-])('the connection check %s fails and states the cause (case %#)', async (name, env, cause) => {
-  const finding = await connectionChecks(parseConfig(env))[name]();
-  expect(finding).toMatchObject({ status: 'fail', found: expect.stringContaining(cause) });
-  expect(JSON.stringify(finding)).not.toContain('hunter2');
-});
+])(
+  "doctor's check of a misconfigured or unreachable connection fails, stating the cause but no password: %s (case %#)",
+  async (name, env, cause) => {
+    const finding = await connectionChecks(parseConfig(env))[name]();
+    expect(finding).toMatchObject({ status: 'fail', found: expect.stringContaining(cause) });
+    expect(JSON.stringify(finding)).not.toContain('hunter2');
+  },
+);
 
 it('reports working connections as ok', async () => {
   const connection = { url: `${mutual.url}/api`, auth: mutual.auth, tls: certificates.client };
@@ -82,18 +85,21 @@ it('reports working connections as ok', async () => {
 it.each([
   ['webhook', gateway.url.replace('http:', 'https:'), 'expected a public address'],
   ['slack', `http://127.0.0.1:${closed}/hunter2`, 'nothing listens'],
-])('fails the check of an alert route whose %s is unreachable', async (channel, address, cause) => {
-  const ALERT_ROUTES = `${certificates.folder}/routes.yml`;
-  const receivers = { ana: { name: 'Ana', addresses: [{ [channel]: 'TEST_HOOK' }] } };
-  await writeFile(ALERT_ROUTES, JSON.stringify({ receivers, routes: [{ match: {}, tell: 'ana' }] }));
-  vi.stubEnv('TEST_HOOK', address);
-  const finding = await connectionChecks(parseConfig({ ALERT_ROUTES }))['alert routes']();
-  vi.unstubAllEnvs();
-  expect(finding).toMatchObject({ status: 'fail', found: expect.stringContaining(cause) });
-  expect(finding.found).not.toContain('hunter2');
-});
+])(
+  'doctor fails an alert route whose %s address is not public or not reachable, and states the cause',
+  async (channel, address, cause) => {
+    const ALERT_ROUTES = `${certificates.folder}/routes.yml`;
+    const receivers = { ana: { name: 'Ana', addresses: [{ [channel]: 'TEST_HOOK' }] } };
+    await writeFile(ALERT_ROUTES, JSON.stringify({ receivers, routes: [{ match: {}, tell: 'ana' }] }));
+    vi.stubEnv('TEST_HOOK', address);
+    const finding = await connectionChecks(parseConfig({ ALERT_ROUTES }))['alert routes']();
+    vi.unstubAllEnvs();
+    expect(finding).toMatchObject({ status: 'fail', found: expect.stringContaining(cause) });
+    expect(finding.found).not.toContain('hunter2');
+  },
+);
 
-it('skips public API URLs that point at the sandbox', () => {
+it("doctor does not check the connection to a public data API, such as IBGE's, whose URL points at the local sandbox", () => {
   const env = {
     LASTRO_SANDBOX_PORT: String(closed),
     IBGE_URL: `http://127.0.0.1:${closed}/apis/ibge`,

@@ -52,13 +52,13 @@ it.each<[object, RegExp]>([
   [{ partners: { powers: { url } } }, /no source for parameters/],
   [{ partners: { default: { url, headers: { env: 'production' } } } }, /^$/],
 ])(
-  'checks the secrets, files and partners that connections.yml refers to: %j',
+  'doctor fails connections.yml only if a secret, file or partner connection that it needs is missing or invalid: %j',
   async (connections, expected) => {
     expect(await failures('connections.yml', connections)).toMatch(expected);
   },
 );
 
-it('doctor fails if MANDATES_SERVE omits a partner that has no connection', async () => {
+it('doctor fails if a partner system has no connection and is not replaced by stored mandates through MANDATES_SERVE', async () => {
   const settings = { MANDATES_SERVE: 'parameters,domains,people,registry,notifications' };
   expect(await failures('README.md', {}, settings)).toContain('no source for powers');
   expect(await failures('connections.yml', { partners: { powers: { url } } }, settings)).toBe('');
@@ -96,7 +96,7 @@ it.each([`slack: ${url}/MARKER`, `slack: ${url}/MARKER: [`, `{ slack:${url}/MARK
 );
 
 it.each(['89504e470d0a1a0a0000', 'ffd8ffe00010'])(
-  'doctor fails for a logo file that is truncated after the bytes %s',
+  'doctor fails for a PNG or JPEG logo that ends within its header (bytes %s)',
   async (start) => {
     expect(await failures('logo.png', Buffer.from(start, 'hex'))).toContain('truncated');
   },

@@ -48,7 +48,7 @@ it.for<[string, Finding['status'], string, object]>([
     required,
   ],
 ])(
-  'a trust store with %s gets the status %s, whether it comes from the setting or the configuration folder',
+  'doctor rates a PDF signature trust store with %s as %s, whether it is set by SIGNATURE_TRUST or in the configuration folder',
   async ([, status, store, env]) => {
     const config = await configWith(store, env);
     const finding = await signatureChecks(config)['signature trust']?.();

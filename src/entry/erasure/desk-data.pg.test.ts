@@ -130,7 +130,7 @@ describe("personal data in a mandate's free text", () => {
       ],
     });
 
-  it("a statement of powers masks the CPFs in a mandate's free text", async () => {
+  it("the spreadsheet that `mandates statement` writes for a company masks the CPFs in its mandate's free text", async () => {
     await apply('Ata de 2020', `Administra a sócia de CPF ${dotted(cpf)}.`);
     const path = join(desk.home, 'poderes.xlsx');
     await desk.mandates(['statement', company, '--out', path]);
@@ -191,7 +191,7 @@ it("erasure replaces a legal instrument's id that contains the person's name, bu
   expect(text).toContain('ata-brandao');
 });
 
-it("erasure lists a person's CPF in alert silences and among the members of a consórcio", async () => {
+it("erasure reports, but does not remove, a person's CPF in an alert silence's matcher and in the table of consórcio members", async () => {
   const cpf = '77100444411';
   await desk.silence('sil_2', { table: `export_${cpf}` }, `Carga de ${dotted(cpf)}`);
   await desk.db.query(`CREATE SCHEMA consorcio; CREATE TABLE consorcio.consorciado (id int, documento char(14));

@@ -142,7 +142,7 @@ describe('erasure and credit decisions', () => {
     expect(await desk.placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
   });
 
-  it("erasure lists a credit decision's review that contains only the person's name", async () => {
+  it('erasure reports the review request of a credit decision whose text mentions the person by name but not by CPF', async () => {
     await desk.apply({ people: [{ cpf: gaspar, name: 'Gaspar Fiador' }] });
     await request('p-2', 'Pedido de Gaspar Fiador, por telefone');
     expect(listed(await desk.erase(gaspar, '--dry-run'))).toContain('database revisoes_decisao.pedido');

@@ -99,16 +99,22 @@ describe('a mounted configuration folder', () => {
     [{ 'identity.yml': '', 'identity.yaml': '' }, 'both set OIDC_IDENTITY_FILE'],
     [{ 'authorities.pem': 'text' }, 'expected certificates in PEM format'],
     [{ ...withManifest(files), 'connections.yml': '' }, 'connections.yml differs from SHA256SUMS'],
-  ])('rejects a configuration folder with the files %j', async (given, problem) => {
-    await expect(configFolderSettings({ LASTRO_CONFIG: await folderOf(given) })).rejects.toThrow(problem);
-  });
+  ])(
+    'rejects a configuration folder that is empty or has a misnamed, conflicting or invalid file, and states the problem: %j',
+    async (given, problem) => {
+      await expect(configFolderSettings({ LASTRO_CONFIG: await folderOf(given) })).rejects.toThrow(problem);
+    },
+  );
 
   it.each([
     ['/no/such/folder', 'it does not exist'],
     ['https://bank.example/config', 'expected a path, or a URL such as s3://bucket/prefix'],
-  ])('rejects %s as the configuration folder', async (source, problem) => {
-    await expect(configFolderSettings({ LASTRO_CONFIG: source })).rejects.toThrow(problem);
-  });
+  ])(
+    'rejects a configuration folder location that is neither an existing path nor an S3 URL: %s',
+    async (source, problem) => {
+      await expect(configFolderSettings({ LASTRO_CONFIG: source })).rejects.toThrow(problem);
+    },
+  );
 
   it("a worker thread trusts the CA certificates in the folder's authorities.pem", async () => {
     const certificates = await makeCertificates();
@@ -189,9 +195,12 @@ describe('a configuration folder in S3', () => {
     ['an outdated manifest', { ...withManifest(files), 'logo.png': '' }, 'logo.png is not in SHA256SUMS'],
     ['a damaged manifest', { ...files, SHA256SUMS: 'abc' }, 'line 1: expected the output of sha256sum'],
     ['a misspelt name', withManifest({ 'conections.yml': '' }), 'did you mean connections.yml?'],
-  ])('rejects an S3 configuration folder with %s', async (_name, given, problem) => {
-    await expect(configFolderSettings(await upload(given))).rejects.toThrow(problem);
-  });
+  ])(
+    'rejects an S3 configuration folder that is empty, has a misnamed file or fails its SHA256SUMS check: %s',
+    async (_name, given, problem) => {
+      await expect(configFolderSettings(await upload(given))).rejects.toThrow(problem);
+    },
+  );
 
   it('rejects an S3 configuration folder if access to one of its objects is denied', async () => {
     const env = await upload(withManifest(files));
@@ -219,7 +228,7 @@ describe('doctor on a configuration folder', () => {
     });
   });
 
-  it('doctor passes valid files, and warns about a file overridden by a setting and a subfolder that defines nothing', async () => {
+  it('doctor passes a valid configuration folder, but warns of a file that a setting overrides and of a subfolder with no definitions', async () => {
     const shipped = (path: string) => readFile(join(import.meta.dirname, '../../..', path), 'utf8');
     const given = {
       ...files,

@@ -142,7 +142,7 @@ describe('commands in an empty folder', () => {
 });
 
 describe('commands in a subfolder of an installation', () => {
-  it("`lastro status` finds the parent folder's installation, even past a leftover cache folder", async () => {
+  it("`lastro status` in a subfolder finds the parent folder's installation, skipping a nearer .lastro folder that holds only temporary files", async () => {
     await mkdir(join(project, 'scripts', '.lastro', 'tmp'), { recursive: true });
     const { stdout, stderr } = await runInFolder(subfolder, ['status', '--json'], { LASTRO_PROT: '9000' });
     expect(JSON.parse(stdout)).toMatchObject({
@@ -178,7 +178,7 @@ describe('commands in a subfolder of an installation', () => {
   });
 });
 
-it('the output of `secrets new --shell` survives shell evaluation; without the flag, the error blames the shell', async () => {
+it('keys from `secrets new --shell` work after a shell evaluates them; without --shell, the error says that a shell removed characters', async () => {
   const listKeys = async (...flags: string[]) => {
     const { stdout } = await runInFolder(root, ['secrets', 'new', ...flags]);
     const keys = execFileSync('sh', ['-c', `${stdout}\nprintf %s "$CERTIFICATE_KEYS"`], { encoding: 'utf8' });

@@ -96,7 +96,7 @@ it('a person whose record was lost in a restore stays unconfirmed until the reco
   expect((await site.pool().query('SELECT FROM lost_subject_keys')).rowCount).toBe(0);
 });
 
-it('partner data is not used for a person whose record was lost in a restore, until the record is re-entered, or confirmed by CPF or its hash', async () => {
+it('partner lookups fail for a person whose record a restore lost, until the record is re-entered or an operator confirms it by CPF or hash', async () => {
   await lose(() => applyMandates(site, deathOf(helena, otavio, rita)));
   await reconcile();
   const partner = { civilRecords: async () => ({ raw: '[]' }) } as unknown as Partners;
@@ -139,7 +139,7 @@ it('after a database restore, a credit model that had been rolled back is neithe
   expect(again.error).toContain('no previous champion');
 });
 
-it("reconciliation reapplies a credit model's rollback to a higher version number, but not the promotion of a lower version", async () => {
+it("if a restore loses a credit model's rollback from version 2 to 3 and a later promotion of version 1, reconciliation makes 3 the champion", async () => {
   await givenChampions(3, 2);
   await lose(() => model('rollback').then(() => promote(1)));
   await reconcile();

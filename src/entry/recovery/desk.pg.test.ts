@@ -180,7 +180,7 @@ describe('a process that starts on a restored database', () => {
     await expect(installationSecret(config, site.pool(), 'WEBHOOK_SECRET')).rejects.toThrow('does not match');
   });
 
-  it('a process refuses to start if it cannot read the journal, as with a replaced PERSON_ID_KEY', () => {
+  it('a process refuses to start if it cannot read the recovery journal, as when it runs with a PERSON_ID_KEY that was since replaced', () => {
     expect(String(startWithLeakedKey)).toMatch(/not starting.*PREVIOUS_PERSON_ID_KEYS/);
   });
 
@@ -194,13 +194,13 @@ describe('a process that starts on a restored database', () => {
   });
 
   it.each(['relatorios_programados', 'sessoes_portal'])(
-    'a restore does not bring back the deleted rows of %s',
+    'scheduled reports and portal sessions that were deleted stay deleted after a restore (table %s)',
     async (table) => {
       expect((await site.pool().query(`SELECT FROM ${table}`)).rowCount).toBe(0);
     },
   );
 
-  it("a restore does not undo the revocation of a saved review answer, a credit model's rollback or a raised score cut-off", async () => {
+  it("a restore does not undo a credit model's rollback, a raised score cut-off, or the revocation of a reviewer's answer saved for reuse", async () => {
     const db = site.pool();
     expect((await db.query('SELECT FROM respostas_revisao WHERE revogada_em IS NULL')).rowCount).toBe(0);
     expect((await currentRoles(db, 'giro')).champion).toBe(1);
@@ -209,7 +209,7 @@ describe('a process that starts on a restored database', () => {
 });
 
 describe('the reconciliation', () => {
-  it('reconciliation lists the lost operations of each bank area, and omits mandate records that an operator has already confirmed', async () => {
+  it('reconciliation lists by bank area the operations that a restore undid, except mandate changes that an operator has already confirmed', async () => {
     await site.lastro('mandates', 'confirm', '900.000.303-25', '--reason', 'Entered by mistake');
     const { reconciliation } = await site.lastro<{ reconciliation: Reconciliation }>(
       ...['database', 'restored', '--reason', 'test'],
@@ -227,7 +227,7 @@ describe('the reconciliation', () => {
     expect(reconciliation).toMatchObject({ finished: true, unconfirmedMandates: 1 });
   });
 
-  it('reconciliation reapplies restrictions on table readers, but not wider access', async () => {
+  it('after a restore, reconciliation reapplies a lost change that narrowed who may read a table, but not one that widened it', async () => {
     const readersOf = (name: string) =>
       site.withLake(async (lake) => (await loadTable(lake, name)).metadata.properties['lastro.readers']);
     expect([await readersOf('dados.narrowed'), await readersOf('dados.widened')]).toEqual([
@@ -286,7 +286,7 @@ describe('operation after reconciliation', () => {
     await expect.poll(waited).toBeLessThan(60);
   });
 
-  it('the recovery journal contains no personal data, and only its segments with order desk entries expire', async () => {
+  it('the recovery journal contains no personal data, and its old entries about the order desk expire while the other entries are kept', async () => {
     await stop();
     await site.withLake(async ({ store }) => {
       const journal = openJournal(parseConfig(site.env), site.pool(), store);

@@ -192,11 +192,11 @@ describe('two successive restores that undo the same later operations', () => {
     expect(early).toMatchObject({ statement: refused, unconfirmed: refused });
   });
 
-  it('gives no quorum to a branch whose head office was closed after the restore point', async () => {
+  it("after a restore that lost the closure of a company's head office, an order of its branch waits instead of getting quorum", async () => {
     expect((await area.order(branch)).waiting?.reason).toBe('waiting_partner');
   });
 
-  it('does not reuse a saved review answer that was contradicted after the restore point', async () => {
+  it("after a restore, an order needs a new review if the reviewer's answer saved for reuse was contradicted after the restore point", async () => {
     expect((await area.order(reserved)).waiting?.reason).toBe('needs_review');
   });
 
@@ -212,7 +212,7 @@ describe('two successive restores that undo the same later operations', () => {
     expect(JSON.stringify(await call('GET', '/v1/silences'))).not.toContain(ids.silence);
   });
 
-  it('reconciliation lists a signed order whose uploaded file was lost', () => {
+  it('after a restore, reconciliation lists a signed order whose uploaded file was lost, and asks for the file to be uploaded again', () => {
     expect(reconciliation.undone.filter(({ id }) => id === ids.signed)).toMatchObject([
       { reapplied: true, text: 'signed' },
       { area: 'JUR01', reapplied: false, text: expect.stringContaining('upload it again') },
@@ -237,7 +237,7 @@ describe('two successive restores that undo the same later operations', () => {
     expect(JSON.stringify(rows)).not.toMatch(new RegExp(`${erasedFirst}|${erasedLater}|Caio`));
   });
 
-  it('reconciliation does not list a mandate change as lost if replaying the erasures has recreated it', async () => {
+  it('reconciliation does not list a mandate change as lost in a restore if reapplying an erasure has made the same change again', async () => {
     expect(reconciliation.undone.filter(({ id }) => id === former.cnpj)).toEqual([]);
     expect((await area.order(former)).verdict).toBe('quorum');
   });

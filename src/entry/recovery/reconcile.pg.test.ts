@@ -178,7 +178,7 @@ describe('restore to before an archive run', () => {
 });
 
 describe('restore to before an erasure', () => {
-  it('removes the files of an undone compaction, so that a later erasure leaves no copy', async () => {
+  it('reconciliation deletes the files of an archive compaction that a restore undid, so that a later erasure leaves no copy of the person', async () => {
     await open();
     await archive({ m1: maria });
     await archive({ a1: 'ana' });
@@ -239,7 +239,7 @@ describe('restore to before an erasure', () => {
 });
 
 describe('restore to before an access withdrawal and a legal hold', () => {
-  it('immediately rejects a client whose access was withdrawn, raises an alert, and deletes no orders before the legal hold is reapplied', async () => {
+  it('after a restore loses an access withdrawal and a legal hold, the client is still rejected, an alert fires and no held order is deleted', async () => {
     await open();
     let api = await openApi();
     const { orderKey } = await api.place(orderOf('alone'));
@@ -275,7 +275,7 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     expect(await expire()).toMatchObject({ orders: 1 });
   });
 
-  it('journals an access withdrawal made with the wrong OBJECT_STORE as soon as a process uses the right store', async () => {
+  it('an access withdrawal made with a wrong OBJECT_STORE survives a restore, because the next process with the right store journals it', async () => {
     await open();
     await site.lastro('archive', 'hold', 'CRD02', '--reason', 'starts the journal');
     const restore = await snapshots.take();
@@ -374,7 +374,7 @@ it('erases a person from the lake again after a restore to before the erasure', 
   expect(await site.lastro('tables', 'credito')).toMatchObject([{ snapshots: 1 }]);
 });
 
-it('reapplies the erasure of a person who appears only in punctuated free text and in a quarantine', async () => {
+it('after a restore, a person is erased again even if their CPF appears only in a quarantined row and, with punctuation, in feedback text', async () => {
   await open();
   const file = join(site.env.LASTRO_HOME ?? '', 'clientes.csv');
   await writeFile(file, `id,cpf\nx,${maria}\n1,${cpfOf(987_654_321)}\n2,${cpfOf(987_654_322)}\n`);

@@ -48,7 +48,7 @@ const reconciliation = ['database', 'restored', '--reason', 'test'];
 
 describe('an archive batch whose Iceberg snapshot has expired', () => {
   it.each(['before', 'after'])(
-    'is undone if it is unsigned and the database is restored to %s its commit',
+    'an unsigned archive batch whose snapshot has expired is undone, leaving no duplicates, if the database is restored to %s its commit',
     async (when) => {
       const before = await snapshots.take();
       await killRunAfterCommit();
@@ -66,7 +66,7 @@ describe('an archive batch whose Iceberg snapshot has expired', () => {
     },
   );
 
-  it('is removed from the table if it fails verification', async () => {
+  it('an archive batch that fails verification is removed from the archive table, even if its Iceberg snapshot has expired', async () => {
     await killRunAfterCommit();
     await expireSnapshots();
     await site.pool().query(`UPDATE archive_receipts SET version_hash = sha256('another')`);
@@ -77,7 +77,7 @@ describe('an archive batch whose Iceberg snapshot has expired', () => {
 });
 
 describe('an archive batch whose signed root is lost', () => {
-  it('is kept and reported if its orders have left DynamoDB', async () => {
+  it('reconciliation keeps and reports an archive batch whose signed Merkle root is lost, if its orders were already deleted from DynamoDB', async () => {
     const restore = await snapshots.take();
     await site.dynamo.load([order('a1')]);
     await site.lastro('archive', 'run');

@@ -141,7 +141,7 @@ it('adds the signing state column to a table from release 0.2, and keeps it up t
   expect(await state()).toEqual([{ state: 'retirada' }]);
 });
 
-it('removes from the lake the requester of an order that was deleted just before the table gained a column', async () => {
+it("the export removes a deleted order's requester from the lake, even if the same export has to add a column to the table", async () => {
   const id = await place(noon(30));
   await run();
   await deps.pool.query('DELETE FROM envelopes WHERE envelope_id = $1', [id]);

@@ -90,7 +90,7 @@ it('compaction and models do not send tables with microsecond timestamps to Athe
   expect(statements).toEqual([]);
 });
 
-it('alteredColumns finds the types that Athena alters, including nested ones', () => {
+it('time, uuid, fixed and timestamp columns, even nested ones, are flagged as unsafe to process on Athena, but not on Trino', () => {
   const types: ColumnType[] = [
     'time',
     'uuid',

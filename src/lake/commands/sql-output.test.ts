@@ -39,7 +39,7 @@ describe('JSON output', () => {
     expect(await written(writeJson, [])).toBe('[]\n');
   });
 
-  it('adds a suffix to duplicate column names', async () => {
+  it('JSON output keeps both of two columns with the same name, by adding a numeric suffix to the second', async () => {
     const twice = async function* (): AsyncGenerator<Batch> {
       yield { columns: [...columns, ...columns], rows: [[1, 'a', 2, 'b']], truncated: false };
     };

@@ -59,7 +59,7 @@ describe('lastro sql --output', () => {
     expect(stderr).toBe('(2 rows, truncated; use --max-rows for more)\n');
   });
 
-  it('rejects --output at a terminal if no query is given', async () => {
+  it('`lastro sql --output` without a query fails when standard input is a terminal', async () => {
     const running = runCommand(
       (program, context) =>
         addSqlCommand(program, { ...context, stdin: Object.assign(context.stdin, { isTTY: true }) }),
@@ -93,9 +93,12 @@ describe('lastro sql over files', () => {
     ['windows-1252.csv', '*', [['Açougue Irmãos', 'São Paulo']]],
     ['texto-unicode.csv', '*', [['Açougue Irmãos', 'São Paulo']]],
     ['../planilha/aba-oculta.xlsx', 'contrato', [['DEZ-1']]],
-  ])('`lastro sql` reads the expected values from the file %s', async (name, columns, expected) => {
-    expect(await rows(`SELECT ${columns} FROM '${fixtures}sql/${name}'`)).toEqual(expected);
-  });
+  ])(
+    "`lastro sql` detects a CSV or Excel file's encoding, layout and number and date formats, and returns its values intact: %s",
+    async (name, columns, expected) => {
+      expect(await rows(`SELECT ${columns} FROM '${fixtures}sql/${name}'`)).toEqual(expected);
+    },
+  );
 
   it('rejects a row with too many cells, and names its line', async () => {
     await expect(sql(`FROM read_csv('${fixtures}sql/virgula-no-nome.csv')`)).rejects.toThrow(
@@ -126,7 +129,7 @@ describe('lastro sql over files', () => {
     expect(own.stderr).toContain('utf-8, separator ",", header on line 1');
   });
 
-  it('leaves explicit read_csv options alone, and adds the encodings that DuckDB lacks', async () => {
+  it('`lastro sql` skips its own format detection if read_csv has explicit options, and lets read_csv use the Windows-1252 encoding', async () => {
     expect(
       await rows(`SELECT valor FROM read_csv('${fixtures}sql/milhar-e-ano-curto.csv', delim = ';') LIMIT 1`),
     ).toEqual([[1.5]]);

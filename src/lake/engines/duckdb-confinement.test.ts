@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 describe('a confined DuckDB', () => {
-  it('a confined DuckDB reads the files that it is allowed to open', async () => {
+  it('a DuckDB session confined to a list of files can read a file on that list', async () => {
     const reader = await session.connection.runAndReadAll(
       `SELECT * FROM read_parquet('${folder}/mine.parquet')`,
     );
@@ -83,8 +83,11 @@ describe('a confined DuckDB', () => {
     "SET log_query_path = 'FOLDER/made.log'",
     "PRAGMA profiling_output = 'FOLDER/made.json'",
     "PRAGMA enable_profiling = 'json'",
-  ])('a confined DuckDB refuses the statement %s', async (sql) => {
-    await expect(session.connection.run(sql.replaceAll('FOLDER', folder))).rejects.toThrow();
-    expect((await readdir(folder)).filter((name) => name.startsWith('made'))).toEqual([]);
-  });
+  ])(
+    'a DuckDB session confined to one file refuses to access other files, load extensions or change settings: %s',
+    async (sql) => {
+      await expect(session.connection.run(sql.replaceAll('FOLDER', folder))).rejects.toThrow();
+      expect((await readdir(folder)).filter((name) => name.startsWith('made'))).toEqual([]);
+    },
+  );
 });

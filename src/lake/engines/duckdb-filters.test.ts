@@ -80,9 +80,12 @@ describe('file pruning conditions', () => {
     ['a field inside a column', 'dados.id = 5'],
     ['a column that the table does not have', 'other = 5'],
     ['a try_cast', "dia = TRY_CAST('2026-01-01' AS DATE)"],
-  ])('does not prune files on a condition with %s', async (_, condition) => {
-    expect(await where(condition)).toEqual([]);
-  });
+  ])(
+    'skips no data files for a WHERE condition that cannot safely be compared with column bounds: one with %s',
+    async (_, condition) => {
+      expect(await where(condition)).toEqual([]);
+    },
+  );
 
   it('assigns a pruning condition to the table that it refers to, and drops the condition if the reference is ambiguous', async () => {
     expect(

@@ -25,9 +25,12 @@ describe('parseStatement', () => {
     ['SELECT * FROM ordens JOIN t AT (VERSION => 1) ON true', ['.ordens', '.t']],
     ["SELECT * FROM '/etc/passwd'", ['./etc/passwd']],
     ['WITH c AS (FROM ordens) SELECT * FROM C', ['.ordens']],
-  ])('accepts the query %s and finds its tables', async (sql, expected) => {
-    expect((await names(sql)).toSorted()).toEqual(expected);
-  });
+  ])(
+    'the SQL parser accepts a read-only query and lists the tables that it reads: %s',
+    async (sql, expected) => {
+      expect((await names(sql)).toSorted()).toEqual(expected);
+    },
+  );
 
   it.each([
     // Statements other than a single SELECT.
@@ -107,9 +110,12 @@ describe('parseStatement', () => {
     'SHOW ALL TABLES',
     'SELECT $1',
     'SELECT ? FROM n.t',
-  ])('rejects the SQL statement %s', async (sql) => {
-    await expect(parseStatement(connection, sql)).rejects.toThrow(QueryError);
-  });
+  ])(
+    "rejects SQL that is not a single valid SELECT, has parameters, or accesses local files or DuckDB's internal state: %s",
+    async (sql) => {
+      await expect(parseStatement(connection, sql)).rejects.toThrow(QueryError);
+    },
+  );
 
   it('reports the line and column of a syntax error', async () => {
     await expect(parseStatement(connection, "SELECT 'ção'\nFROM n.t WHER x")).rejects.toThrow(

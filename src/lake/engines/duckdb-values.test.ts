@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openDuckDbEngine } from './duckdb.ts';
 
-it('keeps every unnamed member of a struct, in rows and in exports', async () => {
+it('a struct with unnamed fields keeps all its values, as field0, field1 and so on, in query results and in exported files', async () => {
   const engine = openDuckDbEngine({ open: () => Promise.reject(new Error('no table is read')) });
   const sql = "SELECT row(1, 2, 3) AS r, [row('a', row(4, 5))] AS nested, map([1], [row(6, 7)]) AS m";
   const expected = {

@@ -25,7 +25,10 @@ describe('resolveTable', () => {
     ['', 'https://example.com/x.parquet', 'not found'],
     ['main', 'sqlite_master', 'not found'],
     ['x', 'events', 'did you mean kconnect.events, other.events?'],
-  ])('rejects the unknown table %s %s', (namespace, table, message) => {
-    expect(() => resolve(namespace, table)).toThrow(message);
-  });
+  ])(
+    'reports a name that matches no lake table as not found, suggesting similar tables if any (namespace %s, table %s)',
+    (namespace, table, message) => {
+      expect(() => resolve(namespace, table)).toThrow(message);
+    },
+  );
 });

@@ -87,7 +87,7 @@ describe('the Trino client', () => {
     await expect(all(engine)).rejects.toThrow(/pages at http:\/\/elsewhere.example:8080.*process-forwarded/);
   });
 
-  it("reports a response that is not in Trino's protocol without quoting it", async () => {
+  it("a response that is not in Trino's protocol fails the query with an error that points to TRINO_URL and omits the response body", async () => {
     const { trino, engine } = await open(numbers);
     trino.spoil(200);
     await expect(all(engine)).rejects.toThrow(

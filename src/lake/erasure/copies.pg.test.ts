@@ -86,7 +86,7 @@ describe('tables derived from a table with masked columns', () => {
     ),
   );
 
-  it('a query guard hides and audits a column used in a dot-syntax call such as cpf.trim()', async () => {
+  it('a personal column used in a method-style call such as cpf.trim() is hidden in a SQL model, and audited in a direct query', async () => {
     expect((await ask('SELECT n, c FROM gold.chained')).rows).toEqual([[null, null]]);
     expect((await ask('SELECT cpf.trim() FROM silver.a')).audited).toEqual(['cpf']);
   });
@@ -99,17 +99,17 @@ describe('tables derived from a table with masked columns', () => {
   });
 
   it.each(['shifted', 'failing'])(
-    'the model gold.%s is restricted because its columns cannot be masked',
+    'an analyst may not query the SQL model gold.%s, because its columns cannot be traced to source columns for masking',
     async (name) => {
       await expect(ask(`FROM gold.${name}`)).rejects.toThrow('is restricted');
     },
   );
 
-  it('the row hash of a masked table is hidden', async () => {
+  it('an analyst reads null in the row hash column of a table that has masked columns', async () => {
     expect((await ask('SELECT hash_linha FROM silver.a')).rows).toEqual([[null]]);
   });
 
-  it('a data access report omits columns that belong to another person', async () => {
+  it("a person's subject access report shows their lake row without the columns about someone else, such as the guarantor's CPF", async () => {
     const [record] = (await findInLake(deps, cpf)).find(({ table }) => table === 'silver.a')?.records ?? [];
     expect(record).toMatchObject({ id: '1', cpf, nome: 'Ana Lima' });
     expect(record).not.toHaveProperty('avalista');
@@ -138,7 +138,7 @@ describe('erasing from a pipeline', () => {
     expect(await pipelines.rows('silver.b', 'DISTINCT cpf')).toEqual([{ cpf: other }]);
   });
 
-  it("an erasure removes row versions from before a contract ended, once the contract's retention period is over", async () => {
+  it("an erasure also removes a contract's older row versions, which have no end date, once retention after the contract's end has expired", async () => {
     const cpf = '39053344705';
     let fim: string | null = null;
     const pipeline = pipelineOf('c', () => [{ id: 1, cpf, fim }, ...others], {

@@ -4,7 +4,7 @@ import { withoutRecords } from './responses.ts';
 
 const cpf = '01234567890';
 
-it("withoutRecords removes the person's records from a response, and keeps the others digit for digit", () => {
+it("erasing a CPF from a stored JSON API response removes that person's records, and keeps the other records without losing digits", () => {
   const other = `{"cpf":"52998224725","gerente":"${cpf}","saldo":12345678901234567890.10}`;
   const body = `[{"serie":1,"dados":[{"cpf":1234567890},${other},{"cpf":"012.345.678-90"}]}]`;
   expect(withoutRecords(body, ['cpf'], cpf)).toBe(`[{"serie":1,"dados":[${other}]}]`);

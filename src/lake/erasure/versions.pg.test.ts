@@ -69,7 +69,7 @@ const textOf = async (name: string): Promise<string> => {
 };
 
 longTest(
-  'an erasure removes row versions without a CPF, and keeps those of other people who had the same key',
+  "an erasure also removes the person's row versions in which the CPF is null, and keeps other people's versions of the same rows",
   async () => {
     const cpf = '52998224725';
     const contas = pipeline(
@@ -130,7 +130,7 @@ longTest(
   },
 );
 
-it('an erasure removes a person from a parent API response and from the per-person requests made from it', async () => {
+it('an erasure removes a person from a stored API response that lists people, and from the follow-up requests made for that person', async () => {
   const cpf = '11144477735';
   responses.set('/pessoas', { itens: [{ doc: cpf, nome: 'Bia' }, { doc: other }] });
   responses
@@ -152,7 +152,7 @@ it('an erasure removes a person from a parent API response and from the per-pers
   expect(await fixture.rows('silver.cartoes', 'nome')).toEqual([{ nome: 'Davi' }]);
 });
 
-it('an API response with the CPF outside its record list is still readable after an erasure', async () => {
+it('a pipeline can still be rebuilt after an erasure from a stored API response that has the CPF both inside and outside its list of records', async () => {
   const cpf = '16899535009';
   responses.set('/extrato', {
     cpf,
@@ -168,7 +168,7 @@ it('an API response with the CPF outside its record list is still readable after
   expect(await fixture.rows('silver.extrato', 'cpf')).toEqual([{ cpf: other }]);
 });
 
-it('an erasure reports the bronze and silver tables if the pipeline ignores the CPF field, and reports a dropped table while its files are kept', async () => {
+it('an erasure reports bronze and silver tables whose pipeline ignores the CPF field, and a dropped table whose files still hold the CPF', async () => {
   const cpf = '39053344705';
   responses.set('/visitas', [{ id: 1, cpf, nome: 'Eva' }]);
   const silver = { columns: { id: columns.id, nome: columns.nome }, ignore: ['cpf'], key: ['id'] };

@@ -76,7 +76,7 @@ describe('commits', () => {
     expect(await count(desk, name)).toMatchObject({ n: 10 });
   });
 
-  it('commits and rolls back with the caller’s transaction', async () => {
+  it("an append inside the caller's database transaction is kept if that transaction commits, and discarded if it rolls back", async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');

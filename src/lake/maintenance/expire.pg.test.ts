@@ -68,7 +68,7 @@ describe('expiring snapshots', () => {
     expect((await keys()).filter((key) => key.endsWith('.stats'))).toEqual([keyOf(desk.lake.store, newest)]);
   });
 
-  it("keeps an expired data file that another engine added from outside the table's folder", async () => {
+  it("snapshot expiry does not delete an unreferenced data file that lies outside the table's folder", async () => {
     const name = await newTable();
     const table = await loadTable(desk.lake, name);
     const rows = "(SELECT 1::BIGINT AS id, 'A' AS area)";
@@ -88,7 +88,7 @@ describe('expiring snapshots', () => {
     expect(await foreign()).toHaveLength(1);
   });
 
-  it('deletes only the files that no retained snapshot refers to', async () => {
+  it('snapshot expiry deletes only the files that no retained snapshot refers to', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4))");
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4, 6))");
@@ -172,7 +172,7 @@ describe('removing orphans', () => {
     expect(await ids(name)).toEqual([1]);
   });
 
-  it('removes nothing when a manifest cannot be read, or another table shares the folder', async () => {
+  it("orphan file removal deletes nothing if a manifest cannot be read, or if another table shares the table's folder", async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT 1::BIGINT AS id, 'A' AS area)");
     const { store } = desk.lake;
@@ -199,7 +199,7 @@ describe('removing orphans', () => {
 });
 
 describe('deleting rows', () => {
-  it('rewrites only the files with matching rows, and keeps rows for which the condition is null', async () => {
+  it('deleting rows by a condition rewrites only the files with matching rows, and keeps rows for which the condition is null', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(10))");
     await desk.write(

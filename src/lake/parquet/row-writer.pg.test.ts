@@ -101,7 +101,7 @@ describe('writeRows', () => {
     expect(read.map(({ corpo }) => (corpo as Uint8Array)[19_999])).toEqual(large.map((_, at) => at % 251));
   });
 
-  it('computes the same statistics as for a file written by DuckDB', async () => {
+  it('the row writer records the same value counts, null counts and bounds for a Parquet file as a DuckDB write of the same rows does', async () => {
     const { file, table, local } = await write('linhas.contadas', large);
     const [other] = await writeDataFiles(desk, table, `(SELECT * FROM read_parquet(${quoteText(local)}))`);
     expect(file.valueCounts).toEqual(other?.valueCounts);

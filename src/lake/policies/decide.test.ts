@@ -45,7 +45,7 @@ describe('the readers of a table', () => {
     ['silver.*', 'lake', 'admin', 'admin'],
     ['silver.*', 'lake', 'areas:CRD01', crd01],
   ] as const)(
-    'a policy entry %s with readers %s, on a table that declares readers %s, resolves to the readers %j',
+    "a table's own policy entry overrides its declared readers, a wildcard only narrows them (entry %s allows %s, declared %s, result %j)",
     (entry, readers, declared, expected) => {
       const policy = policyOf('silver.a', { [entry]: { readers } }, { 'silver.a': table(declared) });
       expect(policy.readers).toEqual(expected);
@@ -58,7 +58,7 @@ it.each([
   ['masked', 'clear', 'masked'],
   ['masked', 'hidden', 'hidden'],
 ] as const)(
-  "a column that is %s in the table's definition and %s in the policy file is %s",
+  "the stricter protection wins: a column that is %s in the table's definition and %s in the policy file is %s",
   (declared, shown, expected) => {
     const facts = table('lake', { [personalProperty]: JSON.stringify({ CPF: declared }) });
     const policy = policyOf(
@@ -111,7 +111,7 @@ describe('a history, quarantine or bronze table', () => {
     ]);
   });
 
-  it('a table that is named like a history table but has an unrelated writer inherits no restrictions from the silver table', () => {
+  it("a table named like a silver table's history, but created by a file load, does not inherit that silver table's access restrictions", () => {
     expect(history({ 'silver.a': { readers: 'admin' } }, { [ownerProperty]: 'load' }).readers).toBe('lake');
   });
 });

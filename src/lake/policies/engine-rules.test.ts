@@ -45,7 +45,7 @@ it('generates one Lake Formation filter per area', async () => {
   expect(filters[0]?.TableData.ColumnWildcard).toEqual({ ExcludedColumnNames: ['requisitante_id'] });
 });
 
-it('masks the former name of a personal column, and hides a dropped column', async () => {
+it('for older snapshots, Trino rules mask a renamed personal column under its former name, and hide a column that was since dropped', async () => {
   const envelopes = {
     name: { namespace: 'gold', name: 'envelopes' },
     schema: schema('area_id', 'requisitante_id'),
@@ -60,7 +60,7 @@ it('masks the former name of a personal column, and hides a dropped column', asy
   });
 });
 
-it('hides a column name that refers to a masked column in one snapshot and to a since-dropped column in another', async () => {
+it('Trino rules hide a column name that belonged to a masked column in one snapshot and to a since-dropped column in another', async () => {
   const envelopes = {
     name: { namespace: 'gold', name: 'envelopes' },
     schema: schema('area_id', 'requisitante_id'),

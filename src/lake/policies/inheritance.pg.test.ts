@@ -127,12 +127,15 @@ describe('a model over a masked and filtered table', () => {
       'refused',
     ],
     [`SELECT COLUMNS('.*') ${from}`, 'refused'],
-  ])("a model inherits its source's mask and row filter, or is restricted: %s", async (sql, rows) => {
-    const table = `gold.modelo_${++count}`;
-    await build(table, sql);
-    expect(await ask(`FROM ${table}`)).toEqual(rows);
-    expect((await reviewPolicies(fixture.lake, builtIn)).closed.includes(table)).toBe(rows === 'refused');
-  });
+  ])(
+    "a SQL model inherits its source table's column mask and row filter, or refuses the reader if they cannot be carried over: %s",
+    async (sql, rows) => {
+      const table = `gold.modelo_${++count}`;
+      await build(table, sql);
+      expect(await ask(`FROM ${table}`)).toEqual(rows);
+      expect((await reviewPolicies(fixture.lake, builtIn)).closed.includes(table)).toBe(rows === 'refused');
+    },
+  );
 
   it("a model declared exempt from its sources' protection (declassified) is readable, and the exemption is audited once", async () => {
     const declassify = 'Só o total';
@@ -144,7 +147,7 @@ describe('a model over a masked and filtered table', () => {
     expect(audited.rows).toEqual([{ recurso: 'gold.total' }]);
   });
 
-  it("snapshots built by a model's earlier SQL stay masked", async () => {
+  it("time travel still masks a SQL model's column that held personal data before the model's SQL was changed", async () => {
     await build('gold.mudou', `SELECT id, area_id, requisitante_id AS x ${from}`);
     const first = (await loadTable(fixture.lake, 'gold.mudou')).metadata['current-snapshot-id'];
     await build('gold.mudou', `SELECT id, area_id, 'livre' AS x ${from}`);
@@ -162,7 +165,7 @@ describe('a model over a masked and filtered table', () => {
 describe('a policy file', () => {
   const mask = { about: '', personal: { cpf: 'masked' } };
 
-  it('neither a policy file nor a mask grants access to a restricted table', async () => {
+  it('a restricted table stays closed to other readers if the policy file omits it or only masks one of its columns', async () => {
     await create('silver.fechada', ['id', 'area', 'cpf'], people);
     await create('silver.soarea', ['id', 'area', 'cpf'], people, { readers: { areas: ['CRD01'] } });
     for (const policies of [
@@ -186,7 +189,7 @@ describe('a policy file', () => {
     expect(await showTable(fixture.lake, builtIn, 'silver.fechada', admin)).toBeNull();
   });
 
-  it('a masked value in an unrecognised format is hidden entirely', async () => {
+  it('in a masked column, a value that is not a recognisable CPF, CNPJ, e-mail address or phone number is returned as null', async () => {
     const hidden = [
       'Maria Souza Lima',
       '12.345.678-9',
@@ -209,7 +212,7 @@ describe('a policy file', () => {
     expect(rows).toEqual([...hidden.map(() => null), ...Object.values(shown)].map((value) => [value]));
   });
 
-  it('a list of strings is masked element by element, and any other type is hidden', async () => {
+  it('a masked column that is a list of strings is masked element by element, and a masked number or list of numbers is returned as null', async () => {
     const list = (element: 'string' | 'long') => ({ list: element });
     const columns = [
       { name: 'cpfs', type: list('string') },
@@ -250,7 +253,7 @@ describe('a policy file', () => {
     expect(reads.at(-1)).toEqual({ table: 'silver.metas_quarentena', columns: ['registro'], clear: true });
   });
 
-  it('the policy review reports entries that match no table', async () => {
+  it("checking the lake's access policies reports each policy entry whose name or wildcard matches no table", async () => {
     const policies = await policiesOf({ 'gold.devedors': mask, 'ouro.*': mask, 'gold.areas': { about: '' } });
     expect((await reviewPolicies(fixture.lake, policies)).unmatched).toEqual(['gold.devedors', 'ouro.*']);
   });
@@ -331,7 +334,7 @@ describe('random chains of loads, pipelines, models, views and policy files', ()
   });
   let count = 0;
 
-  it('derived tables never show a token a value that it could not read in the source', async () => {
+  it('no random chain of SQL models and views shows a reader a value that is masked or filtered out for them in the source table', async () => {
     let open = 0;
     await fc.assert(
       fc.asyncProperty(chains, async ({ declaredIn, shown, isFiltered, writer, readsHistory, links }) => {

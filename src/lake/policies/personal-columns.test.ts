@@ -51,7 +51,7 @@ describe('a personal column named in a different letter case', () => {
     });
   });
 
-  it('hides a column if any spelling of its name is declared hidden', async () => {
+  it('a column is hidden if a policy lists its name twice in different letter case, once as masked and once as hidden', async () => {
     const policies = await policiesWith('gold.clientes', { cpf: 'masked', CPF: 'hidden' });
     expect((await masks(policies)).cpf).toContain('NULL');
   });
@@ -67,12 +67,15 @@ describe('a personal column that the table lacks', () => {
     expect(await masks(policies, 'gold.clientes', ['gold.clientes'])).toEqual({});
   });
 
-  it.each(['gold.*', '*'])('ignores a missing column named in the wildcard entry %s', async (entry) => {
-    const policies = await policiesWith(entry, { cpf: 'masked', email: 'hidden' });
-    expect(Object.keys(await masks(policies))).toEqual(['cpf']);
-  });
+  it.each(['gold.*', '*'])(
+    'a wildcard policy entry (%s) may name a personal column that a matching table lacks, and still masks the columns that it has',
+    async (entry) => {
+      const policies = await policiesWith(entry, { cpf: 'masked', email: 'hidden' });
+      expect(Object.keys(await masks(policies))).toEqual(['cpf']);
+    },
+  );
 
-  it('ignores a missing column named in the built-in policies or a copy of them', async () => {
+  it('a policy may name a column that its table lacks if the built-in policies name it too, but a misspelt column is an error', async () => {
     const table = 'gold.decisoes_credito';
     expect(await masks(await readPolicies(), table)).toEqual({});
     expect(await masks(await policiesWith(table, { variaveis: 'hidden' }), table)).toEqual({});

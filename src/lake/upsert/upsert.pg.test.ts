@@ -75,7 +75,7 @@ it('an upsert with `erase` removes earlier versions of a key that delete files h
   expect(await visible('u.erased')).toEqual([{ n: 30_000, name: 'nobody' }]);
 });
 
-it('deleting rows by value also removes a hidden row from its data file', async () => {
+it('deleting rows by value also erases, from its data file, an old row version that a delete file had only hidden', async () => {
   await updatedTable('u.deleted');
   const deleted = await deleteRows(deps, 'u.deleted', [{ column: 'name', op: '=', value: 'secret' }]);
   expect(deleted).toMatchObject({ rows: 0, files: 1 });

@@ -120,7 +120,7 @@ describe('later loads into an existing table', () => {
     expect([rows, addedColumns]).toEqual([0, []]);
   });
 
-  it('the recipe drops a date order after the loads that used it are rolled back, oldest first', async () => {
+  it("a table's recipe forgets --date-order once all loads that used it are rolled back, even if the oldest is rolled back first", async () => {
     await put('f.order', 'id,d\n1,2026-01-01\n');
     const wrong = [
       await put('f.order', 'id,d\n2,03/04/2026\n', '--date-order', 'mdy'),

@@ -22,7 +22,7 @@ const recipeOf = async (table: string): Promise<Record<string, unknown>> =>
 const example = (name: string): string => join(import.meta.dirname, '../../../examples/load', name);
 
 describe('recipe conventions', () => {
-  it("an ambiguous value follows the first file's convention, and an unambiguous value is read as written", async () => {
+  it("later loads read an ambiguous date or number in the format of the table's first file, and an unambiguous one as written", async () => {
     await put('r.cota', 'id;data;cota\n1;03/25/2026;1.2534\n');
     await put('r.cota', 'id;data;cota\n2;04/01/2026;1.262\n');
     await put('r.cota', 'id;data;cota\n3;25/04/2026;1,27\n');
@@ -43,7 +43,7 @@ describe('recipe conventions', () => {
     ]);
   });
 
-  it('the recipe stores no guessed convention, and forgets the options of a rolled-back load', async () => {
+  it("a table's recipe does not store a guessed date or number format, and forgets the options of a rolled-back load", async () => {
     await put('r.guess', 'dia;n\n04/01/2026;1.262\n');
     const plain = {
       columns: { dia: { type: 'date', widens: true }, n: { type: 'long', widens: true, percent: false } },
@@ -64,7 +64,7 @@ describe('recipe conventions', () => {
     expect(await t.rows('SELECT count(*), count(DISTINCT quando) FROM r.zone')).toEqual([[3, 1]]);
   });
 
-  it('a later load finds the header by its known titles, and keeps their column names', async () => {
+  it('a later load finds the header row by the headings of earlier files, and maps each heading to the same column as before', async () => {
     await put('r.map', 'Nome;UF\nAna;SP\n', '--header-line', '1', '--columns', 'cliente,estado');
     await put('r.map', 'Carteira;Sul\nuf;NOME\nRJ;Bia\n');
     await expect(put('r.map', 'Nome;Sigla\nCaio;AL\n')).rejects.toThrow('name them with --columns');
@@ -155,7 +155,7 @@ describe('added columns', () => {
 });
 
 describe('advice in load messages', () => {
-  it('following the advice about short rows loads each row exactly once', async () => {
+  it('if a file has rows with too few fields, the suggested rollback and reload with --short-rows load each row exactly once', async () => {
     const file = await t.file('short.csv', 'id;v;obs\n1;a;\n2;b\n3;c;x\n');
     const load = async (...args: string[]) =>
       (await t.lastro(['load', file, '--table', 'r.short', ...args])).stdout;
@@ -166,7 +166,7 @@ describe('advice in load messages', () => {
     expect(await t.rows('SELECT id FROM r.short ORDER BY id')).toEqual([[1], [2], [3]]);
   });
 
-  it('a load recognises a corrected file under another spelling of its path', async () => {
+  it('a load warns that a changed file was loaded before, even if its path is written differently (`dir/./a.csv` for `dir/a.csv`)', async () => {
     await t.load(await t.file('a.csv', 'id\n1\n'), 'r.twice');
     await t.file('a.csv', 'id\n2\n');
     expect((await t.load(`${t.folder}/./a.csv`, 'r.twice')).notices.join()).toContain('was also loaded by');
@@ -255,9 +255,12 @@ describe('doubtful total rows', () => {
     ['nome;valor\nTotal;50,00\n', 'DISAGREES'],
     ['nome;valor\nTotal;30,00\na;10,00\nb;20,00\n', 'line 2 may be data or a total'],
     ['nome;valor\na;10,00\nTotal agência 1;10,00\n', 'line 3 may be data or a total'],
-  ])('a load stops at the doubtful total in %j', async (text, problem) => {
-    await expect(put('r.doubt', text, '--dry-run')).rejects.toThrow(problem);
-  });
+  ])(
+    'a load stops if a "Total" row disagrees with the other rows or could be data, in the file %j',
+    async (text, problem) => {
+      await expect(put('r.doubt', text, '--dry-run')).rejects.toThrow(problem);
+    },
+  );
 
   it.each([
     ['an average', 'nome;valor;taxa\na;10,00;1,5\nb;20,00;2,5\nTotal;30,00;2,1\n', 2],
@@ -266,7 +269,10 @@ describe('doubtful total rows', () => {
     ['rounding', `${start}Total;30,01\n`, 2],
     ['a quarantined row', `${start}a;b;5,00\nTotal;35,00\n`, 2],
     ['a company of that name', 'nome;valor\nTotal;45,00\nShell;10,00\nIpiranga;20,00\n', 3],
-  ])('a load continues if a differing total is explained by %s', async (_, text, rows) => {
-    expect((await put('r.doubt', text, '--dry-run')).rows).toBe(rows);
-  });
+  ])(
+    'a load continues if a file\'s "Total" row differs from the sum of its rows for a harmless reason: %s',
+    async (_, text, rows) => {
+      expect((await put('r.doubt', text, '--dry-run')).rows).toBe(rows);
+    },
+  );
 });

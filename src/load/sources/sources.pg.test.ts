@@ -25,7 +25,7 @@ afterAll(async () => {
 const latin1 = (lines: readonly string[]): Buffer => Buffer.from(`${lines.join('\n')}\n`, 'latin1');
 
 describe('public registers (made-up rows)', () => {
-  it("loads the layout of Receita Federal's CNPJ files", async () => {
+  it("loads a zipped CSV in the format of Receita Federal's CNPJ files, with unescaped quotes and no header, and quarantines no row", async () => {
     const rows = latin1([
       '"00012345";"AÇOUGUE IRMÃOS LTDA";"2062";"49";"000000010000,00";"01";""',
       '"70000002";"BAR "O PONTO" LTDA";"2062";"49";"1250000,50";"05";""',
@@ -40,7 +40,7 @@ describe('public registers (made-up rows)', () => {
     ]);
   });
 
-  it("loads the layout of CVM's company register", async () => {
+  it("loads a CSV in the format of the securities regulator's (CVM) company register, with stray quotes, and quarantines no row", async () => {
     const rows = latin1([
       'CNPJ_CIA;DENOM_SOCIAL;DT_REG;SIT;COMPL;CEP',
       '70.000.002/0001-66;"ALFA" PARTICIPAÇÕES S.A.;1977-07-20;ATIVO;BLOCO "B";1310100',
@@ -107,7 +107,7 @@ describe('file formats and locations', () => {
     ]);
   });
 
-  it('quarantines a Parquet value that a stated type would round', async () => {
+  it('quarantines a Parquet value with more decimal places than the column type that --type set', async () => {
     await t.lastro(['load', '-', '--table', 'f.exact', '--type', 'valor=decimal(18,2)'], {
       stdin: 'valor\n1.50\n',
     });
@@ -116,7 +116,7 @@ describe('file formats and locations', () => {
     expect(await t.load(file, 'f.exact')).toMatchObject({ rows: 1, files: [{ rejects: [{ line: 2 }] }] });
   });
 
-  it('counts each sheet of a workbook as a file', async () => {
+  it('each sheet of a workbook can be loaded separately, and a sheet that is already loaded is skipped', async () => {
     const file = await t.file(
       'abas.xlsx',
       await readFile(new URL('../../../test/fixtures/files/planilha/segunda-aba.xlsx', import.meta.url)),
@@ -134,7 +134,7 @@ describe('file formats and locations', () => {
     await expect(t.load(join(t.folder, 'no/*.csv'), 'f.none')).rejects.toThrow(/no data file found/);
   });
 
-  it('loads the new objects of a pattern in S3', async () => {
+  it('a load of an S3 wildcard path reads only the matching objects that are not loaded yet', async () => {
     const { store, close } = await openStore('s3://inbox', {
       s3: { region: 'us-east-1', endpoint: s3.endpoint },
     });

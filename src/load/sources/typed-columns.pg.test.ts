@@ -58,7 +58,7 @@ describe('Parquet in a daily feed', () => {
     expect((await parquet('p.keys', row, '--key', 'contrato,cpf')).updated).toBe(1);
   });
 
-  it('restores the zeros of numeric CPFs when their column becomes text', async () => {
+  it('restores the leading zeros of CPFs stored as numbers when their column becomes text', async () => {
     await parquet('p.people', 'SELECT 1234567890 AS cpf, 1 AS n');
     await csv('p.people', 'cpf;n\n01234567890;2\n', '--key', 'cpf');
     expect(await texts('p.people')).toEqual([['01234567890', '2']]);

@@ -53,7 +53,7 @@ it('an upsert accepts a key column that the same load adds to the table', async 
   expect(await update('u.added', 'n,id\n2,7\n')).toMatchObject({ rows: 1, updated: 0 });
 });
 
-it("delete files never leave a table's Hive manifests out of date", async () => {
+it('Hive manifests are refused for a table with delete files, and a table with Hive manifests refuses a rollback to a state with delete files', async () => {
   const table = (...args: string[]) => t.lastro(['table', ...args]);
   const names = () => t.rows('SELECT nome FROM u.hive WHERE id IN (1, 2) ORDER BY id');
   await t.load(large, 'u.hive');

@@ -12,7 +12,7 @@ const row = (power: string | null, channel: string | null, who: string) => ({
 const merged = (...rows: ReturnType<typeof row>[]) =>
   mergeRows(rows).map(({ powers, channels, who }) => [powers, channels, who]);
 
-it('merges powers with identical rows, and folds those that match the default row into it', () => {
+it('the table of who may sign merges powers with the same signers, and omits a power whose signers are those of all other powers', () => {
   expect(
     merged(row('a', null, 'Ana'), row('b', null, 'Bia'), row('c', null, 'Ana'), row(null, null, 'Bia')),
   ).toEqual([
@@ -21,7 +21,7 @@ it('merges powers with identical rows, and folds those that match the default ro
   ]);
 });
 
-it('does not merge powers that differ in one channel', () => {
+it("the table of who may sign keeps a power in its own rows if its signers differ from the other powers' in one channel", () => {
   const rows = [
     row('a', 'app', 'Ana'),
     row('a', null, 'Bia'),
@@ -35,7 +35,7 @@ it('does not merge powers that differ in one channel', () => {
   ]);
 });
 
-it('merges the row for acts without an amount into the amount range with the same signers', () => {
+it('the table of who may sign merges the row for acts without an amount into the amount range that has the same signers', () => {
   const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
   const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
   expect(

@@ -88,9 +88,12 @@ describe('who signs under rules that need an approval', () => {
       [withBoard({ diretor: 1 }), signers({ conselheiro: 'all' }, { procurador: 1 })],
       'quorum P (A) (B)',
     ],
-  ])('%s', async (_, rules, expected) => {
-    expect(await whoSigns(company(1, people, rules))).toBe(expected);
-  });
+  ])(
+    'lists who may sign outright and who may sign only with a board approval, under rules that mention that approval: %s',
+    async (_, rules, expected) => {
+      expect(await whoSigns(company(1, people, rules))).toBe(expected);
+    },
+  );
 
   it('lists only the approvals that applicable rules require, by their description if the company record has one', async () => {
     const rules = [
@@ -103,12 +106,12 @@ describe('who signs under rules that need an approval', () => {
 });
 
 describe("who counts towards a rule's required signers", () => {
-  it('`all` includes a role whose preposition differs in gender or number', async () => {
+  it('a rule that requires all holders of a role also requires those whose title differs in gender or number ("da filial", "das filiais")', async () => {
     const people = [...of('diretor da filial', 'A'), ...of('diretora das filiais', 'B')];
     expect(await whoSigns(company(1, people, [signers({ 'diretor da filial': 'all' })]))).toBe('quorum AB');
   });
 
-  it('a mandatory signer can sign in place of the majority of the capital', async () => {
+  it('under a rule that accepts a majority of the capital or one named person, that person can sign alone with a minority share', async () => {
     const people = [...of('sócio', 'A', { weight: 60 }), ...of('sócio', 'B', { weight: 40 })];
     const rule = signers({ sócio: { weight: 'majority' } }, { mandatory: [cpf('B')] });
     expect(await whoSigns(company(1, people, [rule]))).toBe('quorum A B');
@@ -128,7 +131,7 @@ describe("who counts towards a rule's required signers", () => {
     expect(await whoSigns(own, [holding])).toBe('nobody');
   });
 
-  it('a company that represents two holding companies signs for either, but one person does not count as both', async () => {
+  it('a person who represents two corporate shareholders can sign for either, but cannot alone meet a rule that requires both', async () => {
     const others = [
       company(2, firms(4), [partner]),
       company(3, firms(4), [partner]),
@@ -145,14 +148,14 @@ describe('a company with more holding companies than the lookup limit', () => {
   const last = numbers.at(-1) as number;
   const ruleFor = (n: number) => ({ ...signers({ diretor: 1 }), for: cnpjNumber(n) });
 
-  it('requires a review if the quorum depends on a holding company beyond the limit on holding company lookups', async () => {
+  it('an order needs a review if its only possible signer is in a holding company beyond the maximum number of holdings that are looked up', async () => {
     const holding = company(last, of('diretor', 'H'), [signers({ diretor: 1 })]);
     expect(await whoSigns(company(1, firms(...numbers), [partner]), [...vacant, holding])).toBe(
       'needs_review',
     );
   });
 
-  it('a closed company cannot sign for a holding company that is beyond the lookup limit but named in another record', async () => {
+  it('nobody signs through a closed company that represents a holding, even if that holding is beyond the maximum number that are looked up', async () => {
     const others = [
       ...vacant,
       company(10, firms(last), [ruleFor(last)]),

@@ -91,7 +91,7 @@ describe('a change over HTTP', () => {
     ]);
   });
 
-  it('the preview shows signing power that starts later or needs an approval, and lint findings', async () => {
+  it('a change preview shows signers who gain power at a future date or only with a board approval, and warns of a role with no holder', async () => {
     await stored(2);
     const later = { ...caio, from: inDays(400) };
     const next = company(2, {
@@ -194,7 +194,7 @@ describe("a company's page", () => {
     expect(await search("x':* | '")).toEqual({ companies: [], people: [] });
   });
 
-  it('shows staff, but not a client, who could sign under a draft', async () => {
+  it("staff can preview who could sign under an unsaved draft of a company's mandate, and a client gets a 403", async () => {
     const cnpj = cnpjNumber(4_300);
     const people = [{ cpf: cpfNumber(4_300), name: 'Ana', role: 'diretor' }];
     const signing = (rule: object, as = author) =>

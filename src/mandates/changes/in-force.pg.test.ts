@@ -125,14 +125,17 @@ describe('a change of an area', () => {
     [{ product: 'outro' }, true],
     [{ maxAmount: '999.00', evidenceRetentionDays: 4000, active: false, minGuarantors: 1 }, false],
     [{ name: 'Outro nome' }, false],
-  ])('classifies the area change %j as loosening a restriction: %s', async (edit, loosens) => {
-    await desk.apply({ areas: [area] });
-    const change = await propose({ areas: [{ ...area, ...edit }] }, await person('ana', 'JUR01'));
-    expect(change.records[0].parameters.map(({ name }) => name).sort()).toEqual(Object.keys(edit).sort());
-    if (!loosens) expect((await approve(change, await person('duda', 'CRD01'))).status).toBe(404);
-    expect((await approve(change, await person('bia', 'JUR01'))).status).toBe(loosens ? 403 : 200);
-    if (loosens) expect((await approve(change, await person('eva', 'JUR01', 'admin'))).status).toBe(200);
-  });
+  ])(
+    "a change to a department's settings (%j) needs an outside approver or an admin only if it loosens a restriction (loosens: %s)",
+    async (edit, loosens) => {
+      await desk.apply({ areas: [area] });
+      const change = await propose({ areas: [{ ...area, ...edit }] }, await person('ana', 'JUR01'));
+      expect(change.records[0].parameters.map(({ name }) => name).sort()).toEqual(Object.keys(edit).sort());
+      if (!loosens) expect((await approve(change, await person('duda', 'CRD01'))).status).toBe(404);
+      expect((await approve(change, await person('bia', 'JUR01'))).status).toBe(loosens ? 403 : 200);
+      if (loosens) expect((await approve(change, await person('eva', 'JUR01', 'admin'))).status).toBe(200);
+    },
+  );
 });
 
 describe('the preview of a first record', () => {
@@ -176,7 +179,7 @@ describe('the preview of a first record', () => {
     expect(await preview('companies', record, serving({}, { groups: [] }))).toMatchObject({ isWhole: false });
   });
 
-  it("an area's first stored record needs an approver from another area if the partner systems with its parameters are down", async () => {
+  it("a department's first stored settings need an approver from another department if the partner systems with its current settings are down", async () => {
     const area = { id: 'NOVA1', name: 'Nova' };
     expect(await preview('areas', area, { domains: down, parameters: down })).toMatchObject({
       comparedWith: 'unavailable',
@@ -190,7 +193,7 @@ describe('the preview of a first record', () => {
     [{ capacity: 'represented' }, ['capacity'], ['Outra']],
     [{ maritalStatus: 'married', spouse: cpfNumber(12) }, ['married', 'separateProperty', 'spouse'], []],
   ])(
-    "shows that a person's stored record replaces the partner system's civil data %j",
+    "a change preview lists the civil data from the partner system (%j) that a person's first stored record would override",
     async (theirs, changed, represents) => {
       const own = { cpf: cpfNumber(11), name: 'Olga Reis' };
       await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(11), people: [{ ...nuno, ...own }] }] });

@@ -21,8 +21,8 @@ describe.each([
   ['YAML without indentation, with CRLF', stringify(file, { indentSeq: false }).replaceAll('\n', '\r\n')],
   ['JSON', JSON.stringify(file, null, 1)],
   ['JSON on one line', JSON.stringify(file)],
-])('a large mandates file in %s', (_, text) => {
-  it('splits a large file into small parts', async () => {
+])('reading a large mandates file piece by piece, in the format %s', (_, text) => {
+  it('the reader splits a large mandates file into parts of under 64 KB', async () => {
     expect(text.length).toBeGreaterThan(wholeFileChars);
     const parts = await Array.fromAsync(partsOf('file', chunked(text)));
     expect(Math.max(...parts.map((part) => part.text.length))).toBeLessThan(64 * 1024);

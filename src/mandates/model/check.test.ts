@@ -23,7 +23,7 @@ it.each<[object, string]>([
   [jointly({ quantos: 0 }), 'with.quantos'],
   [jointly({ quantos: 1.5 }), 'with.quantos'],
   [jointly({}), 'with.quantos'],
-])('rejects the signing rule %j with an error at the field %s', (rule, field) => {
+])('validation rejects the malformed signing rule %j, and points to the faulty field %s', (rule, field) => {
   const people = [{ cpf: cpfNumber(1), name: 'Ana', role: 'diretor' }];
   const company = { cnpj: cnpjNumber(1), name: 'Aurora', people, rules: [{ power: '*', ...rule }] };
   expect(refusedFields('companies', company)).toEqual([`rules.0.${field}`]);

@@ -141,7 +141,7 @@ const includes = (row: ActKind, { power, amount }: ActKind): boolean =>
     ? row.amount.from <= amount.from && amount.from <= (row.amount.upTo ?? Infinity)
     : row.amount === amount);
 
-it('a restriction or a revocation lets nobody new sign, unless the rule says so and the preview shows it', () => {
+it('a restriction never lets anyone new sign, and if a revocation or other ending does, the change preview lists the new signers', () => {
   let shown = 0;
   const records = fc.tuple(companyOf(own, [{ cnpj: held, name: 'H', role: 'sócia' }]), companyOf(held, []));
   const kinds = fc.constantFrom(...endings, ...(Object.keys(changes) as (keyof typeof changes)[]));

@@ -117,9 +117,12 @@ describe('proposing records', () => {
       '/records/companies/0/rules/0/exceptPowers/1',
     ],
     ['an unknown section', { records: { empresas: [company(1)] } }, '/records/empresas'],
-  ])('refuses a proposed mandate change with %s', async (_, change, pointer) => {
-    expect(await propose(change)).toMatchObject({ status: 422, body: { violations: [{ pointer }] } });
-  });
+  ])(
+    'a proposed mandate change that is invalid (%s) gets a 422 that points to the faulty field',
+    async (_, change, pointer) => {
+      expect(await propose(change)).toMatchObject({ status: 422, body: { violations: [{ pointer }] } });
+    },
+  );
 
   it("refuses a change that alters nothing, or that cites another company's document", async () => {
     await desk.apply({ companies: [company(1)] });
@@ -192,7 +195,7 @@ describe('a review answer that is stored for reuse', () => {
     },
   );
 
-  it('after a database restore, a stored review answer is revoked only if the answer that replaced it was lost', async () => {
+  it("after a database restore, a reviewer's reusable answer that had been replaced is revoked only if the restore lost its replacement", async () => {
     const [{ id }] = await keptFor(null);
     const replacedBy = async (by: string) => {
       const entry = {

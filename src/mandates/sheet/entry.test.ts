@@ -28,13 +28,13 @@ it('a row that spells a role in another grammatical gender updates the stored en
   expect(entryOf(row({}), { ...stored, role: 'procuradora' }, isNamed).role).toBe('procurador');
 });
 
-it('a row clears afterTerm only if it moves the last day earlier', () => {
+it("a spreadsheet row clears a representative's right to stay in office after their term only if it moves the term's end earlier", () => {
   const staying: Representative = { ...stored, afterTerm: 'stays' };
   expect(entryOf(row({ until: '2026-05-01' }), staying, isNamed)).not.toHaveProperty('afterTerm');
   expect(entryOf(row({ until: stored.until }), staying, isNamed)).toEqual(staying);
 });
 
-it("a cell with a free-text restriction does not replace an entry's stored restrictions if there are several", () => {
+it("a spreadsheet cell with one free-text reservation does not overwrite a representative's several stored reservations", () => {
   const entry = entryOf(row({ reservations: ['b'] }), { ...stored, reservations: ['a', 'b'] }, isNamed);
   expect(entry.reservations).toEqual(['a', 'b']);
 });

@@ -90,7 +90,7 @@ describe('a spreadsheet of representatives', () => {
     expect((await page(cnpj)).body.record).toEqual(settled.records.companies[0]);
   });
 
-  it('audits each company that a sheet, a preview or a change shows', async () => {
+  it("the audit trail records a read of a company's mandate when a spreadsheet upload, a change preview or a proposed change shows it", async () => {
     const cnpj = await stored(23);
     const reads = async () =>
       (

@@ -22,9 +22,12 @@ it.each<[string, string, object]>([
   ['quotas', '1500', { weight: 1_500 }],
   ['quotas', '1.500.000', { weight: 1_500_000 }],
   ['ressalva', 'Só câmbio', { reservations: ['Só câmbio'] }],
-])('reads a spreadsheet cell in the column %s with the value %j', async (title, cell, expected) => {
-  expect((await respond(withCell(title, cell))).people).toEqual([{ ...ana, ...expected }, bia]);
-});
+])(
+  "a spreadsheet import stores a cell of the column %s with the text %j in the representative's matching field (quota count or reservation)",
+  async (title, cell, expected) => {
+    expect((await respond(withCell(title, cell))).people).toEqual([{ ...ana, ...expected }, bia]);
+  },
+);
 
 it.each<[string, string, Buffer | Promise<Buffer>, object?]>([
   ['a percentage as quotas', 'weight', withCell('quotas', '50%')],
@@ -64,18 +67,24 @@ it.each<[string, string, Buffer | Promise<Buffer>, object?]>([
     'too-large',
     csv(titles, ...Array.from({ length: 101 }, (_, n) => cells.with(0, cnpjNumber(n)))),
   ],
-])('returns an error and no records for %s', async (_, field, bytes, query) => {
-  const { records, errors } = await respond(bytes, query);
-  expect([records, errors[0]?.field]).toEqual([{}, field]);
-});
+])(
+  'an invalid spreadsheet of representatives (%s) yields no records, and an error that names the faulty field or limit',
+  async (_, field, bytes, query) => {
+    const { records, errors } = await respond(bytes, query);
+    expect([records, errors[0]?.field]).toEqual([{}, field]);
+  },
+);
 
 it.each([
   [undefined, [ana, bia]],
   ['false', [ana, bia]],
   ['true', [ana]],
-])('removes people who have no row only if replace is true (replace=%s)', async (replace, people) => {
-  expect((await respond(csv(titles, cells), { replace })).people).toEqual(people);
-});
+])(
+  'a spreadsheet import removes the representatives that it does not list only if `replace` is true (replace=%s)',
+  async (replace, people) => {
+    expect((await respond(csv(titles, cells), { replace })).people).toEqual(people);
+  },
+);
 
 it.each(['diretor', 'diretora'])(
   "changes a role's stored spelling only if a rule uses the new spelling (the rule uses %s)",
@@ -87,7 +96,7 @@ it.each(['diretor', 'diretora'])(
   },
 );
 
-it('a new term keeps the ceiling of the latest term, also if an instrument gives that term its dates', async () => {
+it("an imported new term of office inherits the amount limit of the person's latest term, even one that takes its dates from an instrument", async () => {
   const instruments = [{ id: 'ata', kind: 'ata', from: '2020-01-01', until: '2024-12-31' }];
   const people = [
     { ...ana, from: '2015-01-01', until: '2019-12-31' },

@@ -31,7 +31,7 @@ const imported = async (people: object[], [titles, ...rows]: string[], replace =
 describe('a row for a person with several terms', () => {
   const upTo = '500.00';
 
-  it('a row without dates updates the term in force, and the stored terms keep their order', async () => {
+  it("a spreadsheet row without dates updates the person's current term of office, and their stored terms keep their order", async () => {
     expect(await imported([expired, future, current], ['alçada', '500'])).toEqual([
       expired,
       future,
@@ -39,24 +39,24 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('with `replace`, a row without dates keeps only the term in force', async () => {
+  it("an import with `replace` and a row without dates keeps the person's current term of office, and removes the expired one", async () => {
     expect(await imported([expired, current], ['alçada', '500'], true)).toEqual([{ ...current, upTo }]);
   });
 
-  it('a row with only an end date extends the term in force', async () => {
+  it("a spreadsheet row with only an end date moves the end of the person's current term of office to that date", async () => {
     expect(await imported([expired, current], ['até', '31/12/2095'])).toEqual([
       expired,
       { ...current, until: '2095-12-31' },
     ]);
   });
 
-  it('a row matches an extended term only if no regular term is in force', async () => {
+  it('a row without dates updates an ended term whose holder stays in office only if that person has no current term of office', async () => {
     const stays = { ...expired, afterTerm: 'stays' };
     expect(await imported([older, stays], ['alçada', '500'])).toEqual([older, { ...stays, upTo }]);
     expect(await imported([stays, current], ['alçada', '500'])).toEqual([stays, { ...current, upTo }]);
   });
 
-  it('a row with a date updates the term that starts or ends on that date', async () => {
+  it("a spreadsheet row with a date updates the person's term of office that starts or ends on that date", async () => {
     expect(await imported([current, expired], ['desde,alçada', '01/01/2015,500'])).toEqual([
       current,
       { ...expired, upTo },
@@ -67,7 +67,7 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('an ambiguous row matches the term that the other rows leave unmatched', async () => {
+  it("a spreadsheet row that fits two of a person's stored terms of office updates the one that no other row matches", async () => {
     const rows = ['desde,até', '13/02/2015,30/06/2020', '01/07/2020,31/12/2088'];
     expect(await imported([{ ...current, upTo }, expired], rows)).toEqual([
       { ...ana, from: '2020-07-01', until: '2088-12-31', upTo },
@@ -79,11 +79,14 @@ describe('a row for a person with several terms', () => {
     ['no term is in force', [expired, future], ['alçada', '500']],
     ['another row fits the same terms', [expired, current], ['alçada', '500', '600']],
     ['its own term has ended', [expired, current], ['desde,até', '13/02/2015,30/06/2020']],
-  ])('rejects an ambiguous row if %s', async (_, people, rows) => {
-    await expect(imported(people, rows)).rejects.toThrow(
-      /^a\.csv, line 2: the row matches 2 stored terms .*2015-01-01 to 2019-12-31.*"desde" and "até"/,
-    );
-  });
+  ])(
+    "an import rejects a spreadsheet row that could update either of a person's two stored terms of office, if %s",
+    async (_, people, rows) => {
+      await expect(imported(people, rows)).rejects.toThrow(
+        /^a\.csv, line 2: the row matches 2 stored terms .*2015-01-01 to 2019-12-31.*"desde" and "até"/,
+      );
+    },
+  );
 });
 
 describe('spreadsheet layout', () => {
@@ -164,7 +167,7 @@ describe('spreadsheet layout', () => {
     expect(sheet).toMatchObject({ people: directors, ignoredColumns: ['Agência', 'Cidade', 'Obs'] });
   });
 
-  it('reads an unknown column as the field that an option names', async () => {
+  it('--map makes a spreadsheet import read a column with an unrecognised heading as the given field', async () => {
     const bytes = csv([...titles, 'Valor da alçada', 'Fim do mandato'], row(0, '10.000,00', '03/01/2026'));
     const sheet = await read(bytes, { map: ['valor da alcada=alçada', 'Fim do mandato=até'] });
     expect(sheet.people[0]).toMatchObject({ upTo: '10000.00', until: '2026-01-03' });

@@ -20,7 +20,7 @@ it('applies a death reported by the people partner to a stored company represent
   expect((await desk.orderFor(cnpj)).waiting?.reason).toBe('needs_review');
 });
 
-it("reads the partner's civil record of a guarantor who is also a stored director", async () => {
+it("a married guarantor's spouse, known only to the partner system, must also sign, even if the guarantor is a stored director", async () => {
   const document = cpfOfPerson('husband');
   const { cnpj } = await directedBy(document);
   const order = await desk.orderFor(cnpj, { guarantors: [{ type: 'person', document }] });

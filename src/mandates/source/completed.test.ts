@@ -25,16 +25,22 @@ it.each([
     new PartnerUnavailable('people', 'timeout', ''),
   ],
   ['the lookup fails for another reason', ['a'], new Error('unexpected')],
-])("rethrows the partner system's error if %s", async (_, documents, error) => {
-  await expect(
-    completedPeople(asked(documents, person('a', null)), () => Promise.reject(error)),
-  ).rejects.toBe(error);
-});
+])(
+  "a lookup of people fails with the partner system's error, instead of using stored records alone, if %s",
+  async (_, documents, error) => {
+    await expect(
+      completedPeople(asked(documents, person('a', null)), () => Promise.reject(error)),
+    ).rejects.toBe(error);
+  },
+);
 
-it.each([completed, completedPeople])("a partner's answer does not undo a stored death", async (complete) => {
-  const theirs = async () => responseOf('people', [person('a', true), person('b', true)], at);
-  expect((await complete(asked(['a', 'b'], person('a', false)), theirs)).value).toEqual([
-    person('a', false),
-    person('b', true),
-  ]);
-});
+it.each([completed, completedPeople])(
+  'a person stored as dead stays dead even if the partner system reports them as alive',
+  async (complete) => {
+    const theirs = async () => responseOf('people', [person('a', true), person('b', true)], at);
+    expect((await complete(asked(['a', 'b'], person('a', false)), theirs)).value).toEqual([
+      person('a', false),
+      person('b', true),
+    ]);
+  },
+);

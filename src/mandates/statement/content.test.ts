@@ -49,9 +49,12 @@ it.each<[object, string]>([
   [{ delegatedBy: { cpf: bia.cpf } }, 'Substabelecimento de Bia'],
   [{ weight: 1_500 }, '1.500 quotas'],
   [{ access: false }, 'Sem acesso'],
-])("a statement shows a representative's %j", (more, words) => {
-  expect(statement({ people: [{ ...ana, ...more }, bia] }).table('Representantes')).toContain(words);
-});
+])(
+  'a statement of signing powers describes in Portuguese a representative with the fields %j',
+  (more, words) => {
+    expect(statement({ people: [{ ...ana, ...more }, bia] }).table('Representantes')).toContain(words);
+  },
+);
 
 const alternative = (more: object) => ({ signers: [{ roles: { diretor: 2 }, ...more }] });
 
@@ -71,17 +74,23 @@ it.each<[object, string]>([
   [{ forbid: true, unless: ['conselho'] }, 'Proibido, salvo com conselho'],
   [{ template: 'em-conjunto', with: { quantos: 3 } }, ': 3'],
   [{ template: 'isoladamente-exceto', with: { excecoes: ['open_account'] } }, ': Abrir conta'],
-])("a statement shows a rule's %j", (rule, words) => {
-  expect(statement({ rules: [{ power: '*', ...rule }] }).table('Regras')).toContain(words);
-});
+])(
+  'a statement of signing powers describes in Portuguese a signing rule with the fields %j',
+  (rule, words) => {
+    expect(statement({ rules: [{ power: '*', ...rule }] }).table('Regras')).toContain(words);
+  },
+);
 
 it.each<[object, string]>([
   [{ holds: false }, 'Negada, qualquer valor'],
   [{ upTo: '10.00', contract: 'C1' }, 'Concedida, até R$ 10,00 por ordem, contrato C1'],
   [{ until: '2026-06-14' }, 'Vencido'],
-])("a statement shows an approval's %j", (more, words) => {
-  expect(statement({ approvals: [{ fact: 'conselho', ...more }] }).table('Aprovações')).toContain(words);
-});
+])(
+  'a statement of signing powers describes in Portuguese the status and limits of a board approval with the fields %j',
+  (more, words) => {
+    expect(statement({ approvals: [{ fact: 'conselho', ...more }] }).table('Aprovações')).toContain(words);
+  },
+);
 
 it.each<[object[], string]>([
   [[{ conditional: [['Bia']], needs: ['conselho'] }], 'ou Bia, isoladamente, só com conselho'],
@@ -89,9 +98,12 @@ it.each<[object[], string]>([
   [[{ amount: null }], 'Sem valor'],
   [[{ channels: ['mobile'] }, {}], 'nos demais canais'],
   [[{ products: ['giro'] }, {}], 'nos demais produtos'],
-])("a statement's table of signers describes in words the rows %j", (rows, words) => {
-  expect(statement({}, { rows }).table('Quem assina')).toContain(words);
-});
+])(
+  "a statement's table of signers puts approvals, omitted combinations, amounts, channels and products into Portuguese words: %j",
+  (rows, words) => {
+    expect(statement({}, { rows }).table('Quem assina')).toContain(words);
+  },
+);
 
 it("a statement omits a term that has not begun, and lists a holding's representatives apart", () => {
   const { table } = statement({ people: [{ ...ana, from: '2026-06-16' }] });
@@ -103,7 +115,10 @@ it.each([
   [{ active: false }, {}, 'ninguém assina'],
   [{}, { isWhole: false }, 'está incompleta'],
   [{}, { isErased: true }, 'foram apagados'],
-])('a statement includes a warning for company fields %j and options %j', (more, options, words) => {
-  expect(statement(more, options).notes).toContain(words);
-  expect(statement({}).notes).not.toContain(words);
-});
+])(
+  'a statement of signing powers warns if the company is closed, the analysis is incomplete or data was erased (company %j, options %j)',
+  (more, options, words) => {
+    expect(statement(more, options).notes).toContain(words);
+    expect(statement({}).notes).not.toContain(words);
+  },
+);

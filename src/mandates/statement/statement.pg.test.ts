@@ -78,7 +78,7 @@ const verify = async (file: Buffer): Promise<string> => {
 };
 
 describe('a past day', () => {
-  it("a day before a mandate's first version has no `stored` view, and its `known` view lists the signers in office that day", async () => {
+  it('a day before a mandate was first stored returns 404 by default, and `reading=known` lists who is now known to have been in office', async () => {
     expect((await page(cnpj, `?day=${past}`)).status).toBe(404);
     expect(await signers(cnpj, `?day=${past}&reading=known`)).toEqual(['=Bia Lins', 'Ana Prado']);
     expect(await signers(cnpj, `?day=${inDays(-5)}&reading=known`)).toEqual(['Ana Prado']);
@@ -99,7 +99,7 @@ describe('a past day', () => {
     expect(lapses).toEqual([]);
   });
 
-  it('an end date that was entered later affects only the `known` view of a past day', async () => {
+  it("a director's end date entered later changes a past day's signers as known now (`reading=known`), but not as stored on that day", async () => {
     const company = { cnpj: cnpjNumber(2), name: 'Dois', rules: alone };
     await desk.apply({
       companies: [{ ...company, people: [director(1, 'Ana Prado'), director(2, 'Bia Lins')] }],
@@ -255,7 +255,7 @@ describe('a statement of powers', () => {
     );
   });
 
-  it('a statement is refused for a future day, and while a record is unconfirmed after a restore', async () => {
+  it("a statement of signing powers is refused for a future day, and until someone confirms the company's record after a database restore", async () => {
     expect((await download(`day=${inDays(2)}`)).status).toBe(422);
     await desk.db.query("INSERT INTO unconfirmed_mandates VALUES ('companies', $1, 'lost', now())", [cnpj]);
     expect((await download('')).status).toBe(409);

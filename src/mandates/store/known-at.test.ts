@@ -140,12 +140,15 @@ it.each<[string, 'people' | 'rules', object[][], object[]]>([
     [[{ ...rule, from: '2020-01-01', upTo: '1.00' }], [{ ...rule, from: '2020-01-01' }]],
     [{ ...rule, from: '2020-01-01', upTo: '1.00' }],
   ],
-])("in a company's mandate as known at a past instant, %s", (_, list, versions, expected) => {
-  const [base, ...later] = versions.map(
-    (items) => ({ cnpj: '11222333000181', name: 'A', [list]: items }) as Company,
-  );
-  expect(companyAsKnown(base as Company, later)[list]).toEqual(expected);
-});
+])(
+  'a mandate reconstructed for a past instant takes only start, end and revocation dates from later versions: %s',
+  (_, list, versions, expected) => {
+    const [base, ...later] = versions.map(
+      (items) => ({ cnpj: '11222333000181', name: 'A', [list]: items }) as Company,
+    );
+    expect(companyAsKnown(base as Company, later)[list]).toEqual(expected);
+  },
+);
 
 it.each([
   ['2026-12-31', '2026-06-30', '2026-06-30'],
@@ -153,7 +156,7 @@ it.each([
   ['2026-12-31', '2027-12-31', '2026-12-31'],
   ['2026-12-31', undefined, '2026-12-31'],
 ])(
-  'an instrument that ends on %s, if removed and added again with the end %s, keeps its holder in office until %s',
+  "a mandate reconstructed for a past day: if an instrument ending on %s is removed and re-added ending on %s, its holder's term ends on %s",
   (before, after, until) => {
     const company = { cnpj: '11222333000181', name: 'A' };
     const granting = (last?: string): Company => ({
@@ -166,7 +169,7 @@ it.each([
   },
 );
 
-it('a sub-delegation ends with the instrument that reuses an id, not with the removed one', () => {
+it("if a removed power of attorney's id is reused, a sub-delegation that cites the id takes the new one's start date and revocation", () => {
   const company = { cnpj: '11222333000181', name: 'A' };
   const revokedAt = '2026-05-01T00:00:00.000Z';
   const known = companyAsKnown({ ...company, instruments: [{ id: 'p', kind: 'procuracao' }] }, [

@@ -35,7 +35,7 @@ it.each<[string, object[], boolean]>([
     false,
   ],
 ])(
-  'the company overview reports whether a required approval is in force, given %s',
+  'the company overview shows a required approval as in force only if it is recorded and no current refusal covers all of it: %s',
   async (_, approvals, isOnRecord) => {
     expect((await overview({ approvals })).facts).toEqual([{ id: 'conselho', text: 'conselho', isOnRecord }]);
   },
@@ -57,10 +57,13 @@ it.each([
   ['stays', 'extended'],
   ['unconfirmed', 'unconfirmed'],
   [undefined, 'expired'],
-])('an ended term of office with afterTerm %s has the state %s', (afterTerm, state) => {
-  const people = [{ ...ana, until: '2026-06-14', afterTerm }];
-  expect(statesOf(company({ people }), now).people).toMatchObject([{ state }]);
-});
+])(
+  'an ended term of office whose stay-in-office setting (afterTerm) is %s is shown with the state %s',
+  (afterTerm, state) => {
+    const people = [{ ...ana, until: '2026-06-14', afterTerm }];
+    expect(statesOf(company({ people }), now).people).toMatchObject([{ state }]);
+  },
+);
 
 it.each<[Partial<Person>, string, boolean]>([
   [{ born: '2008-06-15' }, '2026-06-15T02:59:59Z', true],
@@ -71,7 +74,7 @@ it.each<[Partial<Person>, string, boolean]>([
   [{ born: '2008-02-29' }, '2026-03-01T03:00:00Z', false],
   [{ born: '1970-01-01', capacity: 'assisted' }, '2026-06-15T03:00:00Z', true],
 ])(
-  'decides whether the signing powers of a person with %j are in doubt at %s: %s',
+  'signing powers are in doubt for a minor or a person who needs legal assistance (person %j, at %s, in doubt: %s)',
   (record, at, isUncertain) => {
     expect(doubtOf({ cpf: ana.cpf, name: ana.name, ...record }, new Date(at)) !== undefined).toBe(
       isUncertain,

@@ -229,7 +229,7 @@ describe('the work list', () => {
     expect((await get('', outsider)).body.items.map(({ kind }) => kind)).toEqual(['term']);
   });
 
-  it('analyses a company again when a distant lapse enters the look-ahead window', async () => {
+  it('the work list analyses a company again once a distant expiry comes within the period that it looks ahead, and lists the loss of quorum', async () => {
     await analyse();
     const now = later(115);
     const read = () =>
@@ -242,7 +242,7 @@ describe('the work list', () => {
     expect(await read()).toEqual([0, ['Distante']]);
   });
 
-  it('lists a quorum lost to a future prohibition, and no lapse for a grant that is already revoked', async () => {
+  it('the work list shows a company that will lose quorum to a future prohibition, and does not list an already revoked power as expiring', async () => {
     const rules = [
       { power: '*', signers: [{ diretor: 1 }] },
       { power: 'sign_guarantee', forbid: true, instrument: 'ata' },

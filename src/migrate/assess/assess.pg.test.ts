@@ -280,7 +280,7 @@ it('every migration command refuses a SQL Server login that cannot see everythin
     },
   ));
 
-it('assess counts foreign key values that match the parent row only without trailing blanks, and run reports the conflicting key', () =>
+it("a foreign key value that differs from its parent's only by trailing spaces is counted by `migrate assess`, and named by `migrate run`", () =>
   withMigration(
     `CREATE TABLE dbo.Filial (Sigla varchar(6) PRIMARY KEY);
      CREATE TABLE dbo.Venda (Id int PRIMARY KEY, Filial varchar(6) NOT NULL CONSTRAINT FK_Venda REFERENCES dbo.Filial (Sigla));

@@ -13,7 +13,7 @@ CREATE VIEW dbo.vTipo AS WITH c AS (SELECT dbo.Conta.Id, Tipo FROM dbo.Conta) SE
 GO
 CREATE VIEW dbo.vGrande AS SELECT v.* FROM vPorUf v WHERE Total > 1000;`;
 
-it('a migration evaluates views on boundary rows and creates them in the target', () =>
+it("the assessment compares each view's results in both databases on rows of boundary values, and the migration creates the views", () =>
   withMigration(accounts, async ({ assess, move, target }) => {
     const { findings, rehearsal } = await assess();
     expect(findings.map(({ id }) => id)).toEqual(['case:dbo.Conta']);

@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => fixture.close());
 
-it('reports the ranges whose rows in the target differ from the staged copy', async () => {
+it('hashes of key ranges find exactly the ranges in which a target row was changed or deleted after the copy', async () => {
   expect(ranges.length).toBeGreaterThan(3);
   expect(await differing()).toEqual([]);
   // Changes a value in the first row and deletes the last row.

@@ -93,7 +93,7 @@ it.each([
   },
 );
 
-it('adopt reads only the key of a DMS deletion, and decodes characters that span two blocks', async () => {
+it('importing AWS DMS files applies a delete row that has only its key, and decodes multi-byte characters split between read blocks', async () => {
   const rows = Array.from({ length: 2_000 }, (_, at) => `${at},${'€'.repeat(40)},SP,a,1`);
   const found = await adopt({ [load]: rows.join('\n'), '20261201-1.csv': 'D,0,,,,\n' });
   expect(found).toEqual(rows.slice(1).map((each) => `(${each}.0000)`));
@@ -106,7 +106,7 @@ it('the error for DMS changes that violate a constraint names the constraint, bu
   expect(inspect(error)).not.toContain('Segredo');
 });
 
-it("adopt applies the plan's rule for U+0000 to DMS files", async () => {
+it('importing AWS DMS files escapes the character U+0000 in a column for which the migration plan says so', async () => {
   await fixture.review(({ tables }) => Object.assign(tables[0]?.columns[1] ?? {}, { unstorable: 'escape' }));
   expect(await adopt({ [load]: '1,a\0b,SP,a,1\n' })).toEqual(['(1,"a\\\\u0000b",SP,a,1.0000)']);
 });

@@ -80,7 +80,7 @@ describe('a connection interrupted during a response', () => {
   });
 });
 
-it('reports an error that follows rows, and keeps the session', async () => {
+it("a query that fails after returning some rows throws the server's error, and the connection stays usable", async () => {
   const source = await openSqlServer(address);
   await expect(source.query('FAIL')).rejects.toMatchObject({ number: 8134 });
   expect(await source.query('SELECT 1')).toHaveLength(rowsAtOnce);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkCutoverModel } from '../../../test/crash/cutover-model.ts';
 
-it('the cutover invariants hold in 12 random command sequences by two installations on two targets', async ({
+it('12 random command sequences by two installations on two target databases lose no application write, and switch only when rows are equal', async ({
   annotate,
 }) => {
   const totals = new Map<string, number>();

@@ -4,7 +4,7 @@ import { withCutover } from '../../../test/services/cutover.ts';
 import { anotherDatabase, ids, source } from '../../../test/services/cutover-accounts.ts';
 import { readMigration } from '../view.ts';
 
-it('a cutover can be rehearsed on one target and then proven again for another', () =>
+it('after a rehearsed cutover to one target database, a real cutover to another succeeds and includes the rows written since', () =>
   withCutover(source, async ({ server, target, cutover, hooks }) => {
     expect((await cutover('--rehearse')).notProven?.join()).toContain('This was a rehearsal');
     expect(await hooks()).toEqual(['freeze', 'thaw']);
@@ -18,7 +18,7 @@ it('a cutover can be rehearsed on one target and then proven again for another',
     expect(await ids(production)).toEqual([1, 2, 3]);
   }));
 
-it('a cutover retries a failed switch only if source and target still match the proof', () =>
+it('a cutover retries a failed switch command only if neither database has changed since they were proven equal', () =>
   withCutover(source, async ({ server, target, migrate, plan, cutover, hooks, when }) => {
     await expect(cutover('--switch', 'exit 3')).rejects.toThrow('failed with 3');
     expect(await readMigration(target.pool, 'p')).toMatchObject({ phase: 'switching' });

@@ -33,7 +33,7 @@ describe('a cutover', () => {
       expect(await ids(production)).toEqual([1, 2]);
     }));
 
-  it('another installation can work on the target before a cutover, but not after it', () =>
+  it('a second Lastro installation can run a migration on the same target database before the cutover, but is refused after it', () =>
     withCutover(source, async (fixture) => {
       const { target, cutover } = fixture;
       const colleague = await colleagueOf(fixture);
@@ -112,7 +112,7 @@ describe('a rollback', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('p.ids is not the view that it created');
     }));
 
-  it('a rollback is refused for the wrong target or another plan of the same name, and the journal is kept', () =>
+  it("a rollback is refused for the wrong target database or another plan of the same name, and the migration's recorded state is unchanged", () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       const before = await readMigration(target.pool, 'p');
       const wrong = ['--target', (await anotherDatabase()).url];

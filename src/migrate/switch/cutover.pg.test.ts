@@ -23,7 +23,7 @@ CREATE VIEW dbo.vAntiga AS SELECT Codigo, Texto FROM dbo.Antiga
 const snapshots = 'ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON';
 
 describe('the equality proof', () => {
-  it('adopt marks the tables as not proven, and the next run repairs the adopted rows', () =>
+  it('tables imported from AWS DMS files count as unverified, and the next migration run corrects the rows that differ from the source', () =>
     withCutover(tracked, async ({ migrate, plan, env, target, cutover }) => {
       const folder = join(env.LASTRO_HOME ?? '', 'dms');
       await mkdir(join(folder, 'dbo/Cobranca'), { recursive: true });
@@ -157,7 +157,7 @@ longTest(
     }),
 );
 
-it('writes a rollback script that keeps values, triggers and constraints as they are', () =>
+it("the T-SQL rollback script writes the target's changes back exactly, and disables then restores triggers and foreign keys", () =>
   withCutover(
     `CREATE SEQUENCE dbo.Numero START WITH 10;
      CREATE TABLE dbo.Grupo (Id int PRIMARY KEY);

@@ -35,7 +35,7 @@ const exists = async ({ pool }: TestDatabase, relation: string): Promise<boolean
   (await pool.query('SELECT WHERE to_regclass($1) IS NOT NULL', [relation])).rowCount === 1;
 
 describe('tables that the migration did not create', () => {
-  it('keeps tables created by another tool on rollback, until they are adopted', () =>
+  it('a rollback refuses to drop tables that another tool created, until `migrate adopt` makes them part of the migration', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await loadByHand(plan, target);
       await expect(migrate('rollback', plan)).rejects.toThrow(/did not create or adopt p.conta, p.vazia/);
@@ -56,7 +56,7 @@ describe('tables that the migration did not create', () => {
       for (const command of ['run', 'run']) await migrate(command, plan);
     }));
 
-  it('refuses to drop tables that another tool created after a failed adopt or a rolled-back copy', () =>
+  it('a rollback refuses to drop tables that another tool created, even if this migration had earlier created and removed the same tables', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await expect(migrate('adopt', plan)).rejects.toThrow('The target has no table p.conta, p.vazia');
       await migrate('run', plan);
@@ -75,30 +75,32 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt p.outra.');
     }));
 
-  longTest('keeps the tables and the journal when rollback is given the wrong target', () =>
-    withCutover(source, async ({ migrate, plan, target, cutover }) => {
-      const other = await testDatabase();
-      try {
-        const before = await readMigration(target.pool, 'p');
-        const rollback = (): Promise<unknown> => migrate('rollback', plan, '--target', other.url);
-        await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
-        await loadByHand(plan, other);
-        await expect(rollback()).rejects.toThrow('has no record of the migration p');
-        expect(await readMigration(target.pool, 'p')).toEqual(before);
-        expect(await exists(other, 'lastro_migrate.migrations')).toBe(false);
-        await cutover();
-        await expect(migrate('run', plan, '--target', other.url)).rejects.toThrow('was switched over');
-        await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
-      } finally {
-        await other.drop();
-      }
-    }),
+  longTest(
+    "a rollback pointed at the wrong target database is refused, and leaves the migration's recorded state unchanged",
+    () =>
+      withCutover(source, async ({ migrate, plan, target, cutover }) => {
+        const other = await testDatabase();
+        try {
+          const before = await readMigration(target.pool, 'p');
+          const rollback = (): Promise<unknown> => migrate('rollback', plan, '--target', other.url);
+          await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
+          await loadByHand(plan, other);
+          await expect(rollback()).rejects.toThrow('has no record of the migration p');
+          expect(await readMigration(target.pool, 'p')).toEqual(before);
+          expect(await exists(other, 'lastro_migrate.migrations')).toBe(false);
+          await cutover();
+          await expect(migrate('run', plan, '--target', other.url)).rejects.toThrow('was switched over');
+          await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
+        } finally {
+          await other.drop();
+        }
+      }),
   );
 });
 
 describe('rollback of the copy', () => {
   it.each(['this release', 'version 0.2'])(
-    'removes a copy made by %s together with its views, and is idempotent',
+    'a rollback drops the tables and views that %s of Lastro copied to the target, and a second rollback removes nothing',
     (release) =>
       withPlan(async ({ migrate, plan, target }) => {
         await mkdir(join(plan, 'transform'), { recursive: true });
@@ -117,19 +119,21 @@ describe('rollback of the copy', () => {
       }),
   );
 
-  longTest('recreates the copy and all objects of ddl/ after a table was dropped', () =>
-    withPlan(async ({ migrate, plan, target }) => {
-      await writeFile(
-        join(plan, 'ddl/15-helpers.sql'),
-        'CREATE FUNCTION dobro(int) RETURNS int RETURN $1 * 2; CREATE TABLE apoio (n int DEFAULT dobro(1))',
-      );
-      await migrate('run', plan);
-      await target.pool.query('DROP TABLE p.vazia');
-      for (const command of ['run', 'validate'])
-        await expect(migrate(command, plan)).rejects.toThrow('The target has no table p.vazia');
-      for (const command of ['rollback', 'run']) await migrate(command, plan);
-      expect(await exists(target, 'p.vazia')).toBe(true);
-    }),
+  longTest(
+    "after a target table is dropped by hand, a rollback and a new run recreate it, even if the plan's DDL also creates helper objects",
+    () =>
+      withPlan(async ({ migrate, plan, target }) => {
+        await writeFile(
+          join(plan, 'ddl/15-helpers.sql'),
+          'CREATE FUNCTION dobro(int) RETURNS int RETURN $1 * 2; CREATE TABLE apoio (n int DEFAULT dobro(1))',
+        );
+        await migrate('run', plan);
+        await target.pool.query('DROP TABLE p.vazia');
+        for (const command of ['run', 'validate'])
+          await expect(migrate(command, plan)).rejects.toThrow('The target has no table p.vazia');
+        for (const command of ['rollback', 'run']) await migrate(command, plan);
+        expect(await exists(target, 'p.vazia')).toBe(true);
+      }),
   );
 
   it('a rollback removes the copied tables after a migration run was killed', async () => {
@@ -186,19 +190,21 @@ it('a rollback with --out fails and removes nothing if no cutover has taken plac
     expect(await readdir(plan)).not.toContain('changes.sql');
   }));
 
-longTest('does not thaw the source for an interrupted rehearsal once another target is live', () =>
-  withCutover(source, async ({ migrate, plan, target, cutover }) => {
-    const production = await testDatabase();
-    onTestFinished(production.drop);
-    await target.pool.query("UPDATE lastro_migrate.records SET phase = 'frozen'");
-    await cutover('--target', production.url, '--max-freeze', '9999999');
-    await expect(migrate('rollback', plan, '--thaw', 'true')).rejects.toThrow('must stay frozen');
-    expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
-  }),
+longTest(
+  'rolling back an interrupted cutover rehearsal refuses to make the source writable again once another target database is in production',
+  () =>
+    withCutover(source, async ({ migrate, plan, target, cutover }) => {
+      const production = await testDatabase();
+      onTestFinished(production.drop);
+      await target.pool.query("UPDATE lastro_migrate.records SET phase = 'frozen'");
+      await cutover('--target', production.url, '--max-freeze', '9999999');
+      await expect(migrate('rollback', plan, '--thaw', 'true')).rejects.toThrow('must stay frozen');
+      expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
+    }),
 );
 
 longTest(
-  'rollback --returned accepts times that the source has rounded, but fails if a target table is missing',
+  "confirming that SQL Server has the target's changes (`rollback --returned`) tolerates rounded times, but not a missing target table",
   () =>
     withCutover(
       `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);

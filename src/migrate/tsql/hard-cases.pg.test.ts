@@ -238,11 +238,14 @@ beforeAll(async () => {
 
 afterAll(() => database.drop());
 
-it.each(cases)('the translation of %s over %s returns %s', async (sql, table, expected) => {
-  expect(await resultOf(translated(sql, table))).toBe(expected);
-});
+it.each(cases)(
+  'the T-SQL %s, translated to PostgreSQL and run on a table with the columns and values %s, returns %s',
+  async (sql, table, expected) => {
+    expect(await resultOf(translated(sql, table))).toBe(expected);
+  },
+);
 
-it.each(refused)('%s is reported as untranslatable', (sql, table) => {
+it.each(refused)('translating the T-SQL edge case %s to PostgreSQL fails as untranslatable', (sql, table) => {
   expect(() => translated(sql, table)).toThrow(UntranslatableError);
 });
 

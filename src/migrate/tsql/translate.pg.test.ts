@@ -207,27 +207,36 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 describe.each(Object.entries(cases))('%s', (_, group) => {
-  it.each(group)('evaluates %s to %j', async (sql, expected, x) => {
-    expect(await evaluate(sql, x)).toBe(expected);
-  });
+  it.each(group)(
+    'the T-SQL expression %s, translated to PostgreSQL, returns the documented result %j',
+    async (sql, expected, x) => {
+      expect(await evaluate(sql, x)).toBe(expected);
+    },
+  );
 });
 
 it.each(
   Object.values(cases)
     .flat()
     .filter(([sql]) => /^CONVERT\(.*,.*,|^DATEDIFF\(week|^UPPER|^REPLACE|^x \+ x/.test(sql)),
-)('evaluates %s to %j in a computed column', async (sql, expected, x) => {
-  expect(await evaluate(sql, x, true)).toBe(expected);
-});
+)(
+  'the T-SQL expression %s returns the same result, %j, when it is translated for a PostgreSQL computed column',
+  async (sql, expected, x) => {
+    expect(await evaluate(sql, x, true)).toBe(expected);
+  },
+);
 
 it.each([
   ['DAY(CONVERT(datetime, x, 103))', '4', 'varchar(10) = 04/03/2026'],
   ['CAST(x AS decimal(9,2))', '1.00', 'float = 1.005'],
   ['TRY_CAST(STUFF(x, 1, 1, LEN(x)) AS tinyint)', '21', 'nvarchar(9) = a1'],
   ['DATEPART(ms, CAST(CAST(x AS datetime2(6)) AS datetime2(2)))', '10', 'datetime = 2026-01-01 10:00:00.007'],
-])('evaluates %s to %j in a computed column', async (sql, expected, x) => {
-  expect(await evaluate(sql, x, true)).toBe(expected);
-});
+])(
+  'the nested or rounding T-SQL conversion %s returns %j when it is translated for a PostgreSQL computed column',
+  async (sql, expected, x) => {
+    expect(await evaluate(sql, x, true)).toBe(expected);
+  },
+);
 
 it('raises an error for expressions that fail in SQL Server', async () => {
   await expect(evaluate('CAST(x AS nvarchar(1))', 'int = 69')).rejects.toThrow('does not fit');
@@ -254,9 +263,12 @@ it.each([
   ['x > newid()', 'uniqueidentifier = NULL'],
   ["x AT TIME ZONE 'UTC'"],
   ['constructor(x)'],
-])('reports %s as untranslatable', async (sql, x = 'int = 0') => {
-  await expect(evaluate(sql, x)).rejects.toThrow(UntranslatableError);
-});
+])(
+  'translating the T-SQL expression %s fails as untranslatable, since it has no supported PostgreSQL equivalent',
+  async (sql, x = 'int = 0') => {
+    await expect(evaluate(sql, x)).rejects.toThrow(UntranslatableError);
+  },
+);
 
 describe('query translation', () => {
   const sale = {
@@ -301,7 +313,7 @@ describe('query translation', () => {
       "CREATE VIEW v (a) WITH SCHEMABINDING AS /* a /* nested */ comment */ SELECT 1 UNION ALL SELECT '2';",
       '1;2',
     ],
-  ])('translates %s into a query that returns %s', async (sql, expected) => {
+  ])('the T-SQL query %s, translated to PostgreSQL, returns the rows %s', async (sql, expected) => {
     expect((await rowsOf(translated(sql).sql)).map(String).sort().join(';')).toBe(expected);
   });
 

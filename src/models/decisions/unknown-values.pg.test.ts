@@ -115,13 +115,13 @@ test('a declared policy for unknown values gives the same score over HTTP and in
 });
 
 test.each([250_000, 9_999, 3_000.55, 0])(
-  'an income of %d is neither reported as unknown nor referred to a person',
+  'an income of %d counts as a known value for the credit model, so the application is not referred to a person',
   async (renda) => {
     expect(await apply({ renda })).toMatchObject({ referred: false, unknown: [] });
   },
 );
 
-test('an unseen sign or "no record" code, or a value in an empty manual bin, follows the unknown-value policy over HTTP and in a batch', async () => {
+test('a number unlike any in training (a negative, a "no record" code) or in an empty bin is treated as unknown, over HTTP and in a batch', async () => {
   const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
   const { variables } = declaration;
   await desk.define({
@@ -162,7 +162,7 @@ test('an unseen sign or "no record" code, or a value in an empty manual bin, fol
   }
 });
 
-test("an imported model gets a variable's typical value in place of an unknown one", async () => {
+test("for a model imported from ONNX, an applicant's unknown value is replaced with the variable's typical value", async () => {
   const { card } = await loadArtefact(desk.db, 'x', 1);
   const person = { atrasos: -1, renda: 250_000, vinculo: 'estagio', restricao: null };
   expect(withUsualValues({ usual }, card, person)).toEqual({ ...usual, renda: 250_000 });
@@ -209,7 +209,7 @@ test('a version with no unknown-value policy scores an unseen number by its bin,
   ]);
 });
 
-test('a previously stored model scores a new spelling as its worst known variant, and reports unknown values', async () => {
+test('a model that has separate bins for two spellings of a category scores a third spelling as the worse one, and reports unknown values', async () => {
   const bin = (values, points) => ({ values, points, good: 9, bad: 9, woe: points });
   const missing = { missing: true, points: 0, good: 0, bad: 0, woe: 0 };
   const characteristic = (variable, ...bins) => ({
@@ -271,7 +271,7 @@ test('an application with only blank values is referred, and its review determin
   );
 });
 
-test('monitoring a model without dates reports that nothing was measured, then measures rows loaded after training', async () => {
+test('monitoring a model whose data has no dates reports that nothing was measured, until new rows are loaded and their drift is reported', async () => {
   await desk.db.query('DELETE FROM decisoes_credito');
   await expect(desk.model('monitor', 'x', '--check')).rejects.toThrow('nothing was measured');
   const later = applicants(500).map((each, at) => ({

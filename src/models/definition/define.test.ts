@@ -32,7 +32,7 @@ test('names a misspelled or invalid field in the error', () => {
 const withVariable = (name, fields) => () =>
   defineModel({ ...model, variables: { ...model.variables, [name]: { ...variable, ...fields } } });
 
-test('accepts a barred name that has a justification or is declared as protected', () => {
+test('a variable whose name suggests a legally barred attribute is accepted with a justification, or if declared protected and so not scored', () => {
   expect(withVariable('tempo_endereco', { protected: false })).toThrow('`justification`');
   expect(
     withVariable('tempo_endereco', { protected: false, justification: 'Months at the address' }),
@@ -47,6 +47,9 @@ test.each([
   [{ bins: [1], trend: 'rising' }, 'cannot have a `trend`'],
   [{ kind: 'category', bins: [['a'], ['a']] }, 'each category once'],
   [{ kind: 'category', special: [9] }, 'is for numbers'],
-])('rejects the binning options %j', (fields, message) => {
-  expect(withVariable('x', fields)).toThrow(message);
-});
+])(
+  'a model variable is rejected if its bins are out of order, repeat a category or conflict with another option: %j',
+  (fields, message) => {
+    expect(withVariable('x', fields)).toThrow(message);
+  },
+);

@@ -6,6 +6,9 @@ test.each([
   [{ values: { x: { latest: 'CPF' } } }, 'only finds the customer'],
   [{ maxAgeDays: undefined }, 'expected `maxAgeDays`'],
   [{ values: { x: { aggregate: 'sum', days: 1 } } }, 'the `column` to sum'],
-])('a feature definition with %j is rejected', (change, message) => {
-  expect(() => defineFeatures({ ...bureau, ...change })).toThrow(message);
-});
+])(
+  'a feature definition that reads the customer key as a value or lacks a required field is rejected: %j',
+  (change, message) => {
+    expect(() => defineFeatures({ ...bureau, ...change })).toThrow(message);
+  },
+);

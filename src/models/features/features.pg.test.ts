@@ -180,7 +180,7 @@ test('the gate objects to a feature that matches no row or reads a protected col
   );
 });
 
-test('features include rows with variant spellings or no event time, never match a CNPJ as a CPF, and break ties independently of other features', async () => {
+test("a feature counts a customer's rows despite accents or a missing event time, skips a CNPJ with the same digits, and breaks ties consistently", async () => {
   const row = { cpf: '000.000.001-91', em: '2025-01-20', ref: '2025-01-19', tipo: 'atraso', a: 9, b: 1 };
   const rows = [row, { ...row, tipo: 'Atráso', a: 1, b: 5 }, { ...row, ref: '', em: '2025-01-18' }];
   await desk.load(
@@ -229,7 +229,7 @@ test('each numeric code of a protected attribute stays a separate group, even if
   ]);
 });
 
-test("variant spellings of a group's value form one segment, and a cut-off that is unfair to that segment triggers a warning", async () => {
+test('"Norte" and "norte " form one group in a model\'s fairness check, and a cut-off that is unfair to that group triggers a warning', async () => {
   const grupo = `CASE WHEN NOT mau THEN 'Sul' WHEN id % 2 = 0 THEN 'Norte' ELSE 'norte ' END AS regiao`;
   const applications = model.applications.replace('cpf,', `cpf, ${grupo},`);
   await desk.define({ ...model, name: 'grupos', applications, groups: ['regiao'] });

@@ -33,8 +33,11 @@ test.each([
     { evaluation: { ...evaluation, recent: { expected: 60, real: 104, error: 8 } } },
     /predicts 60 defaults, but there were 104/,
   ],
-])('the gate objects to %s', (_, change, words) => {
-  const found = gate({ evaluation, againstChampion: better, ...change });
-  expect(found).toHaveLength(1);
-  expect(found[0]).toMatch(words);
-});
+])(
+  'the promotion gate raises exactly one objection, with its reason, to a credit model version with this weakness: %s',
+  (_, change, words) => {
+    const found = gate({ evaluation, againstChampion: better, ...change });
+    expect(found).toHaveLength(1);
+    expect(found[0]).toMatch(words);
+  },
+);

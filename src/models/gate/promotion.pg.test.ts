@@ -74,7 +74,7 @@ describe('the variables of a version', () => {
     proposal = await propose('base', rows);
   });
 
-  test('a proposed model skips identifiers, marks protected attributes and lists proxies', () => {
+  test('a model generated from a table skips identifier columns, marks protected attributes and lists the columns that may be proxies for them', () => {
     expect(proposal.skipped).toMatchObject({
       numero_contrato: 'it is an identifier',
       column_1: 'it is an identifier',
@@ -112,15 +112,18 @@ describe('the variables of a version', () => {
       { restricao: {}, sexo: { kind: 'category', protected: true } },
       /sexo is 1 are approved 0\.00 times/,
     ],
-  ])('the gate objects to a model with %s', async (name, variables, objection) => {
-    const model = name.replaceAll(' ', '_');
-    expect(await objectionsTo(definition(model, 'c.base', variables))).toEqual([
-      expect.stringMatching(objection),
-    ]);
-  });
+  ])(
+    "the promotion gate raises one objection that names the defect of a model's variables: %s",
+    async (name, variables, objection) => {
+      const model = name.replaceAll(' ', '_');
+      expect(await objectionsTo(definition(model, 'c.base', variables))).toEqual([
+        expect.stringMatching(objection),
+      ]);
+    },
+  );
 });
 
-test('a proposed model keeps the approval column, so the gate objects that no applicant below the cut-off was approved for exploration', async () => {
+test('the gate objects to a generated model whose training data have no outcomes of refused applicants, as none was approved for exploration', async () => {
   const rows = applicants(3_000).map((each, at) => ({
     proposta_id: at,
     aprovada: !each.restricao,
@@ -199,7 +202,7 @@ describe('versions of one model', () => {
   });
 
   longTest(
-    'training shows that an unchanged cut-off means a higher default probability after defaults rise, and a cut-off set as a probability carries over to the next champion',
+    'training reports that a score cut-off admits more risk after defaults rise, and a cut-off set as a probability survives a promotion',
     async () => {
       await desk.load('c.ano', dated(applicants(6_000, { seed: 3, shift: 1 }), 12));
       const [now, before] = [

@@ -120,7 +120,7 @@ describe('live decisions', () => {
       )
     ).map((row) => ({ ...row }));
 
-  test('`monitor --check` fails if applications have stopped reaching the lake', async () => {
+  test('`monitor --check` fails if credit applications have stopped reaching the lake', async () => {
     expect(await alertsOf('vivo')).toEqual(['lake volume propostas critical']);
     await expect(desk.model('monitor', 'vivo', '--check')).rejects.toThrow(
       'Nenhuma proposta no lake depois de 12/2025',

@@ -17,9 +17,12 @@ test.each([
   [{ granted: 400_000 }, ['concedido']],
   [{ conversion: 0.5 }, ['conversao']],
   [{ result: -1 }, ['resultado']],
-])('given a last month with %j, raises the alerts %j', (last, subjects) => {
-  expect(portfolioAlerts(months(last), '2026-06-10').map(({ subject }) => subject)).toEqual(subjects);
-});
+])(
+  "raises a portfolio alert only if the last month's lending, conversion or profit drops sharply (change: %j, alerts: %j)",
+  (last, subjects) => {
+    expect(portfolioAlerts(months(last), '2026-06-10').map(({ subject }) => subject)).toEqual(subjects);
+  },
+);
 
 test('ignores the current, incomplete month', () => {
   expect(portfolioAlerts(months({ granted: 1, real: null }), '2026-05-02')).toEqual([]);

@@ -16,7 +16,9 @@ describe.each(referenceSets)('$name', (set) => {
     }
   };
 
-  test('reproduces the reference AUC of algorithm 1 on each split', async ({ skip }) => {
+  test('scorecard algorithm 1 reproduces its recorded AUC, within 0.002, on each train/test split of a reference data set', async ({
+    skip,
+  }) => {
     for (const [split, found] of (await aucsOf(1, skip)).entries())
       expect(Math.abs(found - set.aucs[split]), `split ${split}: ${found}`).toBeLessThan(0.002);
   });

@@ -117,7 +117,7 @@ test('puts a value on a bin edge in the same bin in SQL and TypeScript, even aft
   for (const { x, score } of rows) expect(scoreOf(again, { x: x as number }).score).toBe(Number(score));
 });
 
-test('counts an outcome only after its window ends, even if the contract has already defaulted', async () => {
+test('labels a loan as immature until its 12-month observation period ends, even if it has already defaulted', async () => {
   const rows = await allRows(
     session.connection,
     `SELECT loan, ${outcomeSql({ months: 12, asOf: '2026-02-01' })} AS outcome

@@ -138,12 +138,15 @@ describe('a scorecard with a declared special code', () => {
   test.each([
     ["someone else's table", ['--key', 'id', '--table', 'credito.carteira'], /credito\.carteira/],
     ['a repeated key', ['--key', 'loja', '--table', 'credito.notas'], /loja is null or repeated/],
-  ])('rejects batch scoring with %s', async (_name, options, message) => {
-    await expect(desk.model('score', 'raros', '--from', 'credito.carteira', ...options)).rejects.toThrow(
-      message,
-    );
-    expect(Number((await desk.sql('SELECT count(*) AS n FROM credito.carteira'))[0].n)).toBe(24_000);
-  });
+  ])(
+    'batch scoring refuses to overwrite a table that it did not create, or to use a key column that is not unique: %s',
+    async (_name, options, message) => {
+      await expect(desk.model('score', 'raros', '--from', 'credito.carteira', ...options)).rejects.toThrow(
+        message,
+      );
+      expect(Number((await desk.sql('SELECT count(*) AS n FROM credito.carteira'))[0].n)).toBe(24_000);
+    },
+  );
 
   test('writes and serves a validation report with user text escaped', async () => {
     await desk.model('cut-off', 'raros', '550', '--reason', '<script>alert(1)</script>');

@@ -49,7 +49,7 @@ describe('the people of an order', () => {
     ]);
   });
 
-  it('marks a person without channel access as not `enabled`, without setting `reserved`', async () => {
+  it("shows a representative without access to the company's account as unable to sign, but not as blocked by a restriction on their powers", async () => {
     const order = await desk.decide(orderOf('majority'));
     const readOnly = order.parties[0]?.people.find(
       ({ document }) => document === demo('majority').cpf('cinco'),
@@ -190,7 +190,7 @@ describe('the certificates', () => {
 });
 
 describe('the timeline', () => {
-  it('records each event with its time and author', async () => {
+  it("an order's timeline records its creation and its decision, each with its time and author", async () => {
     const order = await desk.decide(orderOf('no_operators'));
     expect(order.timeline).toEqual([
       { type: 'order_created', at: order.createdAt, by: 'area-CRD01', name: null, detail: {} },

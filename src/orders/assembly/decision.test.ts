@@ -118,7 +118,7 @@ describe('a company', () => {
     ['needs assistance', { capacity: 'assisted' }, 'undetermined'],
     ['has no capacity on record', { capacity: null }, 'quorum'],
   ])(
-    "a company gets the verdict that its director's legal capacity implies, if her civil record says that she %s",
+    'a company is undetermined if its director is a minor or needs legal assistance, and otherwise has quorum: she %s',
     async (_, change, verdict) => {
       expect((await company({}, { records: [record('ana', change)] })).verdict).toBe(verdict);
     },
@@ -138,7 +138,7 @@ describe('a company', () => {
     [1, 'quorum'],
     [2, 'undetermined'],
   ])(
-    'if one signing alternative excludes the requester and another needs %i director(s), an order with no requester is decided as %s',
+    'if a rule bars whoever asked for the order and that person is unknown, only another alternative gives a quorum (needs %i directors: %s)',
     async (min, verdict) => {
       const other = { id: 'other', requires: [{ group: 'diretor', min }] };
       expect(
@@ -151,7 +151,7 @@ describe('a company', () => {
     [900, 'quorum'],
     [901, 'no_quorum'],
   ])(
-    "if a mandatory signer without a role has used %i of a monthly limit of 1000, the company's verdict is %s",
+    'a monthly limit of 1000 also binds a mandatory signer who has no role in the company (already used: %i, verdict: %s)',
     async (month, verdict) => {
       const limit = { kind: 'period_limit', period: 'month', maxCents: 1_000, usedCents: null } as const;
       const powers = { ...anaWith(limit), groups: [], rules: [rule({ id: 'ana', mandatory: ['ana'] })] };
@@ -204,7 +204,7 @@ describe("a reviewer's answer", () => {
     ['ended', past, 'no_quorum'],
     ['renewed', '2019-01-01T03:00:00Z', 'undetermined'],
   ] as const)(
-    'if a reviewer answers "%s" about the term of office that ended at %s, the verdict is %s',
+    "a reviewer's answer that a term of office was renewed or ended applies only to the term reviewed (answer: %s, term end: %s, verdict: %s)",
     async (outcome, to, verdict) => {
       const member = { person: 'ana', to: past, extension: { status: 'unconfirmed' } } as const;
       const about = aboutTerm('diretor', { ...member, to });
@@ -227,7 +227,7 @@ describe("a reviewer's answer", () => {
     ['ana', 'quorum'],
     ['a person who has left', 'undetermined'],
   ])(
-    'if a reviewer interprets a clause as requiring the signature of %s, the verdict is %s',
+    "a reviewer's reading of a clause gives a quorum only if the signer it requires is still a representative (signer: %s, verdict: %s)",
     async (person, verdict) => {
       const clause: Rule = { id: 'clause', version: 1, power: 'sign', coverage: 'unknown' };
       const alternatives = [{ id: 'a', mandatory: [person] }];
@@ -283,7 +283,7 @@ describe("a guarantor after a reviewer's answer about her spouse or legal assist
     ['the source now says that she is single', {}, 'maritalStatus', ['ana']],
     ['the source now names another spouse', marriedTo('caio'), 'unlisted', []],
   ])(
-    'after a review, a guarantor gets the verdict and signers that match her current civil record if %s',
+    "a reviewer's answer naming a guarantor's spouse or legal assistant is used only if it fits her current civil record: %s",
     async (_, change, doubt, signers) => {
       const { verdict, parties } = await guarantor([record('ana', change)], namesBia(doubt));
       expect(verdict).toBe(signers.length > 0 ? 'quorum' : 'undetermined');

@@ -8,7 +8,7 @@ it.each([
   ['is down', PartnerUnavailable, ['people']],
   ['is not configured', PartnerUnconfigured, []],
 ])(
-  'an order waits for the contacts of its signers only during an outage (here the people partner %s)',
+  "an order waits for its signers' contact details if the people partner is down, but not if none is configured: the partner %s",
   async (_, Failure, missing) => {
     const representatives = [{ document: '90000030163', name: 'Rita', reservations: [] }];
     const partners = {

@@ -153,10 +153,13 @@ describe('a disallowed callback URL', () => {
     'https://10.0.0.1/',
     'https://[::ffff:127.0.0.1]/',
     'https://u:p@example.com/',
-  ])('rejects an order with the callback URL %s', async (callbackUrl) => {
-    await expect(place(callbackUrl)).rejects.toMatchObject({
-      type: 'validation-failed',
-      violations: [{ pointer: '/callbackUrl', message: expect.stringContaining('expected') }],
-    });
-  });
+  ])(
+    'rejects an order whose callback URL is plain HTTP, points to a private address or contains credentials: %s',
+    async (callbackUrl) => {
+      await expect(place(callbackUrl)).rejects.toMatchObject({
+        type: 'validation-failed',
+        violations: [{ pointer: '/callbackUrl', message: expect.stringContaining('expected') }],
+      });
+    },
+  );
 });

@@ -33,9 +33,12 @@ describe('partyPower', () => {
     ['the requester', {}, { role: 'requester' }, power],
     ['an individual guarantor', {}, { type: 'person' }, power],
     ['a guarantor with declared signers', { consultsPowers: false }, {}, power],
-  ] as const)('selects the power to look up for %s', (_, terms, party, expected) => {
-    expect(partyPower(orderWith(terms), { ...guarantor, ...party })).toBe(expected);
-  });
+  ] as const)(
+    "checks a guarantor company's mandate for the power to give guarantees, and any other party for the order's own power: %s",
+    (_, terms, party, expected) => {
+      expect(partyPower(orderWith(terms), { ...guarantor, ...party })).toBe(expected);
+    },
+  );
 });
 
 describe('a missing amount with declared rules of version 1', () => {
@@ -43,13 +46,13 @@ describe('a missing amount with declared rules of version 1', () => {
     decide(withMissingAmountOpen({ ...input, rules }, orderWith({ consultsPowers: false }), guarantor))
       .verdict;
 
-  it('does not let a missing amount bypass a maximum amount, and still counts a mandatory signer towards their group', () => {
+  it('an order without an amount has no quorum under a rule with a maximum amount, but has one under a rule with only a minimum', () => {
     expect(verdictUnder([{ ...rule, band: { maxCents: 100 } }])).toBe('no_quorum');
     expect(verdictUnder([{ ...rule, band: { minCents: 100 } }])).toBe('quorum');
   });
 });
 
-it("a guarantor goes to review if the configured power to give guarantees is unknown, even if a rule forbids the borrower's act", () => {
+it("a guarantor company stays undetermined if the power configured for guarantees is unknown, whatever its rules say about the borrower's act", () => {
   const forbidding: Rule = { id: 'f', version: 1, coverage: 'complete', power, effect: 'forbid' };
   const order = orderWith({ lacksGuarantorPower: true });
   for (const rules of [[], [rule], [rule, forbidding]])

@@ -57,11 +57,14 @@ it.each([
   [true, 'quorum'],
   [null, 'quorum'],
   [false, 'undetermined'],
-])('a sole representative with alive=%s leads to the verdict %s', (alive, verdict) => {
-  expect(verdictOf(inputOf([contactOf(alive)]))).toBe(verdict);
-});
+])(
+  'a sole representative gives a quorum unless recorded as dead, which leaves the order undetermined (alive: %s, verdict: %s)',
+  (alive, verdict) => {
+    expect(verdictOf(inputOf([contactOf(alive)]))).toBe(verdict);
+  },
+);
 
-it('applies a death confirmed by a reviewer if the register of people does not respond in time', () => {
+it('a representative whose death a reviewer confirmed still gives no quorum when the people partner returns no record of them', () => {
   const [reservation] = inputOf([contactOf(false)]).people[0]?.reservations ?? [];
   const about = createHash('sha256').update(canonicalJson(reservation)).digest('hex');
   const settled = { kind: 'reservation', party: 0, person: 'self', reservation: 0, about } as const;

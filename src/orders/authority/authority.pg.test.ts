@@ -122,7 +122,7 @@ describe('the time of a signature', () => {
     },
   );
 
-  it("a timestamp added later does not move an earlier signature into the signer's term", async () => {
+  it("a signature that claims a time before the signer's term of office is not proof of authority, even if timestamped during the term", async () => {
     const late = [by(ana, { ...stamped, claimedAt: '2025-05-01T13:00:00Z' })];
     expect((await ask(await companyWith({ from: '2025-06-01' }), 100, late)).authorityReason).toBe(
       'claimed_time',
@@ -131,7 +131,7 @@ describe('the time of a signature', () => {
     expect((await ask(await companyWith({ until: '2025-06-01' }), 100, late)).authority).toBe('insufficient');
   });
 
-  it('a signing time in the future does not make a future term count', async () => {
+  it('a signer whose term of office has not begun has no authority, even if the signature is dated in the future, within that term', async () => {
     const company = await companyWith({ from: '2098-01-01' });
     expect((await ask(company, 100, [by(ana, { signedAt: '2098-06-01T00:00:00Z' })])).authority).toBe(
       'insufficient',
@@ -144,7 +144,7 @@ describe('undetermined authority', () => {
     ['needs_review', { reservations: ['Só com o aval do conselho.'] }],
     ['period_limit', { limits: [{ upTo: '1000.00', per: 'month' }] }],
   ])(
-    'authority is undetermined with the reason %s, unless another signer is sufficient',
+    "a signer's unreviewed restriction or period limit leaves authority undetermined (%s), unless another signer is sufficient",
     async (authorityReason, entry) => {
       const company = await companyWith(entry);
       expect(await ask(company, 100, [by(ana)])).toMatchObject({
@@ -155,7 +155,7 @@ describe('undetermined authority', () => {
     },
   );
 
-  it('authority is undetermined if a prohibition depends on the platform', async () => {
+  it("signers' authority is undetermined if a rule forbids the act on one platform only and the check names no platform", async () => {
     const rules = [
       { power: '*', signers: [{ diretor: 1 }] },
       { power: 'sign_credit_contract', forbid: true, channels: ['bankline'] },
@@ -178,7 +178,7 @@ describe('undetermined authority', () => {
     expect(result).toMatchObject({ authority: 'undetermined', authorityReason: 'indeterminate_signature' });
   });
 
-  it('authority is undetermined if the mandate is missing, held by a partner or unconfirmed', async () => {
+  it("signers' authority is undetermined if the company's mandate is unknown, is kept in a partner system or awaits confirmation", async () => {
     expect((await ask(cnpjNumber(99), 100, [by(ana)])).authorityReason).toBe('unknown_company');
     expect((await ask(aurora, 100, [by(helena)], false)).authorityReason).toBe('partner_source');
     const company = await companyWith({});

@@ -40,7 +40,7 @@ const verdictFor = async (as: string, cnpj: string, amountCents: number) => {
   return (await desk.until(orderKey, ({ verdict }) => verdict !== null, { as })).verdict;
 };
 
-it("does not apply the raised amount limit of a stored review answer to an order placed by the limit's approver", async () => {
+it('a person who approved extending a stored review answer to larger amounts cannot use that extension for their own orders', async () => {
   const { cnpj } = await desk.company(directors, [{ ...alone, needs: ['conselho'] }]);
   const reviewed = await desk.orderFor(cnpj, { amountCents: 100 });
   await review(reviewed, first, board('holds'), { keep: { ...keep, upToCents: 900_000 } });

@@ -46,7 +46,7 @@ const withSecondOverLimit = async (others: object[], rules: object[] = anyOne) =
 };
 
 describe('period limit usage', () => {
-  it('a period limit counts a newer order that was signed before the limit was entered', async () => {
+  it('a newly entered period limit counts an order that was already signed, and puts an older open order on hold if it no longer fits', async () => {
     const company = await desk.company([a], anyOne);
     const [older, newer] = [await place(company), await place(company)];
     await desk.sign(newer, 'A');
@@ -56,14 +56,14 @@ describe('period limit usage', () => {
     expect((await desk.read(newer)).signing?.contradictedAt).toBeNull();
   });
 
-  it('a period limit counts the signature of someone who was a signer only in an earlier decision', async () => {
+  it("a signature is charged to the signer's period limit even if the order's latest decision no longer listed that person as a signer", async () => {
     const { company, first, second } = await withSecondOverLimit([b]);
     await withdraw(first);
     expect((await desk.sign(second, 'A')).signingState).toBe('signed');
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('a signature is checked against the period limit usage of later orders if its own order never reserved that limit', async () => {
+  it('a signature is refused if its signer got a period limit after the order was decided and a later order has used that limit up', async () => {
     const company = await desk.company([a, limitedB], anyOne);
     const onlyA = { signers: [cpfOfLetter('A')] };
     const [first, second] = [await place(company, onlyA), await place(company)];
@@ -73,7 +73,7 @@ describe('period limit usage', () => {
     expect((await desk.sign(second, 'A')).signing?.signatures).toMatchObject([{ reason: 'no_power' }]);
   });
 
-  it('limit usage is read again for the signature that would complete an order', async () => {
+  it("the last signature does not complete an order if another order has meanwhile used up the first signer's period limit", async () => {
     const { company, first, second } = await withSecondOverLimit(
       [b],
       [{ power: '*', signers: [{ diretor: 2 }] }],
@@ -157,12 +157,15 @@ describe('an order on hold for an exhausted period limit that the order never re
   it.each([
     ['no_quorum', []],
     ['needs_review', [{ ...b, reservations: ['Só com anuência dos sócios'] }]],
-  ])('reopens an order held for %s when the period limit is released', async (reason, others) => {
-    const { first, second } = await withSecondOverLimit(others);
-    expect(await holdOf(second)).toBe(reason);
-    await withdraw(first);
-    expect(await holdOf(second)).toBeNull();
-  });
+  ])(
+    "reopens an order on hold (reason: %s) when the order that used up its signer's period limit is withdrawn",
+    async (reason, others) => {
+      const { first, second } = await withSecondOverLimit(others);
+      expect(await holdOf(second)).toBe(reason);
+      await withdraw(first);
+      expect(await holdOf(second)).toBeNull();
+    },
+  );
 
   it("reopens a held order when the order that used up a person's period limit is signed by someone else", async () => {
     const company = await desk.company([limitedA, b], anyOne);

@@ -98,7 +98,7 @@ it.each([
   ['holds', { signingState: 'signed' }],
   ['does_not_hold', { signingState: 'awaiting_signatures', presentation: { signable: true } }],
 ])(
-  'a reviewer decides whether a signer whom the partner no longer lists had the power to sign: %s',
+  'if the partner no longer lists a signer, the signature counts only if a reviewer confirms that the signer had the power (answer: %s)',
   async (outcome, expected) => {
     const order = await place();
     serve(order, Q);

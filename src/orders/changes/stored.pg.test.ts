@@ -60,13 +60,16 @@ describe('signatures made after a mandate change', () => {
     ['the attorney was removed', { people: [A, B] }, 'P'],
     ['the attorney lost access', { people: [A, B, { ...P, access: false }] }, 'P'],
     ['the company was closed', { active: false }, 'A'],
-  ])('does not count a later signature: %s', async (_, change, signer) => {
-    const company = await usual();
-    const order = await desk.orderFor(company.cnpj);
-    await desk.store({ ...company, ...change });
-    const after = await desk.sign(order, signer);
-    expect([after.signingState, reasonsOf(after)]).toEqual(['awaiting_signatures', ['no_power']]);
-  });
+  ])(
+    "does not count a signature made after a mandate change took away the signer's power: %s",
+    async (_, change, signer) => {
+      const company = await usual();
+      const order = await desk.orderFor(company.cnpj);
+      await desk.store({ ...company, ...change });
+      const after = await desk.sign(order, signer);
+      expect([after.signingState, reasonsOf(after)]).toEqual(['awaiting_signatures', ['no_power']]);
+    },
+  );
 
   it("does not count a signature for a subsidiary's branch after the signer's term ended in the holding company", async () => {
     const holding = await usual();
@@ -80,7 +83,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
   });
 
-  it('a signature is not counted on the strength of an unreviewed free-text clause', async () => {
+  it("a signature stays unconfirmed, and a revoked signer's is rejected, after an unreviewed free-text clause is added to the mandate", async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     const clause = { power: '*', review: true, text: 'Conforme o acordo de sócios.' };
@@ -91,7 +94,7 @@ describe('signatures made after a mandate change', () => {
     expect((await desk.read(order)).hold).toBeNull();
   });
 
-  it('does not count a signature for a branch with its own record after its head office was closed', async () => {
+  it("does not count a signature for a company's branch after the head office was closed, even if the branch has its own mandate", async () => {
     const headOffice = await attorneyOnly();
     const cnpj = cnpjOf(`${headOffice.cnpj.slice(0, 8)}0002`);
     await desk.store({ ...headOffice, cnpj });
@@ -101,7 +104,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
   });
 
-  it('does not count a signature made after the board refused', async () => {
+  it("does not count a signature made after the company's board refused an approval that the signing rule requires", async () => {
     const approvals = [{ fact: 'conselho' }];
     const company = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }], {
       approvals,
@@ -113,7 +116,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(after)).toEqual(['no_power']);
   });
 
-  it("does not count a signature made after its signer's removal, even if it is reported after a `revalidate`", async () => {
+  it('does not count a signature made after its signer was removed from the mandate, even if it is reported after the order is decided again', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [A, B] });
@@ -190,7 +193,7 @@ describe('open orders after a mandate change', () => {
     if (hasPoppler) expect(await firstPage(order)).toContain('A e B assinam');
   });
 
-  it('holds an order after a mistyped change, and reopens it with its signature after the correction', async () => {
+  it("holds an order when a mistyped date ends a signer's term, and reopens it with the existing signature once the mandate is corrected", async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -304,7 +307,7 @@ describe('a signature made before a change', () => {
     ['counts if a ceiling is added', { people: [{ ...P, upTo: '1.00' }] }, 'signed'],
     ['counts if the company is closed', { active: false }, 'signed'],
     ['does not count if the term had ended by then', { people: [revoked] }, 'awaiting_signatures'],
-  ])('a signature made before a mandate change %s', async (_, change, state) => {
+  ])('a signature made before a mandate change, but reported after it, %s', async (_, change, state) => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     const signedAt = new Date();

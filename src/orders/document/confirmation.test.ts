@@ -23,6 +23,9 @@ it.each<[string, Partial<Confirmation>, RegExp]>([
   ['without a quorum', { verdict: 'no_quorum', signingState: null }, /não pode ser assinada$/],
   ['decided again', { superseded: true }, /^Decisão substituída: não assine/],
   ['outdated', {}, /^Decisão vencida: não assine/],
-])('the public verification page states in its first line that an order is %s', (_, change, text) => {
-  expect(confirmationFacts({ ...unsignable, ...change })[0]?.[1]).toMatch(text);
-});
+])(
+  'the first line of the public verification page says that an order is signed or must not be signed, for an order that is %s',
+  (_, change, text) => {
+    expect(confirmationFacts({ ...unsignable, ...change })[0]?.[1]).toMatch(text);
+  },
+);

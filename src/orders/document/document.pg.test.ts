@@ -90,7 +90,7 @@ describe('offline verification with only the public keys', () => {
     expect(code).toBe(0);
   });
 
-  it("an order's JSON verifies, but not with one byte of the input changed", async () => {
+  it("an order's JSON export verifies against its certificate, but not after one digit of the amount is changed", async () => {
     const text = JSON.stringify(order);
     expect((await verifyElsewhere('order.json', text)).code).toBe(0);
     const changed = await verifyElsewhere(
@@ -108,7 +108,7 @@ describe('offline verification with only the public keys', () => {
     expect([code, out.split(':')[0]]).toEqual([0, 'AUTHENTIC']);
   });
 
-  it('a PDF with one byte of its input changed does not verify, even if it is signed again', async () => {
+  it("an order's PDF does not verify if one byte of the attached decision input is changed, even if the PDF is signed again", async () => {
     const { jwks } = desk.parts.keys;
     const at = pdf.indexOf('\nstream\n', pdf.indexOf('/Subtype /application#2Fjson')) + 40;
     const flipped = Buffer.from(pdf).fill((pdf[at] ?? 0) ^ 1, at, at + 1);
@@ -178,27 +178,32 @@ it("includes a review's hash in the certificate, and shows the reviewed restrict
   ).toMatchObject({ code: 'wrong_review' });
 });
 
-describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
-  it("poppler extracts the summary from the first page of an order's PDF and the annex from the second", () => {
-    const [first, second] = pagesOf(pdf);
-    for (const text of [
-      'Contratar operação de crédito',
-      'CT-2026/0042',
-      'Fiador: Editora Nova Era',
-      'vale até 31/12/2099',
-      'Como conferir',
-    ])
-      expect(first).toContain(text);
-    expect(second).toMatch(/^Anexo: registro técnico/);
-  });
+describe.skipIf(!hasPoppler)(
+  "an order's PDF as read by the poppler PDF tools (skipped without poppler-utils)",
+  () => {
+    it("poppler extracts the summary from the first page of an order's PDF and the annex from the second", () => {
+      const [first, second] = pagesOf(pdf);
+      for (const text of [
+        'Contratar operação de crédito',
+        'CT-2026/0042',
+        'Fiador: Editora Nova Era',
+        'vale até 31/12/2099',
+        'Como conferir',
+      ])
+        expect(first).toContain(text);
+      expect(second).toMatch(/^Anexo: registro técnico/);
+    });
 
-  it("poppler accepts the signature of an order's PDF as a PAdES signature over the whole document", async () => {
-    await writeFile(join(elsewhere, 'signed.pdf'), pdf);
-    const { stdout } = spawnSync('pdfsig', ['-nocert', join(elsewhere, 'signed.pdf')], { encoding: 'utf8' });
-    for (const text of ['ETSI.CAdES.detached', 'Total document signed', 'Signature is Valid'])
-      expect(stdout).toContain(text);
-  });
-});
+    it("poppler accepts the signature of an order's PDF as a PAdES signature over the whole document", async () => {
+      await writeFile(join(elsewhere, 'signed.pdf'), pdf);
+      const { stdout } = spawnSync('pdfsig', ['-nocert', join(elsewhere, 'signed.pdf')], {
+        encoding: 'utf8',
+      });
+      for (const text of ['ETSI.CAdES.detached', 'Total document signed', 'Signature is Valid'])
+        expect(stdout).toContain(text);
+    });
+  },
+);
 
 describe('the public verification page', () => {
   it("the public verification page confirms an order's document without showing the company or any person", async () => {
@@ -240,7 +245,7 @@ describe('the public verification page', () => {
   });
 });
 
-it('returns no document for an undecided order or to another area', async () => {
+it("a request for an order's PDF gets 409 while the order is undecided, and 404 if it comes from another area", async () => {
   const { orderKey } = await desk.until((await desk.place(orderOf('unread_rule'))).orderKey, isWaiting);
   expect((await desk.call('GET', `/v1/orders/${orderKey}/document`)).status).toBe(409);
   const as = await desk.token('CRD02', 'orders:read');

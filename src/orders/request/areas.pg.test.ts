@@ -14,7 +14,7 @@ const standards = async (area: string, as: string) =>
   desk.call<AreaStandards & { type: string }>('GET', `/v1/areas/${area}/standards`, { as });
 
 describe('the bank departments (areas) that a token may use', () => {
-  it("lists a token's area with its name once an order has used it", async () => {
+  it("the list of a token's areas shows an area's name only after an order has been placed in that area", async () => {
     const as = await desk.token('CRD02', 'orders:read orders:write');
     expect((await desk.call<Areas>('GET', '/v1/areas', { as })).body).toEqual({
       items: [{ areaId: 'CRD02', name: null }],
@@ -52,7 +52,7 @@ describe("an area's rules for orders (standards)", () => {
     });
   });
 
-  it('marks the acts for which representatives must be declared', async () => {
+  it("an area's rules mark the acts whose signers must be declared in the order instead of being looked up at the powers partner", async () => {
     const { body } = await standards('CRD01', await desk.token('CRD01', 'orders:read'));
     const declared = body.powers.filter(({ consultsPowers }) => !consultsPowers);
     expect(declared.map(({ key }) => key)).toEqual(['sign_receipt_term']);

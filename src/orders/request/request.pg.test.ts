@@ -104,20 +104,23 @@ describe('validation errors', () => {
     );
   });
 
-  it.each(['52998224725', 'group'])('accepts %s as the id of a group or rule', async (id) => {
-    const person = '11144477735';
-    const alternatives = [{ id, requires: [{ group: id, min: 1 }] }];
-    const rule = { id, version: 1, coverage: 'complete', power: 'sign_receipt_term', alternatives };
-    const { body } = await desk.call('POST', '/v1/orders/simulate', {
-      body: orderOf('alone', {
-        platform: 'web_portal',
-        power: 'sign_receipt_term',
-        representatives: [{ document: person, name: 'Um' }],
-        signing: [{ groups: [{ id, members: [{ person }] }], rules: [rule] }],
-      }),
-    });
-    expect(body).toMatchObject({ verdict: 'quorum' });
-  });
+  it.each(['52998224725', 'group'])(
+    'a group or rule declared in an order may have an id that looks like a CPF or a field name: %s',
+    async (id) => {
+      const person = '11144477735';
+      const alternatives = [{ id, requires: [{ group: id, min: 1 }] }];
+      const rule = { id, version: 1, coverage: 'complete', power: 'sign_receipt_term', alternatives };
+      const { body } = await desk.call('POST', '/v1/orders/simulate', {
+        body: orderOf('alone', {
+          platform: 'web_portal',
+          power: 'sign_receipt_term',
+          representatives: [{ document: person, name: 'Um' }],
+          signing: [{ groups: [{ id, members: [{ person }] }], rules: [rule] }],
+        }),
+      });
+      expect(body).toMatchObject({ verdict: 'quorum' });
+    },
+  );
 
   it('does not echo CPFs or contact details in error messages', async () => {
     const answer = await post(
@@ -141,23 +144,26 @@ describe('CPF and CNPJ validation', () => {
   const order = (type: 'person' | 'company', document: string) =>
     post(orderOf('alone', { requester: { type, document } }));
 
-  it.each(vectors.cpf_valido)('accepts the CPF %s', async (cpf) => {
+  it.each(vectors.cpf_valido)('accepts an order whose requester has a valid CPF: %s', async (cpf) => {
     expect((await order('person', cpf)).status).toBe(201);
   });
 
   it.each([
     ['person', '529.982.247-25', '52998224725'],
     ['company', '12.ABC.345/01DE-35', '12ABC34501DE35'],
-  ] as const)('the %s %s is stored without punctuation', async (type, document, plain) => {
-    const { orderKey } = await desk.place(orderOf('alone', { requester: { type, document } }));
-    const { rows } = await desk.db.query(
-      "SELECT pedido->'requester' AS requester FROM envelopes WHERE envelope_id = $1",
-      [orderKey],
-    );
-    expect(rows).toEqual([{ requester: { type, document: plain } }]);
-  });
+  ] as const)(
+    "stores the CPF or CNPJ of an order's requester without punctuation: %s %s",
+    async (type, document, plain) => {
+      const { orderKey } = await desk.place(orderOf('alone', { requester: { type, document } }));
+      const { rows } = await desk.db.query(
+        "SELECT pedido->'requester' AS requester FROM envelopes WHERE envelope_id = $1",
+        [orderKey],
+      );
+      expect(rows).toEqual([{ requester: { type, document: plain } }]);
+    },
+  );
 
-  it.each(vectors.cnpj_valido)('accepts the CNPJ %s', async (cnpj) => {
+  it.each(vectors.cnpj_valido)('accepts an order whose requester has a valid CNPJ: %s', async (cnpj) => {
     expect((await order('company', cnpj)).status).toBe(201);
   });
 
@@ -168,12 +174,12 @@ describe('CPF and CNPJ validation', () => {
     ' 52998224725',
     '5299822472',
     'abcdefghijk',
-  ])('rejects the CPF %s', async (cpf) => {
+  ])('rejects an order whose requester has an invalid or malformed CPF: %s', async (cpf) => {
     expect(pointersOf(await order('person', cpf))).toEqual(['/requester/document']);
   });
 
   it.each([...vectors.cnpj_invalido, '12abc34501de35', '12.ABC.345/01DE-36', '33683111000281'])(
-    'rejects the CNPJ %s',
+    'rejects an order whose requester has an invalid or malformed CNPJ: %s',
     async (cnpj) => {
       expect(pointersOf(await order('company', cnpj))).toEqual(['/requester/document']);
     },
@@ -187,7 +193,7 @@ describe('CPF and CNPJ validation', () => {
 
 describe('amounts', () => {
   it.each([[-1], [0.5], ['12500000'], [2 ** 53], [1e300], [true]])(
-    'rejects %s as an amount',
+    'rejects an order whose amount in cents is not a non-negative safe integer: %s',
     async (amountCents) => {
       expect(pointersOf(await post(orderOf('alone', { amountCents })))).toEqual(['/amountCents']);
     },
@@ -268,14 +274,17 @@ describe('ambiguous JSON bodies', () => {
       '/requester/document',
     ],
     ['an amount that would be rounded', order.replace('12500000', '12500000.00000000001'), '/amountCents'],
-  ])('rejects an order with %s', async (_, body, pointer) => {
-    expect(body).not.toBe(order);
-    const answer = await post(body);
-    expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
-    expect(pointersOf(answer)).toEqual([pointer]);
-  });
+  ])(
+    'rejects with 422 an order whose JSON is ambiguous because of a duplicate key or a number that loses precision: %s',
+    async (_, body, pointer) => {
+      expect(body).not.toBe(order);
+      const answer = await post(body);
+      expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
+      expect(pointersOf(answer)).toEqual([pointer]);
+    },
+  );
 
-  it('rejects a duplicate key in a review', async () => {
+  it('rejects a review whose JSON body has a duplicate key', async () => {
     const answer = await desk.call<Refusal>('POST', '/v1/orders/ord_00000000000000000000000000/review', {
       as: await desk.token('CRD01', 'orders:review'),
       body: '{"reason":"a","settlements":[{"outcome":"applies","outcome":"does_not_apply"}]}',

@@ -51,7 +51,7 @@ describe("an area's rules for orders (standards)", () => {
       ({ pointer }) => pointer,
     );
 
-  it("an area's rules accept an order with an open amount, and a natural-person requester with no declared signers", () => {
+  it("an area's rules accept an order that declares its amount as unspecified, and an individual's order that declares no signers", () => {
     expect(refusals({ openAmount: true })).toEqual([]);
     const own = { power: 'sign', requester: person };
     expect(checkStandards(own, { ...area, requesterTypes: ['person'] }, domains)).toEqual([]);
@@ -84,9 +84,12 @@ describe("an area's rules for orders (standards)", () => {
       '/signing/0/party',
     ],
     ['two sets of rules for one company', { signing: [signing, signing] }, {}, '/signing/1'],
-  ])("an area's rules refuse an order with %s", (_, change, parameters, pointer) => {
-    expect(refusals(change, parameters)).toEqual([pointer]);
-  });
+  ])(
+    "refuses an order that is inconsistent or outside its area's limits, and points to the field: %s",
+    (_, change, parameters, pointer) => {
+      expect(refusals(change, parameters)).toEqual([pointer]);
+    },
+  );
 });
 
 describe('declared rules', () => {
@@ -112,9 +115,12 @@ describe('declared rules', () => {
       withPeople({ id: ana, reservations: [{ kind: 'suspend' }] }),
       '/people/0/reservations/0/kind',
     ],
-  ])('the signing rules declared in an order are refused if the order has %s', async (_, change, pointer) => {
-    expect(await checkDeclaredSigning({ ...request, ...change })).toMatchObject([
-      { pointer: `/signing/0${pointer}` },
-    ]);
-  });
+  ])(
+    'refuses signing rules declared in an order if they are invalid or do not fit the order, and points to the field: %s',
+    async (_, change, pointer) => {
+      expect(await checkDeclaredSigning({ ...request, ...change })).toMatchObject([
+        { pointer: `/signing/0${pointer}` },
+      ]);
+    },
+  );
 });

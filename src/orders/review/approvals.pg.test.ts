@@ -168,7 +168,7 @@ describe('the two-person rule for stored answers', () => {
     [900_000, 21],
     [null, 22],
   ])(
-    "a stored review answer's amount limit of %s, above the reviewed amount, applies only after a second person approves it",
+    "a stored review answer covers amounts above the reviewed order's only after a second person approves (limit in cents: %s)",
     async (upToCents, n) => {
       const cnpj = await company(n);
       const orderOfCents = (amountCents: number) => placed(ofSandbox(cnpj, { amountCents }));
@@ -252,24 +252,28 @@ describe('each kind of review question', () => {
   it.each([
     ['holds', 'quorum', 2],
     ['does_not_hold', 'no_quorum', 3],
-  ])('a fact reviewed as %s gives the order the verdict %s', async (outcome, verdict, n) => {
-    const [order, questions] = await waitingFor(n, {
-      rules: [{ power: '*', needs: ['ata'], signers: [{ diretor: 1 }] }],
-      facts: { ata: 'ata da assembleia' },
-    });
-    expect(questions).toMatchObject([{ kind: 'fact', fact: 'ata', text: 'ata da assembleia' }]);
-    expect(
-      (await review(order, [{ kind: 'fact', party: 0, fact: 'ata', outcome }], { keep: { until } })).verdict,
-    ).toBe(verdict);
-    expect((await desk.orderFor(cnpjNumber(n))).verdict).toBe(verdict);
-    await desk.db.query(
-      "UPDATE respostas_revisao SET valida_ate = now() - interval '1 second' WHERE envelope_id = $1",
-      [order.orderKey],
-    );
-    expect((await questionsOf(await desk.orderFor(cnpjNumber(n)))).questions).toMatchObject([
-      { earlier: null },
-    ]);
-  });
+  ])(
+    "a reviewer's answer on a fact that a rule requires decides the order, and later ones until it expires (answer: %s, verdict: %s)",
+    async (outcome, verdict, n) => {
+      const [order, questions] = await waitingFor(n, {
+        rules: [{ power: '*', needs: ['ata'], signers: [{ diretor: 1 }] }],
+        facts: { ata: 'ata da assembleia' },
+      });
+      expect(questions).toMatchObject([{ kind: 'fact', fact: 'ata', text: 'ata da assembleia' }]);
+      expect(
+        (await review(order, [{ kind: 'fact', party: 0, fact: 'ata', outcome }], { keep: { until } }))
+          .verdict,
+      ).toBe(verdict);
+      expect((await desk.orderFor(cnpjNumber(n))).verdict).toBe(verdict);
+      await desk.db.query(
+        "UPDATE respostas_revisao SET valida_ate = now() - interval '1 second' WHERE envelope_id = $1",
+        [order.orderKey],
+      );
+      expect((await questionsOf(await desk.orderFor(cnpjNumber(n)))).questions).toMatchObject([
+        { earlier: null },
+      ]);
+    },
+  );
 
   it("a review resolves an unconfirmed term of office and a restriction on one of a person's roles", async () => {
     const people = [
@@ -293,7 +297,7 @@ describe('each kind of review question', () => {
     ['open', { openAmount: true }, 5],
     ['missing', {}, 6],
   ])(
-    'a signer restriction reviewed as not applicable lets the person sign for an amount that is %s',
+    'a signer whose restriction a reviewer dismissed may sign an order that states no amount (the amount is %s)',
     async (_, act, n) => {
       const limited = { cpf: cpfNumber(2), name: 'Bia', role: 'Diretor', upTo: '1.00' };
       await waitingFor(n, { people: [{ ...ana, reservations: ['Só com aval.'] }, limited] });

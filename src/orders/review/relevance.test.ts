@@ -118,7 +118,7 @@ const resultOf = (input: QuorumInput): string => {
   return JSON.stringify([verdict, coalitions.minimal]);
 };
 
-it('relevanceOf omits only doubts whose answers change neither the verdict nor who may sign', () => {
+it('the doubts that are left out of a review can change neither the verdict nor who may sign, however they are answered', () => {
   let omitted = 0;
   fc.assert(
     fc.property(scenario, (given) => {

@@ -36,7 +36,7 @@ const settled = (outcome: 'applies' | 'does_not_apply') => {
 };
 
 describe('a reviewed free-text restriction on a signer (reservation)', () => {
-  it('turns a restriction that applies into a suspension, and one that does not apply into an unlimited amount', () => {
+  it('a free-text restriction on a signer becomes a suspension if the reviewer confirms it, and a limit that no amount exceeds if not', () => {
     expect(applyResolutions(seen, settled('applies')).people[0]?.reservations).toEqual([
       { kind: 'suspended', powers: ['sign'] },
     ]);
@@ -64,7 +64,7 @@ it.each<[string, Resolution, string]>([
     { kind: 'relative', party: 0, person: 'p1', reservation: 0, name: 'Bia', email: 'bia@example.com' },
     '/kind',
   ],
-])('a review is refused if it answers with %s', (_, settlement, member) => {
+])('refuses a review answer that matches no open question of the order: %s', (_, settlement, member) => {
   const input: QuorumInput = { ...seen, version: 2, facts: [{ id: 'ata', holds: false }] };
   expect(checkResolutions(order, [input], [settlement]).violations).toMatchObject([
     { pointer: `/settlements/0${member}` },

@@ -61,7 +61,7 @@ describe('deciding after a review', () => {
     ['does_not_apply', { status: 'completed', verdict: 'quorum', failureReason: null }],
     ['applies', { status: 'failed', verdict: 'no_quorum', failureReason: 'all_reserved' }],
   ])(
-    'decides the order after a free-text restriction on a person is reviewed as %s',
+    'a free-text restriction on the only signer fails the order if the reviewer says that it applies, and leaves a quorum otherwise (answer: %s)',
     async (outcome, end) => {
       const order = await waitingOrder('other_reservation');
       const answer = await review(order, [
@@ -79,18 +79,21 @@ describe('deciding after a review', () => {
     ['lets one sign', { outcome: 'applies', alternatives: readText }, { verdict: 'quorum' }],
     ['asks for two', { outcome: 'applies', alternatives: asksForTwo }, { failureReason: 'no_grouping' }],
     ['does not concern the act', { outcome: 'does_not_apply' }, { failureReason: 'no_rule' }],
-  ])('decides the order after review of a rule whose text %s', async (_, settlement, end) => {
-    const order = await waitingOrder('unread_rule');
-    const answer = await review(order, [{ kind: 'rule', party: 0, rule: 'regra-1', ...settlement }]);
-    expect(answer.status).toBe(202);
-    expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
-  });
+  ])(
+    'an order has quorum or fails according to how the reviewer transcribes a free-text rule: the rule %s',
+    async (_, settlement, end) => {
+      const order = await waitingOrder('unread_rule');
+      const answer = await review(order, [{ kind: 'rule', party: 0, rule: 'regra-1', ...settlement }]);
+      expect(answer.status).toBe(202);
+      expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
+    },
+  );
 
   it.each([
     ['applies', { failureReason: 'forbidden' }],
     ['does_not_apply', { verdict: 'quorum' }],
   ])(
-    'decides the order after a free-text rule that forbids the act is reviewed as %s',
+    'a free-text prohibition fails the order if the reviewer says that it applies, and leaves a quorum otherwise (answer: %s)',
     async (outcome, end) => {
       const order = await waitingOrder('unread_restriction');
       await review(order, [{ kind: 'rule', party: 0, rule: 'regra-2', outcome }]);
@@ -213,11 +216,14 @@ describe('rejected reviews', () => {
       { kind: 'reservation', party: 0, person: 'pes_0', reservation: 0, outcome: 'applies' },
       '/settlements/0',
     ],
-  ])('rejects a review that names %s', async (_, settlement, pointer) => {
-    const answer = await review<Refusal>(restricted, [settlement]);
-    expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
-    expect(answer.body.violations.map((violation) => violation.pointer)).toEqual([pointer]);
-  });
+  ])(
+    "rejects with 422 a review answer that does not fit the order's open questions, and points to the field: %s",
+    async (_, settlement, pointer) => {
+      const answer = await review<Refusal>(restricted, [settlement]);
+      expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
+      expect(answer.body.violations.map((violation) => violation.pointer)).toEqual([pointer]);
+    },
+  );
 
   it.each([
     ['nothing', undefined, '/settlements/0/alternatives'],

@@ -64,9 +64,12 @@ describe('an order spreadsheet', () => {
     ['texto-unicode.txt', [`${a} 1.000,00 U-1`, `${b} 2.000,00 U-2`]],
     ['ponto-decimal.csv', [`${a} 1.250,50 D-1`, `${b} 125.000,00 D-2`]],
     ['letra-perdida-no-fim.xlsx', [`${a} 1.000,00 C-1`]],
-  ])('reads the rows of %s', async (name, expected) => {
-    expect(lines(await open(name))).toEqual(expected);
-  });
+  ])(
+    'reads the CNPJ or CPF, amount and contract id of each order from the sample spreadsheet %s',
+    async (name, expected) => {
+      expect(lines(await open(name))).toEqual(expected);
+    },
+  );
 
   it('reports skipped rows, and honours an explicit choice of sheet and columns', async () => {
     expect((await open('filtrada.xlsx')).skipped).toEqual([{ reason: 'hidden', count: 2, lines: [2, 3] }]);
@@ -91,9 +94,12 @@ describe('an order spreadsheet', () => {
       ['123456797 1,00 document:ambiguous', 'person 99000020166 1,00', '191000104 1,00'],
     ],
     ['Empresa;Valor\nPadaria;1', ['1,00 document:no-column']],
-  ])('does not guess ambiguous values in the order spreadsheet %j', async (text, expected) => {
-    expect(lines(await read(text))).toEqual(expected);
-  });
+  ])(
+    'flags an ambiguous amount, CPF, CNPJ or column in a spreadsheet of orders instead of guessing: %j',
+    async (text, expected) => {
+      expect(lines(await read(text))).toEqual(expected);
+    },
+  );
 
   it("rounds a spreadsheet amount only if its cell's number format displays it rounded", async () => {
     const rows = [
@@ -107,7 +113,7 @@ describe('an order spreadsheet', () => {
     ]);
   });
 
-  it('returns at most 100 rows, and names why a file cannot be read', async () => {
+  it('reads at most 100 rows of a spreadsheet and counts the rest, and reports a PDF as an unsupported format', async () => {
     expect(await read('70000002000166\t10\n'.repeat(102))).toMatchObject({
       rows: { length: 100 },
       moreRows: 2,

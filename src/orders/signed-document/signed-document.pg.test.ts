@@ -99,7 +99,7 @@ describe("an order's contract", () => {
     expect((await send(late, contract, 'contract')).body.reason).toBe('signing_started');
   });
 
-  it('signatures made before the contract was attached need a confirmation', async () => {
+  it("a signature in an uploaded PDF awaits a person's confirmation if it was made before the contract was attached to the order", async () => {
     const orderKey = await newOrder({});
     await desk.db.query(
       `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = $1`,
@@ -157,7 +157,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it('seals, company certificates, untrusted signatures and signatures older than the order are not recorded', async () => {
+  it('an uploaded PDF adds no signature to the order for a company seal or certificate, an untrusted signer or a signature older than the order', async () => {
     const signers = [
       authority.seal('PLATAFORMA', cnpjNumber(50)),
       authority.company('EMPRESA', cnpjNumber(0), anaCpf),
@@ -264,7 +264,7 @@ describe('a timestamp that was added later', () => {
     expect(body.signedDocument.standings).toEqual(['before_order', 'before_order']);
   });
 
-  it('signatures made after the order still count with a later timestamp, unless the contract was attached after them', async () => {
+  it("signatures made after the order was created count if the PDF is timestamped later, unless they predate the contract's attachment", async () => {
     const [orderKey, unnamed] = [await newOrder(), await newOrder({})];
     await desk.db.query(
       `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = ANY($1)`,

@@ -21,15 +21,18 @@ it.each<[string, Partial<Signer>, string, string]>([
   ],
   ['claimed five minutes after its receipt', {}, '09:55', 'unconfirmed'],
   ['claimed six minutes after its receipt', {}, '09:54', 'in_future'],
-])('gives the expected status to a signature that was %s', (_, change, received, standing) => {
-  const signer = {
-    status: 'valid',
-    holder: 'person',
-    cpf: '52998224725',
-    timeSource: 'claimed',
-    signedAt: time('10:00'),
-  };
-  const check = { signatures: [{ ...signer, ...change }] };
-  const verdict = { check, matches: true, receivedAt: new Date(time(received)) } as StoredVerdict;
-  expect(standingsOf(verdict, period, [])).toEqual([standing]);
-});
+])(
+  'checks that a signature is neither late nor future-dated, using its arrival time unless it has a trusted timestamp: %s',
+  (_, change, received, standing) => {
+    const signer = {
+      status: 'valid',
+      holder: 'person',
+      cpf: '52998224725',
+      timeSource: 'claimed',
+      signedAt: time('10:00'),
+    };
+    const check = { signatures: [{ ...signer, ...change }] };
+    const verdict = { check, matches: true, receivedAt: new Date(time(received)) } as StoredVerdict;
+    expect(standingsOf(verdict, period, [])).toEqual([standing]);
+  },
+);

@@ -74,7 +74,7 @@ describe('orders past stableUntil', () => {
     expect(order.presentation).toMatchObject({ signable: true, headline: 'bia assina isoladamente' });
   });
 
-  it('a reminder withdraws an order that has lost its quorum', async () => {
+  it('requesting a reminder for an order that has since lost its quorum withdraws the order instead', async () => {
     const orderKey = await timed.decide(declaredOrder({ ana: { to: onDay(1) }, bia: {} }, 2));
     asked();
     goTo(2);
@@ -112,13 +112,16 @@ describe('signatures reported late', () => {
       false,
     ],
     ['a term that began after the decision', { bia: 0.5, caio: 2.5 }, [null, null], true],
-  ])('judges signatures as of their signing time: %s', async (_, signers, reasons, sufficient) => {
-    const orderKey = await timed.decide(declaredOrder(terms, 2));
-    goTo(3);
-    const { signing } = await sign(orderKey, signers);
-    expect(signing?.signatures.map(({ reason }) => reason)).toEqual(reasons);
-    expect(signing?.sufficient).toBe(sufficient);
-  });
+  ])(
+    "a signature reported late counts only if the signer's term of office covered the signing: %s",
+    async (_, signers, reasons, sufficient) => {
+      const orderKey = await timed.decide(declaredOrder(terms, 2));
+      goTo(3);
+      const { signing } = await sign(orderKey, signers);
+      expect(signing?.signatures.map(({ reason }) => reason)).toEqual(reasons);
+      expect(signing?.sufficient).toBe(sufficient);
+    },
+  );
 
   it('a signature after the deadline does not count', async () => {
     const orderKey = await timed.decide(declaredOrder({ ana: {} }, 1, { areaId: 'CRD02' }));

@@ -78,14 +78,17 @@ describe('an adapter', () => {
       '/groups/0/members/0/person',
     ],
     ['returns a zero byte', async () => ({ ...none, name: 'a\0' }), 'U+0000'],
-  ])('reports the partner as unavailable if the adapter %s', async (_, ask, reason) => {
-    await using gateway = await startGateway();
-    const failure = await partnersOf({ url: gateway.url }, ask)
-      .powers(asked, call)
-      .catch((error) => error);
-    expect(failure).toMatchObject({ name: 'PartnerUnavailable', message: expect.stringContaining(reason) });
-    expect(failure.message).not.toContain('529');
-  });
+  ])(
+    'reports the partner as unavailable, with the cause and no CPF, if its adapter misbehaves: the adapter %s',
+    async (_, ask, reason) => {
+      await using gateway = await startGateway();
+      const failure = await partnersOf({ url: gateway.url }, ask)
+        .powers(asked, call)
+        .catch((error) => error);
+      expect(failure).toMatchObject({ name: 'PartnerUnavailable', message: expect.stringContaining(reason) });
+      expect(failure.message).not.toContain('529');
+    },
+  );
 
   it('an adapter can follow only links below the base URL of its connection', async () => {
     await using gateway = await startGateway();

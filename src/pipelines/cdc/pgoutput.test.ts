@@ -21,7 +21,7 @@ const message = (...parts: (string | Buffer)[]): Buffer =>
   Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : part)));
 
 describe('pgoutput', () => {
-  it('reads the messages of a transaction', () => {
+  it('decodes each logical replication message of a transaction into its fields', () => {
     expect(decodeMessage(message('B', int64(0x16b3748n), int64(1_000_000n), int32(743)))).toEqual({
       kind: 'begin',
       finalLsn: 0x16b3748n,
@@ -101,7 +101,7 @@ describe('pgoutput', () => {
     expect(() => decodeMessage(message('I', int32(7), 'N', int16(1), 'b', int32(0)))).toThrow('n, u or t');
   });
 
-  it('reads and writes log positions', () => {
+  it('parses and formats PostgreSQL log sequence numbers (LSNs), and rejects a malformed one', () => {
     for (const lsn of ['0/0', '16/B374D848', 'FFFFFFFF/FFFFFFFF']) expect(formatLsn(parseLsn(lsn))).toBe(lsn);
     expect(parseLsn('1/0')).toBe(4_294_967_296n);
     expect(() => parseLsn('16-B374D848')).toThrow('such as 16/B374D848');

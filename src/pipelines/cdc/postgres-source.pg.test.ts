@@ -129,7 +129,7 @@ describe('pgLogicalSource', () => {
     await dropSlot();
   });
 
-  it('advances the slot only when a watermark is acknowledged', async () => {
+  it('advances the replication slot only after the reader acknowledges a position, so unacknowledged changes can be read again', async () => {
     const from = logical();
     const first = await readWindow(from, null);
     await source.run(`INSERT INTO ${table} VALUES (1, 'a', 1)`);
@@ -318,7 +318,7 @@ describe('pgCursorSource', () => {
     pgCursorSource({ urlFrom: 'SOURCE_URL', table, cursor: 'em', overlap: '10 minutes', ...more });
   beforeEach(() => source.run(`ALTER TABLE ${table} ADD em timestamptz`));
 
-  it('reads new and changed rows in pages, and rereads rows within the overlap', async () => {
+  it('the polling source reads rows by timestamp in pages, and catches late commits by rereading a set period before its last position', async () => {
     await source.run(
       `INSERT INTO ${table} SELECT i, 'n', 0, '2024-01-01 00:00Z'::timestamptz + i / 2 * interval '1 minute' FROM generate_series(1, 25) i`,
     );
@@ -336,12 +336,12 @@ describe('pgCursorSource', () => {
     ]);
   });
 
-  it('pgCursorSource fails if any row has a null value in the cursor column', async () => {
+  it('the PostgreSQL source that polls by a cursor column fails if any row has null in that column', async () => {
     await source.run(`INSERT INTO ${table} VALUES (1, 'n', 0, NULL)`);
     await expect(readWindow(cursor(), null)).rejects.toThrow('em is null in 1 rows');
   });
 
-  it('accepts a numeric cursor column', async () => {
+  it('the polling source can track new rows by a numeric column, such as an id, instead of a timestamp', async () => {
     await source.run(`INSERT INTO ${table} SELECT i, 'n', 0, now() FROM generate_series(1, 5) i`);
     const byId = pgCursorSource({ urlFrom: 'SOURCE_URL', table, cursor: 'id', overlap: '1' });
     const first = await readWindow(byId, null);

@@ -75,7 +75,7 @@ describe('diffSnapshots', () => {
     expect(await diff(after, after)).toEqual({ inserted: 0, updated: 0, deleted: 0 });
   });
 
-  it('derives changes that turn any snapshot into any other', async () => {
+  it('for any two snapshots, applying the derived changes to the first gives the second', async () => {
     const snapshot = fc.uniqueArray(
       fc.record({ id: fc.integer({ min: 1, max: 12 }), nome: fc.option(fc.constantFrom('a', 'b', "c'")) }),
       { selector: ({ id }) => id },
@@ -95,7 +95,7 @@ describe('diffSnapshots', () => {
     );
   });
 
-  it('rejects an empty or much smaller snapshot', () => {
+  it('rejects a snapshot that is empty or, by default, has fewer than half the rows of the previous one', () => {
     expect(() => guardSnapshot({ before: 10, after: 0 })).toThrow('expected at least');
     expect(() => guardSnapshot({ before: 10, after: 4 })).toThrow('has 4 rows, expected at least 5');
     expect(() => guardSnapshot({ before: 0, after: 0 })).toThrow('expected at least');

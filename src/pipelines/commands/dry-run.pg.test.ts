@@ -78,7 +78,7 @@ describe('pipeline run --dry-run', () => {
     expect(stdout).not.toContain('model changed');
   });
 
-  it('a dry run with --layer gold previews no windows and no rebuild', async () => {
+  it('a dry run limited to the gold layer lists no windows to fetch and nothing to rebuild, even with --rebuild', async () => {
     expect(await preview('--layer', 'gold', '--rebuild')).toMatchObject({
       windows: [],
       calls: 0,

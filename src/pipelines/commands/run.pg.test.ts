@@ -71,7 +71,7 @@ type RunResult = {
 }[];
 
 describe('lastro pipeline', () => {
-  it('generates a pipeline file that runs without changes to src/', async () => {
+  it("pipeline new generates a file in the user's folder that can be listed, planned and run without changing Lastro's source code", async () => {
     await call('new', 'rates', '--folder', folder());
     await edit("from: '2024-01-01'", "from: '2024-01-01', catchUpSpan: 20000, requestSpan: 20000");
     const listed = await json<{ name: string; own: boolean }[]>('list');

@@ -61,12 +61,15 @@ it.each([
   'linhas-vazias',
   'formato-moeda',
   'outro-separador',
-])('reads the same rows from %s.csv as from the clean file', async (file) => {
-  await copyFile(new URL(`../../../test/fixtures/files/pipeline/${file}.csv`, import.meta.url), path);
-  const name = file.replaceAll('-', '_');
-  expect((await run(carteira(name))).windows).toMatchObject([{ state: 'done' }]);
-  expect(await rows(name)).toEqual(clean.slice(0, file === 'outro-separador' ? 1 : 2));
-});
+])(
+  "reads the same rows whatever the CSV file's encoding, quoting, separator or number format (%s.csv)",
+  async (file) => {
+    await copyFile(new URL(`../../../test/fixtures/files/pipeline/${file}.csv`, import.meta.url), path);
+    const name = file.replaceAll('-', '_');
+    expect((await run(carteira(name))).windows).toMatchObject([{ state: 'done' }]);
+    expect(await rows(name)).toEqual(clean.slice(0, file === 'outro-separador' ? 1 : 2));
+  },
+);
 
 it('rereads a changed file on the same day, even after an invalid version', async () => {
   const pipeline = carteira('changed');
@@ -143,13 +146,16 @@ const typed = async (
 
 const rate = { taxa: { type: 'decimal(7,4)' } } as const;
 
-it.each([undefined, 'common'] as const)('reads a rate with a decimal comma (rules: %s)', async (rules) => {
-  const silver = { columns: rate, rules };
-  expect(await typed('id;taxa\n1;0,5\n2;1,250\n3;12.500\n', silver)).toEqual(['0.5000', '1.2500']);
-  expect(await typed('id\ttaxa\n1\t1,250\n', silver, { decimal: ',' })).toEqual(['1.2500']);
-});
+it.each([undefined, 'common'] as const)(
+  'reads a CSV rate such as 1,250 as 1.25 when the decimal comma is detected or declared (parsing rules: %s)',
+  async (rules) => {
+    const silver = { columns: rate, rules };
+    expect(await typed('id;taxa\n1;0,5\n2;1,250\n3;12.500\n', silver)).toEqual(['0.5000', '1.2500']);
+    expect(await typed('id\ttaxa\n1\t1,250\n', silver, { decimal: ',' })).toEqual(['1.2500']);
+  },
+);
 
-it('reads 5.077 with a decimal point when silver.rules is unset, even if one value in the column has a decimal comma', async () => {
+it('with the default parsing rules, a CSV column of values like 5.077 keeps its decimal point even if one value has a decimal comma', async () => {
   const lines = Array.from({ length: 20 }, (_, id) => `${id};5.077\n`).join('');
   expect(await typed(`id;taxa\n${lines}20;5,1\n`, { columns: rate })).toEqual(Array(20).fill('5.0770'));
 });
@@ -173,7 +179,7 @@ it.each([undefined, 'common'] as const)(
 );
 
 it.each([undefined, 'common'] as const)(
-  'requires a declared decimal mark if a numeric column and a text column read the same cell (rules: %s)',
+  'if one CSV field feeds both a decimal column and a text column, the load fails until the decimal mark is declared (parsing rules: %s)',
   async (rules) => {
     const text = 'id;valor\n1;1.250\n2;12,50\n';
     const [bruto, valor] = [{ type: 'string', from: 'valor' }, { type: 'decimal(18,2)' }] as const;
@@ -198,7 +204,7 @@ it('names empty and duplicate headers like lastro load when silver.rules is comm
   ]);
 });
 
-it('matches the deletion marker field case-insensitively', async () => {
+it("recognises rows flagged as deleted when the flag's column is declared as op and the CSV header says OP", async () => {
   const silver = {
     columns: { nome: { type: 'string' } },
     rules: 'common',
@@ -207,7 +213,7 @@ it('matches the deletion marker field case-insensitively', async () => {
   expect(await typed('ID;NOME;OP\n1;Ana;I\n2;Bia;D\n', silver)).toEqual(['Ana']);
 });
 
-it('does not store a spreadsheet formula error as text when silver.rules is common', async () => {
+it('with lenient parsing rules, a spreadsheet error such as #REF! fails the load, or becomes null if errorsAsNull is set', async () => {
   const bytes = await workbookOf([
     ['id', 'nome'],
     [1, 'Ana'],

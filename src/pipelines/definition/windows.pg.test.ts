@@ -86,7 +86,7 @@ const shown = async (pipeline: Pipeline): Promise<string[]> =>
   );
 
 describe('windows', () => {
-  it('catches up after downtime with several windows per request, as the plan predicts', async () => {
+  it('after downtime, fetches several missed days per request, and makes as many requests as the pipeline plan predicted', async () => {
     const pipeline = withGold(make('catchup'));
     fixture.setClock('2024-01-02T02:00:00Z');
     await fixture.run(pipeline);
@@ -105,7 +105,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.catchup_dia', 'count(*) AS n')).toEqual([{ n: '6' }]);
   });
 
-  it('leaves a deliberately skipped window unloaded until a run with refill, and loads an unplanned gap automatically', async () => {
+  it('leaves a deliberately skipped window unloaded until a run with --refill, but automatically loads a period that was never scheduled', async () => {
     const pipeline = make('holes');
     fixture.setClock('2024-01-03T02:00:00Z');
     const [hole] = (
@@ -169,7 +169,7 @@ describe('windows', () => {
     expect(await fixture.rows('silver.again')).toEqual(before);
   });
 
-  it('covers the windows missed during downtime with the next full snapshot', async () => {
+  it('after downtime, one full snapshot covers all the missed days and leaves no hole in the ledger', async () => {
     const pipeline = definePipeline({
       ...make('whole'),
       source: {
@@ -188,7 +188,7 @@ describe('windows', () => {
     expect((await fixture.run(pipeline)).windows).toEqual([]);
   });
 
-  it('runs two pipelines concurrently that feed the same gold table', async () => {
+  it('two pipelines that feed the same gold table can run concurrently, and the table ends up with the data of both', async () => {
     const shared = definePipeline({
       ...make('lado_a'),
       gold: [
@@ -273,7 +273,7 @@ describe('windows', () => {
 });
 
 describe('schedules', () => {
-  it('queues one run per scheduled time that has due windows, also after downtime', async () => {
+  it('the scheduler queues a pipeline once, not on every poll, for each scheduled time at which it has windows to load', async () => {
     const queued: unknown[] = [];
     const jobs = {
       enqueue: async (_: unknown, { name }: Queue<object>, data: unknown, options: unknown) => {

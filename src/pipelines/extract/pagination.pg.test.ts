@@ -54,7 +54,7 @@ describe('a server that caps pages at 100 records', () => {
   const pages = { path: '/?at={page}', pagination: { kind: 'page', size: 200 } } as const;
   const page = (n: number) => ids(250).slice((n - 1) * 100, n * 100);
 
-  it('a list with capped pages is read up to its total, and fails if it ends early', async () => {
+  it('if the server returns smaller pages than requested, pagination reads up to the reported total, and fails if the records end early', async () => {
     const source = { ...pages, pagination: { ...pages.pagination, total: 'total' } };
     api = ({ url }) => jsonResponse({ total: 250, data: page(at(url)) });
     expect(await run(make(source))).toMatchObject({ report: { calls: 3, added: 250 } });
@@ -70,12 +70,15 @@ describe('a server that caps pages at 100 records', () => {
     ['a 404', rawResponse('no such page', 404)],
     ['the last page again', jsonResponse({ data: page(3) })],
     ['the first page again', jsonResponse({ data: page(1) })],
-  ])('a list with capped pages is read until the server returns %s', async (_, pastEnd) => {
-    api = ({ url }) => (at(url) > 3 ? pastEnd : jsonResponse({ data: page(at(url)) }));
-    expect(await run(make(pages))).toMatchObject({ report: { records: 250, added: 250 } });
-  });
+  ])(
+    'if the server returns smaller pages than requested, pagination reads all records and stops when it gets %s',
+    async (_, pastEnd) => {
+      api = ({ url }) => (at(url) > 3 ? pastEnd : jsonResponse({ data: page(at(url)) }));
+      expect(await run(make(pages))).toMatchObject({ report: { records: 250, added: 250 } });
+    },
+  );
 
-  it('a list with capped pages fails if a short page is followed by an HTTP error, or if a full page is repeated', async () => {
+  it('pagination fails if a page smaller than requested is followed by an HTTP error, or if the server repeats a full page', async () => {
     api = ({ url }) => (at(url) > 1 ? jsonResponse({}, 400) : jsonResponse({ data: page(1) }));
     expect(await run(make(pages))).toMatchObject(failure('declare emptyOn'));
     api = () => jsonResponse({ data: ids(200) });
@@ -95,7 +98,7 @@ it.each(isCrashSuite ? [80, 1] : [80])(
   },
 );
 
-it('an empty page ends offset pagination, unless the previous page has changed', async () => {
+it('offset pagination stops at an empty page, but reads again if the previous page has changed meanwhile, so no row is missed', async () => {
   const source = { path: '/?at={offset}', pagination: { kind: 'offset', size: 200 } } as const;
   api = ({ url }) => jsonResponse({ data: at(url) === 0 ? ids(3) : [] });
   expect(await run(make(source))).toMatchObject({ report: { added: 3 } });
@@ -122,7 +125,7 @@ describe('cursor pagination', () => {
   const by = (pagination: object) =>
     make({ path: '/?at={cursor}', pagination: { kind: 'cursor', at: 'next', ...pagination } });
 
-  it("a cursor can be the last record's id, and keeps all its digits", async () => {
+  it("cursor pagination can use the last record's id as the cursor, and keeps every digit of a large id", async () => {
     api = afterId;
     expect(await run(by({ at: 'data.-1.id' }))).toMatchObject({ report: { added: 250 } });
     const pages: Record<string, string> = {
@@ -140,14 +143,14 @@ describe('cursor pagination', () => {
     [{ hasMore: 'more' }, 'says that it has more'],
     [{ at: 'data.-1.id', hasMore: 'mroe' }, 'expected true or false at "mroe"'],
   ])(
-    'cursor pagination declared with %j fails if the response has no cursor at the declared path',
+    'cursor pagination with the options %j fails if the response lacks the declared cursor or has-more field while more pages may exist',
     async (declared, message) => {
       api = afterId;
       expect(await run(by(declared))).toMatchObject(failure(message));
     },
   );
 
-  it('no rows are removed if the API renames its cursor field', async () => {
+  it('a run fails instead of removing the unread rows if the API renames its next-page cursor field', async () => {
     const named =
       (name: string): TestApi =>
       ({ url }) =>
@@ -160,7 +163,7 @@ describe('cursor pagination', () => {
   });
 
   it.each(['', 'data.id', 'data', 'data[-1].id', '$.next', 'meta..next'])(
-    'a definition with the cursor path %j is rejected',
+    'rejects a pipeline definition whose path to the next-page cursor, %j, can never match a cursor in a response',
     (path) => {
       expect(() => by({ at: path })).toThrow('can never match');
     },
@@ -177,7 +180,7 @@ describe('requests made for each record of a parent list', () => {
     key: ['pedido', 'id'],
   } as const;
 
-  it('a child request is made once per parent, and the rows of a deleted parent are removed', async () => {
+  it('a nested endpoint is requested once per record of its parent list, and the rows of a deleted parent record are removed', async () => {
     let orders = ids(5);
     api = ({ url }) =>
       jsonResponse(url.endsWith('/items') ? { data: ids(2) } : orders.slice(at(url), at(url) + 2));
@@ -188,7 +191,7 @@ describe('requests made for each record of a parent list', () => {
   });
 
   it.each([{}, { id: '..' }])(
-    'a child request fails for the parent record %j, which has no usable id',
+    'a run that makes one request per parent record fails if a parent record (%j) has no usable id',
     async (order) => {
       api = () => jsonResponse([order]);
       expect(await run(make(source, { silver }))).toMatchObject(failure('no id at "id"'));
@@ -196,7 +199,7 @@ describe('requests made for each record of a parent list', () => {
   );
 });
 
-it('an incremental source requires the {since} placeholder, time windows and a change-time field that exists in the records', async () => {
+it('an incremental source needs time windows, a {since} placeholder in its request, and a last-modified field that the records really have', async () => {
   const source = { path: '/?since={since}', incremental: { field: 'updatedAt' } };
   const daily = { windows: [{ every: 'day', from: '2024-01-01' }] } as const;
   expect(() => make({ ...source, path: '/' }, daily)).toThrow('require each other');
@@ -279,7 +282,7 @@ describe('a list served in pages of 10 rows', () => {
     expect(await run(pipeline, 5)).toMatchObject({ report: { removed: 3 } });
   });
 
-  it('link pagination accepts a field that differs in every response', async () => {
+  it('pagination by next-page links loads every row even if a field of the records, such as a signature, changes in every response', async () => {
     let calls = 0;
     api = served(() => ids(25).map((row) => ({ ...row, signature: calls++ })));
     expect(await run(make(linked()))).toMatchObject({ report: { added: 25 } });
@@ -294,7 +297,7 @@ describe('a list served in pages of 10 rows', () => {
   });
 });
 
-it('an incremental source fails if pages are left unread, and sends {since} in whole seconds', async () => {
+it('an incremental source without pagination fails if the API has more pages; its "changed since" parameter is sent in whole seconds', async () => {
   const pipeline = make(
     { path: '/?since={since}', incremental: { field: 'at' } },
     { windows: [{ every: 'day', from: '2024-01-01' }] },
@@ -312,7 +315,7 @@ it('an incremental source fails if pages are left unread, and sends {since} in w
   expect(asked.at(-1)).toBe('2024-01-01T09:59:00Z');
 });
 
-it('silver.ignore rejects the name of a silver column, and the error names the source field to list instead', async () => {
+it('listing a silver column name among the fields to ignore fails, and the error names the source field to list instead', async () => {
   api = () => jsonResponse({ data: [{ id: 1, 'CPF Cliente': 'x' }] });
   const silver = { rules: 'common', columns: { id: { type: 'long' } }, key: ['id'] } as const;
   const pipeline = make({}, { silver: { ...silver, ignore: ['cpf_cliente'] } });
@@ -330,7 +333,7 @@ describe('a list whose further pages cannot be requested', () => {
   const stuck = { pagination: { kind: 'page', size: 10 } } as const;
 
   longTest(
-    'a paginated list without {page} loads, but removes no rows until its pagination is declared as none',
+    "if a paginated source's request has no page number, rows missing from the response stay in silver until pagination is declared as none",
     async () => {
       const pipeline = make(stuck);
       const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
@@ -373,7 +376,7 @@ describe('a list whose further pages cannot be requested', () => {
       'no number at "n"',
     ],
   ])(
-    'a source declared with %j fails if there may be pages that it cannot request (%#)',
+    'a run fails if the response suggests more pages that the declared pagination %j cannot request (case %#)',
     async (source, response, message) => {
       api = () => response;
       expect(await run(make(source))).toMatchObject(failure(message));

@@ -62,7 +62,7 @@ describe('rows removed during pagination', () => {
   };
   const pages = { path: '/?o={offset}', pagination: { kind: 'offset', size: 3 } } as const;
 
-  it('detects rows that moved between offset pages, using a record that both pages should share, and rereads the whole window', async () => {
+  it('rereads the whole window if rows shift between offset pages, which it detects by overlapping consecutive pages by one record', async () => {
     api = shrinking(1, byOffset);
     const { windows } = await fixture.run(make('deslocada', pages));
     expect(windows).toMatchObject([{ state: 'done', report: { records: 7, added: 7 } }]);
@@ -83,15 +83,18 @@ describe('rows removed during pagination', () => {
   it.each([
     ['the total', 'total'],
     ['the page before, where there is no total', undefined],
-  ])('detects moved rows in numbered pages by %s', async (_, total) => {
-    api = shrinking(1, (url, rows) => {
-      const from = (parameter(url, 'p') - 1) * 3;
-      return { total: rows.length, items: rows.slice(from, from + 3) };
-    });
-    const pagination = { kind: 'page', size: 3, ...(total ? { total } : {}) } as const;
-    const pipeline = make(`numerada_${total}`, { path: '/?p={page}', records: 'items', pagination });
-    expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'done', report: { added: 7 } }]);
-  });
+  ])(
+    'loses no row if rows shift between numbered pages during a read, detecting the shift by checking %s',
+    async (_, total) => {
+      api = shrinking(1, (url, rows) => {
+        const from = (parameter(url, 'p') - 1) * 3;
+        return { total: rows.length, items: rows.slice(from, from + 3) };
+      });
+      const pagination = { kind: 'page', size: 3, ...(total ? { total } : {}) } as const;
+      const pipeline = make(`numerada_${total}`, { path: '/?p={page}', records: 'items', pagination });
+      expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'done', report: { added: 7 } }]);
+    },
+  );
 });
 
 it('fails the window on an invalid next-page URL, and restarts it in the next run', async () => {
@@ -130,7 +133,7 @@ it('reuses an OAuth token until it is rejected, and stores neither token nor sec
   expect(bronze).not.toMatch(/Bearer|cret|t1/);
 });
 
-it('gives the rows of backfilled full snapshots the dates of their windows in the history table', async () => {
+it('when past daily snapshots are backfilled, the history table dates each row version by the day of its snapshot', async () => {
   const prices: Record<string, number> = {
     '2024-01-01': 1,
     '2024-01-02': 1,

@@ -51,31 +51,34 @@ const pageOf = (list: number[], page: unknown, size = 2) => ({
 });
 const counted = { kind: 'page', size: 2, total: 'total' } as const;
 
-it.each(['list', 'parent'])('a resumed run detects a %s row that moved before the failure', async (name) => {
-  const parent = { path: '/?page={page}', records: 'data', pagination: counted, slice: { of: 'id' } };
-  const pipeline = make(
-    name,
-    name === 'list' ? { pagination: counted } : { path: '/child?of={slice.of}', parent },
-  );
-  const serve = (list: (page: unknown) => number[] | undefined): void => {
-    answer = ({ page, of }) => {
-      const rows = list(page);
-      return of ? { data: [{ id: Number(of) }] } : rows && pageOf(rows, page);
+it.each(['list', 'parent'])(
+  'a resumed run loses no row if the API reordered its pages before the interruption, in a plain list or a list of parent records (%s)',
+  async (name) => {
+    const parent = { path: '/?page={page}', records: 'data', pagination: counted, slice: { of: 'id' } };
+    const pipeline = make(
+      name,
+      name === 'list' ? { pagination: counted } : { path: '/child?of={slice.of}', parent },
+    );
+    const serve = (list: (page: unknown) => number[] | undefined): void => {
+      answer = ({ page, of }) => {
+        const rows = list(page);
+        return of ? { data: [{ id: Number(of) }] } : rows && pageOf(rows, page);
+      };
     };
-  };
-  const moved = [2, 3, 4, 5, 6, 1];
-  serve((page) => (page === '1' ? [1, 2, 3, 4, 5, 6] : page === '2' ? moved : undefined));
-  expect(await run(pipeline)).toMatchObject({ state: 'failed' });
-  serve(() => moved);
-  await run(pipeline);
-  expect(await ids(pipeline)).toEqual([1, 2, 3, 4, 5, 6]);
-});
+    const moved = [2, 3, 4, 5, 6, 1];
+    serve((page) => (page === '1' ? [1, 2, 3, 4, 5, 6] : page === '2' ? moved : undefined));
+    expect(await run(pipeline)).toMatchObject({ state: 'failed' });
+    serve(() => moved);
+    await run(pipeline);
+    expect(await ids(pipeline)).toEqual([1, 2, 3, 4, 5, 6]);
+  },
+);
 
 it.each([
   ['shifted', [2, 3, 4, 5], false],
   ['unchanged', [1, 2, 3, 4], true],
 ])(
-  'a run resumes an interrupted list only if its rows are unchanged, even when its total is the same (%s)',
+  'a run resumes an interrupted paginated read only if the rows already read are unchanged, and restarts otherwise (rows %s)',
   async (name, list, resumed) => {
     const pipeline = make(name, { pagination: counted });
     answer = ({ page }) => (page === '1' ? pageOf([1, 2, 3, 4], page) : undefined);
@@ -96,7 +99,7 @@ it('a failed run restarts from the beginning if its request has changed', async 
   expect(await ids(edited)).toEqual([1, 2, 3]);
 });
 
-it('a resumed run sends a cursor only with the {since} value that produced it', async () => {
+it('a resumed incremental run sends its saved page cursor with the same "changed since" time as the request that returned the cursor', async () => {
   const pipeline = make('since', {
     path: '/?since={since}',
     pagination: { kind: 'cursor', at: 'next', param: 'token' },
@@ -115,7 +118,7 @@ it('a resumed run sends a cursor only with the {since} value that produced it', 
 });
 
 it.each(['page', 'offset'] as const)(
-  '%s pagination loads a short page whose records differ in every response',
+  '%s pagination loads a list shorter than one page even if a field, such as a signed URL, changes in every response',
   async (kind) => {
     answer = ({ page = 1, offset = 0 }) => ({
       data: [1, 2, 3]
@@ -128,7 +131,7 @@ it.each(['page', 'offset'] as const)(
   },
 );
 
-it('a total that counts pages is not mistaken for a number of records', async () => {
+it("loads every record if the API's total field counts pages instead of records", async () => {
   answer = ({ page }) => ({ ...pageOf([1, 2, 3], page), total_pages: 2 });
   const pipeline = make('pages', { pagination: { ...counted, total: 'total_pages' } });
   await run(pipeline);

@@ -69,7 +69,7 @@ it("a gold model sums integers exactly, and its table's columns follow its SQL",
   expect(await fixture.rows('gold.cents')).toEqual([{ total: '9007199254740993', k: 'all' }]);
 });
 
-it('a sum that an earlier release stored as a double stays a double until it would lose digits', async () => {
+it('a gold sum column that an earlier release created as a double returns doubles until a sum is too large for one, then keeps every digit', async () => {
   const pipeline = make('old', [
     { name: 'old', key: ['k'], sql: 'SELECT 1 AS k, sum(c) AS total FROM silver.old' },
   ]);
@@ -109,7 +109,7 @@ it('a rebuild can give an undeclared field a type and change the type of a key, 
   expect(await fixture.rows('silver.fees', 'id + 1 AS id, fee')).toEqual([{ id: '2', fee: '2.50' }]);
 });
 
-it('a column removed from the declaration reverts to text, and an ignored field is left out of silver and its quarantine', async () => {
+it('a column removed from the pipeline definition becomes text, and a field declared as ignored reaches neither silver nor quarantine', async () => {
   const valor = { type: 'decimal(18,2)' } as const;
   const person = { id: 1, cpf: '90000030163', valor: '2.50' };
   await take(make('people', [], { columns: { id: long, cpf: { type: 'string' }, valor } }), 1, [person]);
@@ -158,7 +158,7 @@ it('a test added to a gold model runs immediately, without new data', async () =
 });
 
 it.each(['kept', 'expired'])(
-  'a run that follows a week without runs can be rolled back when the previous table snapshot is %s',
+  "a run made after an idle week can be rolled back whether the table's previous snapshot was kept or has expired (%s)",
   async (state) => {
     const pipeline = make(`weekly_${state}`);
     const table = `silver.${pipeline.name}`;

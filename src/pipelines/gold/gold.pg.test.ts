@@ -41,7 +41,7 @@ const addOrder = async (id: number): Promise<void> => {
   ]);
 };
 
-it('builds a model that reads no silver table, and refreshes it after any commit to its inputs', async () => {
+it('builds a gold model that reads only other gold tables, and refreshes it after any commit to them', async () => {
   const gold = [
     { name: 'ordens', key: ['n'], sql: 'SELECT count(*) AS n FROM gold.envelopes; -- all of them' },
     { name: 'dobro', key: ['n'], sql: 'SELECT 2 * n AS n FROM gold.ordens' },
@@ -151,7 +151,7 @@ it('a new table is restricted to administrators unless its definition names the 
   expect(await readable('CRD01')).toEqual(none);
 });
 
-it('queues a refresh for a stale model once, and at most every five minutes', async () => {
+it('queues one refresh of a gold model per change to its inputs, and at most one every five minutes', async () => {
   await database.pool.query(
     "INSERT INTO sql_models VALUES ('gold.ptax_mensal', '{gold.envelopes}', NULL, 'built', now())",
   );

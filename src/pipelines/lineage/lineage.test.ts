@@ -57,7 +57,7 @@ describe('pipeline lineage', () => {
     ]);
   });
 
-  it('selects the downstream datasets for a pipeline, and the upstream datasets for a table', () => {
+  it("a pipeline's lineage includes the datasets derived from it, and a table's lineage includes only the datasets that it comes from", () => {
     const names = (of: string): string[] => lineageOf(datasets, of).map(({ name }) => name);
     expect(names('series')).toEqual([
       'source.series',

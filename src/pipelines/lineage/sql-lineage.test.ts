@@ -49,7 +49,7 @@ describe('sqlLineage', () => {
     });
   });
 
-  it('follows joins, USING, subqueries, CTEs, their column names, and unions', async () => {
+  it('traces output columns to their source columns through joins, USING, subqueries, CTEs with column lists, and unions', async () => {
     expect(
       await columns(`
         WITH m (x, k) AS (SELECT max(z), k FROM s.u GROUP BY 2), n AS (SELECT x + 1 AS y, k FROM m)
@@ -75,7 +75,7 @@ describe('sqlLineage', () => {
     ).toEqual({ n: 's.t.a TRANSFORMATION' });
   });
 
-  it('expands stars and resolves references to earlier aliases', async () => {
+  it('traces columns through SELECT * and through references to aliases defined earlier in the select list', async () => {
     expect(await columns('SELECT * EXCLUDE (dia) REPLACE (a + 1 AS a) FROM s.t')).toEqual({
       a: 's.t.a TRANSFORMATION',
       b: 's.t.b IDENTITY',
@@ -115,7 +115,7 @@ describe('sqlLineage', () => {
     ]);
   });
 
-  it('attributes an unknown column name to the only table whose columns are unknown, and reports names that it cannot resolve', async () => {
+  it('attributes an unqualified column that no known table has to the only table with an unknown schema, or else reports it as unresolved', async () => {
     expect(await columns('SELECT x, t.a FROM s.t t, s.outra o')).toEqual({
       x: 's.outra.x IDENTITY',
       a: 's.t.a IDENTITY',

@@ -64,7 +64,7 @@ const ask = async (sql: string): Promise<SqlValue[][]> => {
   }
 };
 
-it('runs checks on uncommitted rows', async () => {
+it('runs quality checks on a temporary table of rows not yet committed to the lake, and reports failing rows and blocking results', async () => {
   await session.connection.run(
     'CREATE TEMP TABLE lote AS SELECT i AS id, i % 3 AS resto FROM range(10000) t(i)',
   );

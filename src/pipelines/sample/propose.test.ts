@@ -19,7 +19,7 @@ const proposed = async (sample: unknown): Promise<Pipeline> => {
   return new Function('definePipeline', body)(definePipeline) as Pipeline;
 };
 
-it('the proposed column types preserve every sample value and keep codes as text', async () => {
+it('a pipeline generated from a sample response gets column types that hold every sample value, with codes such as CPFs as text', async () => {
   const { silver } = await proposed(`\uFEFF[
     {"id": 9007199254740993, "cpf": "01234567890", "value": 10, "rate": 0.1234, "fee": "2.50", "paid": true, "dueDate": "2024-01-31",
      "created": 1704067200, "updated_at": "2024-01-01T10:00:00-03:00", "user": {"login": "a"}, "tags": [1], "motivo": null, "it's": 1},
@@ -59,13 +59,13 @@ it.each([
   ],
   [{ number: 0, totalElements: 9, content: rows }, 'content', { kind: 'page', first: 0 }],
 ])(
-  'the proposal finds the records and the pagination in the sample %j',
+  'a pipeline generated from the sample API response %j has the right path to the records and the right pagination',
   async (sample, records, pagination) => {
     expect((await proposed(sample)).source).toMatchObject({ records, pagination });
   },
 );
 
-it('the proposed key is a pair of columns if no single column is unique, and empty if no pair is', async () => {
+it('a pipeline generated from a sample is keyed by two columns if no single column is unique, and is invalid if no pair is unique either', async () => {
   const rates = ['USD', 'EUR'].flatMap((currency) =>
     ['2024-01-01', '2024-01-02'].map((day) => ({ currency, day })),
   );
@@ -78,6 +78,9 @@ it.each([
   ['', 'it is not JSON'],
   ['[1, 2]', 'has no records'],
   ['{"data": []}', 'has no records'],
-])('the invalid sample %j is rejected', async (text, message) => {
-  await expect(proposed(text)).rejects.toThrow(message);
-});
+])(
+  'generating a pipeline fails for the sample response %j, which is not JSON or has no records',
+  async (text, message) => {
+    await expect(proposed(text)).rejects.toThrow(message);
+  },
+);

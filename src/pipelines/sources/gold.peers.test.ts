@@ -116,12 +116,12 @@ describe('built-in pipelines on a real Trino', () => {
     expect(rows).toBeGreaterThan(5_000);
   });
 
-  it('Trino and DuckDB agree on min_by and max_by over dates per group, a query that failed on Trino 368', () =>
+  it('Trino and DuckDB return the same first and last exchange rate of each year with min_by and max_by', () =>
     same(
       'SELECT year(data) AS ano, min_by(venda, data) AS primeira, max_by(venda, data) AS ultima FROM silver.bcb_ptax GROUP BY year(data)',
     ));
 
-  it('commits nothing when Trino rebuilds gold tables built by DuckDB', async () => {
+  it('rebuilding with Trino the gold tables that DuckDB built leaves all of them unchanged', async () => {
     await database.pool.query('DELETE FROM sql_models');
     const runs = await runAll('2026-06-24T03:00:00Z', engines.trino);
     const outcomes = runs.flatMap(({ gold }) => gold);

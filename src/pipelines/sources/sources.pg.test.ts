@@ -243,7 +243,7 @@ describe('Banco Central, PTAX', () => {
 describe('IBGE and BrasilAPI', () => {
   const [ibge, holidays] = [unlimited(ibgeLocalidades), unlimited(brasilapiFeriados)];
 
-  it('derives added, renamed and removed municipalities from full lists, and computes business days per state', async () => {
+  it("detects added, renamed and removed municipalities between two downloads of IBGE's list, and computes business days per state", async () => {
     await open(ibge);
     sandbox.changes.add({ api: 'ibge', key: '5101837', value: null });
     expect(reports(await run(ibge, '2024-06-01T05:00:00Z'))).toMatchObject([{ state: 'done', added: 5_570 }]);

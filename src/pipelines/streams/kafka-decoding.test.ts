@@ -32,11 +32,14 @@ it.each([
   [framed(9, Buffer.from([0])), registry, 'is PROTOBUF'],
   [framed(99, Buffer.from([0])), registry, 'has no schema 99'],
   [framed(7, Buffer.from([0x80])), registry, 'not valid Avro for schema 7'],
-])('decodes a Schema Registry value or reports the problem (case %#)', async (value, registry, expected) => {
-  const decoded = await decodeRecord({ key: null, value }, { registry });
-  expect(decoded.problem ?? String(decoded.value)).toContain(expected);
-  if (decoded.problem) expect(decoded.value).toBe(value);
-});
+])(
+  'decodes a Kafka value in Schema Registry format to JSON, or keeps its bytes and says why it cannot be decoded (case %#)',
+  async (value, registry, expected) => {
+    const decoded = await decodeRecord({ key: null, value }, { registry });
+    expect(decoded.problem ?? String(decoded.value)).toContain(expected);
+    if (decoded.problem) expect(decoded.value).toBe(value);
+  },
+);
 
 it.each([
   [Buffer.from('ação'), 'auto', 'ação'],

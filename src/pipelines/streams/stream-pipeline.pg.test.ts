@@ -113,7 +113,7 @@ it('builds silver and gold from stream events, in windows of their commit time',
   expect([await silver(), await history()]).toEqual(before);
 });
 
-it('a pipeline window fails if the stream has not been read up to its end, and the error says how far the stream was read', async () => {
+it("a window fails if the stream has not yet been ingested up to the window's end time, and the error says how far it has been read", async () => {
   expect(await run('2024-01-01T05:05:00Z')).toEqual([
     expect.stringMatching(/^stream limits has been read up to 2024-01-01T02:05:00/),
   ]);

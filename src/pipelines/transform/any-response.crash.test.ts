@@ -7,6 +7,7 @@ beforeAll(async () => {
 });
 afterAll(() => answers.close());
 
-it.each([false, true])('keeps the pipeline working after arbitrary JSON responses (full list: %s)', (full) =>
-  answers.surviveAll(full, 50),
+it.each([false, true])(
+  'a pipeline still loads a valid response after receiving arbitrary JSON (full snapshots: %s)',
+  (full) => answers.surviveAll(full, 50),
 );

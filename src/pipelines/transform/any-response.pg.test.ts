@@ -51,7 +51,7 @@ it('quarantines a record, with its original text, if it repeats a JSON key with 
   ]);
 });
 
-it('limits the columns added for 1,000 new fields, and quarantines the remaining values', async () => {
+it('caps the number of columns added when a response has 1,000 new fields, and quarantines the values of the excess fields', async () => {
   const pipeline = answers.make('largo', false);
   expect(await answers.survives(pipeline, wide(1_000))).toMatchObject({
     state: 'done',
@@ -71,7 +71,7 @@ it('quarantines only the rows with values that are nested too deeply', async () 
   expect(await reasons(pipeline)).toEqual(Array(2).fill('linha a fundo_demais'));
 });
 
-it('quarantines both rows if a full list has two different rows for one key', async () => {
+it('quarantines both rows if a full snapshot has two different rows for one key', async () => {
   const pipeline = answers.make('ambiguo', true);
   await answers.take(pipeline, '[{"id":1,"a":"x"},{"id":2,"a":"y"}]');
   const found = await answers.take(
@@ -87,9 +87,10 @@ it('quarantines both rows if a full list has two different rows for one key', as
 });
 
 // any-response.crash.test.ts runs this property test with 50 cases per variant.
-it.each([false, true])('keeps the pipeline working after arbitrary JSON responses (full list: %s)', (full) =>
-  answers.surviveAll(full, 2),
+it.each([false, true])(
+  'a pipeline still loads a valid response after receiving arbitrary JSON (full snapshots: %s)',
+  (full) => answers.surviveAll(full, 2),
 );
 
-it('loads a full list that has only key columns', () =>
+it('loads a full snapshot whose records have only the key field', () =>
   answers.survives(answers.make('so_chave', true), '[{"id":1},{"id":5}]'));

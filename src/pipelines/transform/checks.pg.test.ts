@@ -93,25 +93,28 @@ it('reports a failed warning check without stopping, and evaluates it on the mer
   expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'done', report: { notices: [] } }]);
 });
 
-it('rejects a declaration in which a table-level check quarantines', () => {
+it('rejects a pipeline definition that sets a whole-table check, such as a row count, to quarantine rows on failure', () => {
   expect(() => make('x', [{ kind: 'row_count', onFail: 'quarantine' }])).toThrow('cannot quarantine');
 });
 
 it.each([
   ['zod', z.object({ id: z.number(), valor: z.number().max(10) })],
   ['JSON Schema', { type: 'object', properties: { valor: { type: 'number', maximum: 10 } } }],
-])('quarantines a record that fails its %s schema', async (kind, schema) => {
-  rows = [
-    { id: 1, valor: 1 },
-    { id: 2, valor: 11 },
-  ];
-  const base = make(kind === 'zod' ? 'esquema_zod' : 'esquema_json', []);
-  const pipeline = definePipeline({ ...base, silver: { ...base.silver, schema } });
-  expect((await fixture.run(pipeline)).windows).toMatchObject([{ report: { added: 1, quarantined: 1 } }]);
-  expect(await fixture.rows(`silver.${pipeline.name}_quarentena`, 'motivo, registro')).toEqual([
-    { motivo: 'esquema', registro: '{"id":2,"valor":11}' },
-  ]);
-});
+])(
+  'quarantines a record that violates the %s schema declared by the pipeline, and loads the valid record',
+  async (kind, schema) => {
+    rows = [
+      { id: 1, valor: 1 },
+      { id: 2, valor: 11 },
+    ];
+    const base = make(kind === 'zod' ? 'esquema_zod' : 'esquema_json', []);
+    const pipeline = definePipeline({ ...base, silver: { ...base.silver, schema } });
+    expect((await fixture.run(pipeline)).windows).toMatchObject([{ report: { added: 1, quarantined: 1 } }]);
+    expect(await fixture.rows(`silver.${pipeline.name}_quarentena`, 'motivo, registro')).toEqual([
+      { motivo: 'esquema', registro: '{"id":2,"valor":11}' },
+    ]);
+  },
+);
 
 it('records the inserts, updates and deletes of a full snapshot, and rejects one with less than half of the rows', async () => {
   const base = make('inteiro', []);
@@ -144,7 +147,7 @@ it('records the inserts, updates and deletes of a full snapshot, and rejects one
   expect(await fixture.rows('silver.inteiro', 'id')).toHaveLength(3);
 });
 
-it('rejects a full list if one of its per-currency requests returns no rows, even if the others are complete', async () => {
+it('fails a full snapshot fetched with one request per currency if one currency returns no rows, even if the others are complete', async () => {
   const rates: Record<string, number[]> = { usd: [1, 2, 3, 4], eur: [5, 6] };
   const sliced = await pipelineFixture(database.pool, {
     api: ({ url }) => jsonResponse((rates[url.slice(-3)] ?? []).map((id) => ({ id, valor: 1 }))),

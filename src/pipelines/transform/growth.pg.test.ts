@@ -133,7 +133,7 @@ it('applies partitioning declared later to new files at once, and to old files o
   await table.expectRight();
 });
 
-it("rebuilds silver's history only once when many past full lists are backfilled", async () => {
+it('backfilling several past full snapshots in one run rebuilds the silver history table only once', async () => {
   const read = async ({ from }: { from: Date }) => {
     const rows = [
       { id: 1, v: 'fixed' },

@@ -78,7 +78,7 @@ const conventionPairs = [
 ] as const;
 
 it.each(conventionPairs.slice(0, times(1, conventionPairs.length)))(
-  'lastro load, a pipeline and csvFile accept and reject the same records (%s, %s)',
+  'lastro load, an API pipeline and a CSV pipeline accept and reject the same records (decimal mark %s, date order %s)',
   async (decimal, dateOrder) => {
     const records = fc
       .sample(fc.tuple(...cellsOf(decimal)), { seed: 47, numRuns: 600 })
@@ -145,7 +145,7 @@ it('csvFile reads amounts and dates with the decimal comma and day-first order t
   ]);
 });
 
-it('a pipeline without rules: common gives the same column names, row hashes and rejections as release 0.3.0', async () => {
+it('a pipeline with the default strict parsing rules gives the same column names, row hashes and rejections as release 0.3.0', async () => {
   const columns = {
     id: { type: 'int' },
     em: { type: 'timestamptz' },
@@ -169,7 +169,7 @@ it('a pipeline without rules: common gives the same column names, row hashes and
   ]);
 });
 
-it("a batch's Parquet file is added to silver without its superseded, deleted or quarantined rows", async () => {
+it('silver gets one Parquet file for a batch of records, without the rows that the batch itself superseded, deleted or quarantined', async () => {
   const silver = {
     columns: { id: { type: 'int' }, v: { type: 'int' } },
     key: ['id'],

@@ -7,7 +7,7 @@ describe('truncate records', () => {
   it('moves all earlier rows to the history on a truncate, in both a merge and a rebuild', () =>
     truncatesAgree(1));
 
-  it('rejects a pipeline that declares truncate records without silver.newest to order them', () => {
+  it('rejects a pipeline that declares truncate records (which delete all earlier rows) but no version column to order the records by', () => {
     const { silver, ...rest } = newTruncated();
     const { newest: _, ...without } = silver;
     expect(() => definePipeline({ ...rest, silver: without })).toThrow('silver.deletes.all');

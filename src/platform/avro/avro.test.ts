@@ -50,7 +50,7 @@ it.each([
   [{ type: 'long', logicalType: 'local-timestamp-millis' }, '02', '"1970-01-01T00:00:00.001"'],
   ['bytes', '0400ff', '"AP8="'],
   [{ type: 'array', items: 'int' }, '0304020400', '[1,2]'],
-])('decodes %j to JSON without loss', (schema, hex, json) => {
+])('decodes an Avro value of the schema %j to JSON without loss', (schema, hex, json) => {
   expect(decode(schema, Buffer.from(hex, 'hex'))).toBe(json);
 });
 

@@ -33,7 +33,7 @@ const { json } = fc.letrec<{ json: string }>((tie) => ({
 }));
 
 describe('parseExact', () => {
-  it('parseExact matches the lossless parser on exact numbers, escapes, duplicate members and numeric names', () => {
+  it("the exact JSON parser's fast path agrees with its slow path on number digits, escapes, duplicate members and numeric member names", () => {
     fc.assert(
       fc.property(json, (text) => {
         expect(jsonText(parseExact(text))).toBe(jsonText(parseLosslessly(text)));
@@ -42,7 +42,7 @@ describe('parseExact', () => {
     );
   });
 
-  it('parseExact truncates a JSON document that is nested too deeply', () => {
+  it('the exact JSON parser replaces values that are nested too deeply with a placeholder instead of failing', () => {
     const text = `${'['.repeat(50_000)}1${']'.repeat(50_000)}`;
     expect(jsonText(parseExact(text))).toContain('nested deeper than');
   });

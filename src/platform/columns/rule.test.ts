@@ -221,7 +221,7 @@ describe.each(cases)('the column parsing rule %j', (column, list) => {
     commonLeniencies,
   ] as readonly (readonly Leniency[])[];
 
-  it('the JavaScript and SQL parsers agree in strict mode, with each lenient option alone, and with all of them', async () => {
+  it('the JavaScript and SQL cell parsers give the same values with no leniency option (such as empty as null), with each one, and with all', async () => {
     for (const accept of settings) {
       const results = await bothForms(
         { ...column, accept },
@@ -246,7 +246,7 @@ describe.each(cases)('the column parsing rule %j', (column, list) => {
 });
 
 it.each(cases.filter(([{ type, format }]) => type !== 'string' && !format))(
-  'the CSV fast path agrees with the JavaScript and SQL parsers on every cell that it accepts for %j',
+  'the fast CSV path gives every cell that it accepts the same value as the JavaScript and SQL parsers, for the column type %j',
   async ({ type, decimal, dateOrder, zone = 'UTC' }, list) => {
     const column: Column = { title: 'x', type, decimal, dateOrder, timeZone: zone };
     const pattern = new RegExp(`^(?:${plainValue(column, digitsOfType(column))})$`);
@@ -268,7 +268,7 @@ it('a value that is a number in the source is read with a decimal point, even in
     expect(ruleReader({ type: 'decimal(9,2)', decimal: ',', accept })('1.05e1', true)).toBe('10.50');
 });
 
-it('columnName and asciiName each convert titles to column names by their own rule', () => {
+it('a header such as "Valor (R$)" becomes the column name valor with columnName, and valor__r__ with asciiName', () => {
   const titles = ['Nº Contrato', 'Valor (R$)', 'dataEmissão', '2ª via'];
   expect(titles.map(columnName)).toEqual(['no_contrato', 'valor', 'data_emissao', 'c_2a_via']);
   expect(titles.map(asciiName)).toEqual(['n__contrato', 'valor__r__', 'data_emissao', 'c_2__via']);

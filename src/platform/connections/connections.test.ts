@@ -177,7 +177,7 @@ it.each([
   ['https://a.example:8443/hooks', false],
   ['http://a.example/hooks', false],
 ])(
-  'isBelow, which checks whether the URL %s is under https://a.example/hooks/, returns %s',
+  'the check that the URL %s has the origin of https://a.example/hooks/ and lies under its path returns %s',
   (address, expected) => {
     expect(isBelow('https://a.example/hooks/', new URL(address))).toBe(expected);
   },

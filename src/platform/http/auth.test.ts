@@ -126,12 +126,15 @@ describe('bearer token authentication', () => {
     ['that is no JWT', () => 'aaa.bbb.ccc'],
   ];
 
-  it.each(invalid)('rejects a token %s', async (_, token) => {
-    expect(await refusal(`Bearer ${await token()}`)).toMatchObject({
-      type: 'unauthenticated',
-      headers: { 'www-authenticate': 'Bearer realm="lastro", error="invalid_token"' },
-    });
-  });
+  it.each(invalid)(
+    'rejects an invalid bearer token with the invalid_token error: a token %s',
+    async (_, token) => {
+      expect(await refusal(`Bearer ${await token()}`)).toMatchObject({
+        type: 'unauthenticated',
+        headers: { 'www-authenticate': 'Bearer realm="lastro", error="invalid_token"' },
+      });
+    },
+  );
 
   it('rejects a previously verified token after it expires or if its signature is changed', async () => {
     const token = await sign(claims, { expires: '20s' });
@@ -147,7 +150,7 @@ describe('bearer token authentication', () => {
     }
   });
 
-  it('wasGood recognises only verified tokens, until they expire', async () => {
+  it('the authenticator remembers a token as previously valid only after verifying it, and only until it expires', async () => {
     const token = `Bearer ${await sign(claims, { expires: '200s' })}`;
     expect(authenticate.wasGood?.(token)).toBe(false);
     await authenticate(token);

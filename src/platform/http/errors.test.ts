@@ -44,12 +44,15 @@ describe('error responses', () => {
       ],
       ['a path that is not there', () => call('/v1/nothing'), 404, 'not-found'],
       ['a method that is not there', () => call('/v1/things', { method: 'DELETE' }), 404, 'not-found'],
-    ])('responds with problem+json to %s', async (_, ask, status, type) => {
-      const answer = await ask();
-      expect(answer).toMatchObject({ status, body: { type: `/problems/${type}`, status } });
-      expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
-      expect(answer.body.requestId).toBe(answer.headers.get('x-request-id'));
-    });
+    ])(
+      'responds to an invalid request (%s) with the matching 4xx status and a problem+json body that has the request id',
+      async (_, ask, status, type) => {
+        const answer = await ask();
+        expect(answer).toMatchObject({ status, body: { type: `/problems/${type}`, status } });
+        expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
+        expect(answer.body.requestId).toBe(answer.headers.get('x-request-id'));
+      },
+    );
 
     it('lists every schema violation with its JSON pointer', async () => {
       expect(await post('{"name":"long","nested":{"deep":"x"},"more":1,"~a/b.c":2}')).toMatchObject({
@@ -91,14 +94,17 @@ describe('error responses', () => {
     it.each([
       ['read to its end', 200_000, 422],
       ['refused past the limit', 1_100_000, 413],
-    ])('a large chunked body is %s', async (_, length, status) => {
-      const body = JSON.stringify({ name: 'x'.repeat(length) });
-      const head =
-        'POST /v1/things HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer me orders:write\r\nConnection: close\r\n' +
-        'Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n';
-      const answer = await send(`${head}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`);
-      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
-    });
+    ])(
+      'a large chunked request body is read in full if within the size limit, and gets 413 if over it (%s)',
+      async (_, length, status) => {
+        const body = JSON.stringify({ name: 'x'.repeat(length) });
+        const head =
+          'POST /v1/things HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer me orders:write\r\nConnection: close\r\n' +
+          'Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n';
+        const answer = await send(`${head}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`);
+        expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
+      },
+    );
 
     it.each([
       ['bytes that are not HTTP', '\x16\x03\x01\x02\r\n\r\n', 400, 'malformed-request'],
@@ -109,15 +115,18 @@ describe('error responses', () => {
         'malformed-request',
       ],
       ['no host', 'GET /livez HTTP/1.1\r\nConnection: close\r\n\r\n', 400, 'malformed-request'],
-    ])('responds with problem+json to a request with %s', async (_, bytes, status, type) => {
-      const answer = await send(bytes);
-      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
-      expect(answer).toMatch(/content-type: application\/problem\+json/i);
-      expect(JSON.parse(answer.slice(answer.indexOf('\r\n\r\n')))).toMatchObject({
-        type: `/problems/${type}`,
-        status,
-      });
-    });
+    ])(
+      'responds with a problem+json error to a request that is not valid HTTP: %s',
+      async (_, bytes, status, type) => {
+        const answer = await send(bytes);
+        expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
+        expect(answer).toMatch(/content-type: application\/problem\+json/i);
+        expect(JSON.parse(answer.slice(answer.indexOf('\r\n\r\n')))).toMatchObject({
+          type: `/problems/${type}`,
+          status,
+        });
+      },
+    );
 
     it.each(['{"document": 52998224725 x}', '{"document" "52998224725"}', '{52998224725: 1}'])(
       'the error response does not quote a request body that cannot be parsed: %s',

@@ -98,7 +98,7 @@ it('delivers events while an older transaction is still open', async () => {
 });
 
 it.each(['nonsense', '1:9:1:', '7:1:1:', '1:1:9:8,7', "1:1:1:'"])(
-  'sends a reload event for the unrecognised Last-Event-ID %j',
+  'the event stream tells the client to reload if it reconnects with the unrecognised Last-Event-ID %j',
   async (lastEventId) => {
     const { events } = await listen('', (all) => all.length > 0, { lastEventId });
     expect(events[0]?.event).toBe('reload');

@@ -98,7 +98,7 @@ describe('signed links', () => {
     ['bytes=0-1,4-5', 200, '0123456789', null],
     ['lines=1-2', 200, '0123456789', null],
   ])(
-    'a signed link returns the expected status and bytes for the Range header %s',
+    'a signed link serves a valid byte range with 206, an unsatisfiable one with 416, and otherwise the whole object (Range: %s)',
     async (range, status, text, contentRange) => {
       const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
       const answer = await fetch(`${url}${path}`, { headers: { range } });

@@ -124,7 +124,7 @@ describe('the portal', () => {
     '/portal//etc/passwd.txt',
     '/portal/assets/gone-1.js',
     '/portal/assets/',
-  ])('serves no file for %s', async (path) => {
+  ])('responds 400 or 404 to a path that escapes the portal folder or names no file: %s', async (path) => {
     const answer = await raw(path);
     expect([404, 400]).toContain(answer.status);
     expect(answer.body.toString()).not.toContain('a file beside');

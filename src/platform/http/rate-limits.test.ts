@@ -121,7 +121,7 @@ describe('limits per IP address', () => {
     expect((await ask(things, { token: 'forged', address: '10.0.0.2' })).statusCode).toBe(401);
   });
 
-  it('does not count valid tokens or issuer outages against an address', async () => {
+  it("does not count valid tokens, or tokens unverifiable during an issuer outage, against an IP address's limit of rejected tokens", async () => {
     const ask = await open({ limits: { client: 100 } });
     for (let count = 0; count < 5; count++) {
       expect((await ask(things, { token: good })).statusCode).toBe(200);
@@ -129,7 +129,7 @@ describe('limits per IP address', () => {
     }
   });
 
-  it('still accepts a previously valid token from an address that is over its limit', async () => {
+  it('still accepts a previously verified token from an IP address that is blocked for sending too many invalid tokens', async () => {
     const ask = await open();
     for (let count = 0; count < 3; count++) await ask(things, { token: 'forged' });
     expect((await ask(things, { token: good })).statusCode).toBe(429);
@@ -143,7 +143,7 @@ describe('limits per IP address', () => {
     expect((await ask(things, { token: good })).statusCode).toBe(200);
   });
 
-  it('counts public routes and unknown paths against the address limit', async () => {
+  it("counts requests to public routes and unknown paths against the rate limit of the caller's IP address", async () => {
     const ask = await open();
     expect((await ask('/openapi.json')).headers['ratelimit-remaining']).toBe('1');
     expect((await ask('/nothing')).statusCode).toBe(404);
@@ -193,7 +193,7 @@ describe('requests through a proxy', () => {
     expect((await ask(things, from('198.51.100.2'))).statusCode).toBe(429);
   });
 
-  it('warns once about a proxy if no trusted proxies are configured', async () => {
+  it('logs one warning if requests carry X-Forwarded-For and no trusted proxies are configured', async () => {
     const lines: string[] = [];
     const log = openLog({
       level: 'warn',

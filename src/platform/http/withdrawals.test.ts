@@ -31,7 +31,7 @@ const document = (value: string): Right => ({ type: 'document', value });
 const scope = (value: string): Right => ({ type: 'scope', value });
 
 describe('withoutWithdrawn', () => {
-  it('removes all rights if everything was withdrawn from the client or the subject', () => {
+  it("a caller has no rights left after a full withdrawal of access that names its client id or its token's subject", () => {
     expect(left(principal(), withdrawal(null))).toEqual(nothing);
     expect(left(principal(), withdrawal(null, { subject: 'maria' }))).toEqual(nothing);
   });
@@ -52,7 +52,7 @@ describe('withoutWithdrawn', () => {
     expect(left(ofClients, withdrawal(document('x')))[2]).toEqual(['y']);
   });
 
-  it('removes a wildcard entirely if one of the rights it covers is withdrawn', () => {
+  it('a caller loses a blanket grant (all departments, all customers or admin) entirely if one right that it covers is withdrawn', () => {
     expect(left(principal({ areas: ['*'] }), withdrawal(area('CRD01')))).toEqual(nothing);
     expect(left(principal(), withdrawal(document('x')))).toEqual(nothing);
     expect(left(principal({ areas: [], clients: ['x'] }), withdrawal(area('CRD01')))).toEqual(nothing);
@@ -60,7 +60,7 @@ describe('withoutWithdrawn', () => {
     expect(left(admin, withdrawal(scope('orders:write')))[0]).toEqual(['ops:read']);
   });
 
-  it('removes all rights if the last bank department or customer is withdrawn, since an empty list could grant more', () => {
+  it('a caller loses all rights if its last bank department or customer is withdrawn, since an empty list could mean unrestricted access', () => {
     expect(left(principal({ areas: ['CRD01'], clients: ['x'] }), withdrawal(area('CRD01')))).toEqual(nothing);
     expect(left(principal({ areas: ['*'], clients: ['x'] }), withdrawal(document('x')))).toEqual(nothing);
   });

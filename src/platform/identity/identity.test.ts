@@ -116,7 +116,7 @@ describe('identity provider presets', () => {
   );
 
   it.each(people)(
-    '%s: a person gets the rights of their roles, not the scopes that were asked for',
+    'with the identity provider %s, a person gets the rights of their roles, not the scopes that their token carries',
     async (preset, claims) => {
       expect(await principalOf(claims, { preset, roles })).toMatchObject({
         kind: 'person',
@@ -158,7 +158,7 @@ describe('identity provider presets', () => {
 describe('without an identity file', () => {
   const signedIn = { aud, azp: 'portal', sub: uuid, auth_time: 1, scope: 'orders:read admin' };
 
-  it("without an identity file, the portal's tokens (cookie or bearer) are granted no scopes unless OIDC_FILTERS_SCOPES is set", async () => {
+  it('without an identity file, portal tokens get no scopes unless OIDC_FILTERS_SCOPES declares that the issuer restricts scopes per user', async () => {
     expect((await principalOf(signedIn)).scopes.size).toBe(0);
     expect(
       (await principalOf({ ...signedIn, azp: undefined }, undefined, { session: true })).scopes.size,
@@ -168,7 +168,7 @@ describe('without an identity file', () => {
     ).toBe(true);
   });
 
-  it('tokens of clients other than the portal keep their scopes, and a sub claim alone does not prove that a person signed in', async () => {
+  it("a non-portal client's token with only a sub claim to identify a user keeps its scopes, but is refused for actions that need a person", async () => {
     const principal = await principalOf({ aud, azp: 'motor', sub: uuid, scope: 'models:write' });
     expect(principal.scopes).toEqual(new Set(['models:write']));
     expect(() => requirePerson(principal, 'review')).toThrow('does not show that a person signed in');
@@ -231,9 +231,12 @@ describe('the identity file', () => {
     [{ role: {} }, 'Unrecognized key: "role"'],
     [{ issuer: 'https://other.example' }, 'so it needs a name'],
     [{ preset: 'adfs' }, 'issuers.0.preset'],
-  ])('rejects the identity file entry %j', (entry, reason) => {
-    expect(() => identityOf([entry])).toThrow(reason);
-  });
+  ])(
+    'rejects an issuer entry in the identity file that has an unknown scope, key or preset, or lacks a required name: %j',
+    (entry, reason) => {
+      expect(() => identityOf([entry])).toThrow(reason);
+    },
+  );
 
   it('the portal requests only the standard OIDC scopes if roles are used', () => {
     expect(identityOf([{ preset: 'auth0' }]).portal).toMatchObject({
@@ -311,13 +314,16 @@ describe('the preset for the Dex identity provider', () => {
 it.each<[object, JWTPayload]>([
   [{ preset: 'entra' }, { azp: app, oid: uuid, scp: 'read', nonce: 'n' }],
   [{ preset: 'okta', claims: { client: 'client_id' } }, { client_id: '0oa9' }],
-])('with the identity file entry %j, accepts the access token %j', async (entry, claims) => {
-  const principal = await principalOf(
-    { aud, sub: 'x1Qp', groups: ['reader'], ...claims },
-    { ...entry, roles },
-  );
-  expect(hasScope(principal, 'orders:read')).toBe(true);
-});
+])(
+  'does not mistake an Entra ID or Okta access token for an ID token: issuer settings %j, claims %j',
+  async (entry, claims) => {
+    const principal = await principalOf(
+      { aud, sub: 'x1Qp', groups: ['reader'], ...claims },
+      { ...entry, roles },
+    );
+    expect(hasScope(principal, 'orders:read')).toBe(true);
+  },
+);
 
 it('accepts an access token into which the issuer copied the nonce claim of the sign-in', async () => {
   const principal = await principalOf({ aud, azp: 'web', sub: uuid, nonce: 'n', scope: 'orders:read' });
@@ -325,7 +331,7 @@ it('accepts an access token into which the issuer copied the nonce claim of the 
 });
 
 it.each([[[90000000094]], [90000000094], [[{ cpf: '90000000094' }]]])(
-  'a token is still limited to certain customers if its clients claim has the non-string value %j',
+  'a token whose list of allowed customers (clients claim) has the non-string value %j is not treated as unrestricted: it cannot read the lake',
   async (clients) => {
     const principal = await principalOf({ aud, azp: 'web', scope: 'lake:read', clients });
     expect(hasScope(forScope(principal, 'lake:read'), 'lake:read')).toBe(false);
@@ -350,13 +356,16 @@ it.each<[string, JWTPayload]>([
   ['keycloak', { azp: 'web', preferred_username: 'maria' }],
   ['keycloak', { azp: 'web', sub: uuid, auth_time: 1, preferred_username: 'service-account-rpa' }],
   ['entra', { azp: app, sub: 'x1Qp', oid: uuid, scp: 'admin', preferred_username: 'service-account-rpa' }],
-])("%s: does not grant the scopes of a token that may be a person's (case %#)", async (preset, claims) => {
-  const principal = await principalOf(
-    { aud, scope: 'admin', groups: ['reader'], ...claims },
-    { preset, roles },
-  );
-  expect(principal).toMatchObject({ kind: 'unknown', scopes: new Set(['orders:read']) });
-});
+])(
+  "with the identity provider %s, a token that may be a person's gets only the rights of its roles, not its own scopes (case %#)",
+  async (preset, claims) => {
+    const principal = await principalOf(
+      { aud, scope: 'admin', groups: ['reader'], ...claims },
+      { preset, roles },
+    );
+    expect(principal).toMatchObject({ kind: 'unknown', scopes: new Set(['orders:read']) });
+  },
+);
 
 it("a token without a client claim counts as a machine client's if the identity file lists its subject as a client", async () => {
   const claims = { aud, sub: 'motor', scope: 'orders:read' };

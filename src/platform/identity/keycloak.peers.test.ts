@@ -173,11 +173,14 @@ describe('without an identity file', () => {
   it.each([
     [{ OIDC_AUDIENCE: 'other' }, 'expected the audience'],
     [{ PORTAL_CLIENT_SECRET: 'wrong' }, '_client'],
-  ])('a sign-in with %j fails and says why', async (change, reason) => {
-    const log = await open({ ...change, PORTAL_SCOPE: 'openid' });
-    expect((await signIn('rui')).url).toBe(`${portal}/portal/?entrada=configuracao`);
-    expect(log()).toContain(reason);
-  });
+  ])(
+    'a Keycloak sign-in fails and logs the reason if the audience or client secret is misconfigured: %j',
+    async (change, reason) => {
+      const log = await open({ ...change, PORTAL_SCOPE: 'openid' });
+      expect((await signIn('rui')).url).toBe(`${portal}/portal/?entrada=configuracao`);
+      expect(log()).toContain(reason);
+    },
+  );
 
   it('a scope that the issuer gives to everyone makes nobody an administrator', async () => {
     await keycloak.admin('POST', '/lastro/client-scopes', { name: 'admin', protocol: 'openid-connect' });

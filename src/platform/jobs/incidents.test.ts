@@ -87,7 +87,7 @@ it('an incident is not reported as resolved if ServiceNow did not change its sta
 });
 
 it.each([`lastro:${'x'.repeat(120)}`, 'lastro:a^b'])(
-  'the incident with the id %s is found again and resolved',
+  'a ServiceNow incident can be looked up and resolved even if its id is very long or contains the query separator ^: %s',
   async (id) => {
     using instance = await startInstance({});
     await instance.report('boom', { id });
@@ -156,7 +156,7 @@ it.each([
     'ServiceNow returned 400 for GET: Invalid table',
   ],
 ])(
-  'an error quotes the response body only if it is a ServiceNow error: %i %s',
+  "an error from a failed ServiceNow request quotes the response body only if it is in ServiceNow's error format: %i %s",
   async (status, body, message) => {
     await using server = createServer((_, response) =>
       response.writeHead(status, { connection: 'close' }).end(body),

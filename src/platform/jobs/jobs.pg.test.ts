@@ -252,7 +252,7 @@ describe.concurrent('dead jobs', () => {
   });
 });
 
-it('counts a dead job of an hourly schedule as stuck only after 15 minutes of failures', async () => {
+it('the stuck-jobs metric counts a dead-lettered job of an hourly schedule only after 15 minutes of failures', async () => {
   const queue = newQueue();
   const registry = openMetrics('stuck');
   watchStuckJobs({ db: database.pool, metrics: registry, log: silentLog() });

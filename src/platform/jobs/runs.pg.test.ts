@@ -72,7 +72,7 @@ const settled = async (subject: string, state: string): Promise<Run> => {
   return (await runsOf(subject))[0] ?? expect.unreachable();
 };
 
-it('keeps one schedule per table, and rejects an invalid cron expression', async () => {
+it('scheduling a run again for the same table replaces its earlier schedule, and an invalid cron expression is rejected', async () => {
   await scheduleRun(jobs, idle, { cron: '0 5 * * *', input: { table: 'a' } });
   await scheduleRun(jobs, idle, { cron: '0 6 * * *', input: { table: 'a' } });
   expect(await scheduledRuns(jobs, idle)).toEqual([{ cron: '0 6 * * *', input: { table: 'a' } }]);

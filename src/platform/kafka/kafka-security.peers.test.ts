@@ -143,7 +143,7 @@ it.each([
   },
 );
 
-it('ingests binary keys and Schema Registry values', async () => {
+it('ingests Kafka messages with binary keys and with Avro or JSON values in Schema Registry format, and stores them as readable text', async () => {
   await using registry = await startSchemaRegistry({
     '/schemas/ids/3': { schema: '"string"' },
     '/schemas/ids/8': { schemaType: 'JSON', schema: '{"type":"object"}' },

@@ -132,7 +132,7 @@ describe('assertFence', () => {
       await tx.query('INSERT INTO lake_commits (token) VALUES ($1)', [String(fence.token)]);
     });
 
-  it('assertFence rejects a commit under a lease that was taken over, was released or does not exist', async () => {
+  it('the fencing check rejects a commit under a lease that was taken over, was released or does not exist', async () => {
     const zombie = await take(newName());
     await expire(zombie.name);
     await commit(zombie); // expired, but still valid: nobody else has held the lease

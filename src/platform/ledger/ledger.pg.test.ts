@@ -80,7 +80,7 @@ describe('plan', () => {
     await inTx((tx) => plan(tx, { pipeline: 'migrate', source, windows: overlapping }));
   });
 
-  it('creates each window once under concurrent planning', async () => {
+  it('concurrent calls that plan the same time windows add only one ledger interval per window', async () => {
     const source = newName();
     const windows = days(1, 2, 3, 4, 5);
     const answers = await Promise.all(
@@ -120,7 +120,7 @@ describe('interval transitions', () => {
     ]);
   });
 
-  it('retries a failed interval up to its attempt limit, then sets its state to `hole`; `refill` resets the attempts', async () => {
+  it('retries a failed interval up to its attempt limit, then marks it as a hole (missing data); refilling it resets the attempts', async () => {
     const { id } = await planned(days(1), 2);
     const fence = await take();
     for (const [n, state] of [
@@ -180,7 +180,7 @@ describe('interval transitions', () => {
     });
   });
 
-  it('`skip` moves a planned interval to the state `hole`, and `reopen` moves a done interval to `planned` or `hole`', async () => {
+  it('skipping a planned interval marks it as a hole (missing data), and reopening a completed one makes it planned again or a hole', async () => {
     const { id, intervals, source } = await planned(days(1, 2, 3));
     const [second, third] = [intervals[1]?.id ?? '', intervals[2]?.id ?? ''];
     expect(await inTx((tx) => skip(tx, { id, reason: 'bank holiday' }))).toMatchObject({
@@ -224,7 +224,7 @@ describe('interval transitions', () => {
 });
 
 describe('findHoles', () => {
-  it('finds abandoned windows and gaps, including gaps at the ends of the requested range', async () => {
+  it('lists skipped windows and never-planned periods as holes, including those at the ends of the requested time range', async () => {
     const { source, intervals } = await planned(days(2, 3, 6));
     await inTx((tx) => skip(tx, { id: intervals[1]?.id ?? '', reason: 'lost' }));
     const seen = (holes: Awaited<ReturnType<typeof findHoles>>): unknown[] =>
@@ -274,7 +274,7 @@ describe('findHoles', () => {
 });
 
 describe('frontier', () => {
-  it('frontier returns the end time and watermark of the initial unbroken sequence of completed windows', async () => {
+  it('reports how far a source is loaded without gaps: the end time and watermark of the first unbroken run of completed windows', async () => {
     const { source, intervals } = await planned(days(1, 2, 4, 5));
     const fence = await take();
     const finish = async (n: number): Promise<void> => {

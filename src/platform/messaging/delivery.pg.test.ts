@@ -161,7 +161,7 @@ describe('listDeliveries', () => {
   });
 });
 
-it('a delivery that another region planned goes to the queue of the region that sends it', async () => {
+it("an SQS delivery created in another AWS region is sent to the sending region's own queue, while a webhook keeps its URL", async () => {
   await post('https://example.com/hook', 'https://sqs.sa-east-1.example/queue');
   const sqsUrl = 'https://sqs.us-east-1.example/queue';
   const deps = {

@@ -160,11 +160,14 @@ describe('with private addresses forbidden', () => {
     'https://a.localhost:8443/',
     'https://example.com:0/',
     'not a url',
-  ])('rejects the callback URL %s', (target) => {
-    expect(callbackProblem(target, { allowPrivate: false })).toBeDefined();
-  });
+  ])(
+    'rejects a webhook callback URL that is malformed, is not https, contains credentials or points to a non-public address: %s',
+    (target) => {
+      expect(callbackProblem(target, { allowPrivate: false })).toBeDefined();
+    },
+  );
 
-  it('fails permanently on a forbidden address without connecting', async () => {
+  it('a webhook to a private address fails permanently, without opening a connection', async () => {
     for (const target of [url, url.replace('http:', 'https:')])
       await expect(send(target, { allowPrivate: false })).rejects.toThrow(PermanentJobError);
     expect(received).toEqual([]);
@@ -178,7 +181,7 @@ describe('with private addresses forbidden', () => {
 });
 
 describe('with private addresses allowed', () => {
-  it('still rejects credentials in the URL', () => {
+  it('rejects a callback URL that contains credentials, even if private addresses are allowed', () => {
     expect(callbackProblem('http://user:secret@127.0.0.1/', { allowPrivate: true })).toBeDefined();
     expect(callbackProblem('http://127.0.0.1/', { allowPrivate: true })).toBeUndefined();
   });

@@ -64,7 +64,7 @@ describe('batched calls', () => {
     expect(await stored()).toHaveLength(150);
   });
 
-  it('puts calls with different `deps` objects in separate batches', async () => {
+  it('puts concurrent calls in separate batches if they pass different dependency objects as their first argument', async () => {
     const together: string[] = [];
     const work = batched(async ({ name }: { name: string }, items: readonly string[]) => {
       together.push(`${name}: ${items.join(' ')}`);
@@ -110,7 +110,7 @@ describe('batch failures', () => {
       });
   });
 
-  it('sets a lock timeout only for batches of several items', () => {
+  it('sets a database lock timeout for a batch of several items, but not for a single item', () => {
     expect(batchLockTimeout([1])).toBeNull();
     expect(batchLockTimeout([1, 2])).toBe('1s');
   });

@@ -151,7 +151,7 @@ describe('start-up conditions', () => {
   it.each([
     ['a process that is gone', 999_999_999],
     ['another program', process.pid],
-  ])('removes a stale lock file that names %s', async (_, pid) => {
+  ])('removes a stale postmaster.pid lock file whose process id belongs to %s', async (_, pid) => {
     const data = join(home, 'postgres', 'data');
     await mkdir(data, { recursive: true });
     await writeFile(
@@ -223,7 +223,7 @@ describe('start-up conditions', () => {
     expect(await query((await start()).url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
   });
 
-  it('throws an ExpectedError if LASTRO_HOME is a file', async () => {
+  it('starting the embedded database fails with a user-facing error if LASTRO_HOME is a file instead of a folder', async () => {
     await writeFile(home, 'a file where the folder should be');
     await expect(start()).rejects.toThrow(ExpectedError);
     await rm(home);

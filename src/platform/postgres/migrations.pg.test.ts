@@ -108,7 +108,7 @@ describe('readMigrations', () => {
     expect(a?.checksum).toBe(b?.checksum);
   });
 
-  it('reads the `-- compatible` marker, and rejects it on a migration that renames something', async () => {
+  it('recognises a migration marked as backward compatible (`-- compatible`), and rejects that marker if the migration renames something', async () => {
     const own = await mkdtemp(join(tmpdir(), 'lastro-migrations-'));
     await writeFile(join(own, '0001_a.sql'), '-- compatible\nCREATE TABLE uma (n integer);');
     await writeFile(join(own, '0002_b.sql'), 'CREATE TABLE duas (n integer);');

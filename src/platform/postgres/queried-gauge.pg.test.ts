@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.drop());
 
-it('keeps the last value while the query hangs or fails, and reports nothing without rows', async () => {
+it('a gauge backed by a SQL query keeps its last value while the query hangs or fails, and has no value while the query returns no rows', async () => {
   const { pool: db } = database;
   const metrics = openMetrics('test');
   const metric = { name: 'faults', help: 'Faults that were found.' };

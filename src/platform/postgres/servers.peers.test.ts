@@ -122,50 +122,55 @@ it.skipIf(!oldest)(
   },
 );
 
-describe.skipIf(!pgbouncer)('behind PgBouncer (needs pgbouncer)', () => {
-  const startPooler = async (...settings: string[]): Promise<string> => {
-    const database = await testDatabase();
-    onTestFinished(database.drop);
-    const { hostname, port, pathname, username, password } = new URL(database.url);
-    const [folder, own] = [await newFolder(), await freePort()];
-    const target = `host=${hostname} port=${port} dbname=${pathname.slice(1)} user=${username} password=${password}`;
-    const lines = [
-      '[databases]',
-      `desk = ${target}`,
-      '[pgbouncer]',
-      'listen_addr = 127.0.0.1',
-      `listen_port = ${own}`,
-      'unix_socket_dir =',
-      'auth_type = any',
-      'default_pool_size = 60',
-    ];
-    await writeFile(join(folder, 'pgbouncer.ini'), [...lines, ...settings].join('\n'));
-    const child = spawn(pgbouncer, ['pgbouncer.ini'], { cwd: folder, stdio: 'ignore', ...user });
-    onTestFinished(async () => {
-      child.kill('SIGKILL');
-      await once(child, 'exit');
-    });
-    const url = `postgres://desk@127.0.0.1:${own}/desk`;
-    // Make PgBouncer open several server connections, as it would under real use.
-    const pool = openPool({ url });
-    await eventually('PgBouncer', () =>
-      Promise.all([1, 2, 3, 4, 5].map(() => pool.query('SELECT pg_sleep(0.1)'))).catch(() => undefined),
+describe.skipIf(!pgbouncer)(
+  'Lastro works behind PgBouncer only in session pooling mode (needs pgbouncer)',
+  () => {
+    const startPooler = async (...settings: string[]): Promise<string> => {
+      const database = await testDatabase();
+      onTestFinished(database.drop);
+      const { hostname, port, pathname, username, password } = new URL(database.url);
+      const [folder, own] = [await newFolder(), await freePort()];
+      const target = `host=${hostname} port=${port} dbname=${pathname.slice(1)} user=${username} password=${password}`;
+      const lines = [
+        '[databases]',
+        `desk = ${target}`,
+        '[pgbouncer]',
+        'listen_addr = 127.0.0.1',
+        `listen_port = ${own}`,
+        'unix_socket_dir =',
+        'auth_type = any',
+        'default_pool_size = 60',
+      ];
+      await writeFile(join(folder, 'pgbouncer.ini'), [...lines, ...settings].join('\n'));
+      const child = spawn(pgbouncer, ['pgbouncer.ini'], { cwd: folder, stdio: 'ignore', ...user });
+      onTestFinished(async () => {
+        child.kill('SIGKILL');
+        await once(child, 'exit');
+      });
+      const url = `postgres://desk@127.0.0.1:${own}/desk`;
+      // Make PgBouncer open several server connections, as it would under real use.
+      const pool = openPool({ url });
+      await eventually('PgBouncer', () =>
+        Promise.all([1, 2, 3, 4, 5].map(() => pool.query('SELECT pg_sleep(0.1)'))).catch(() => undefined),
+      );
+      await pool.end();
+      return url;
+    };
+
+    it.each([
+      ['pool_mode = transaction'],
+      ['pool_mode = transaction', 'server_round_robin = 1'],
+      ['pool_mode = statement'],
+    ])(
+      'Lastro refuses to start behind a PgBouncer in transaction or statement pooling mode: %s %s',
+      async (...settings) =>
+        expectRefused(
+          await startPooler(...settings.filter((line) => typeof line === 'string')),
+          'pool_mode = session',
+        ),
     );
-    await pool.end();
-    return url;
-  };
 
-  it.each([
-    ['pool_mode = transaction'],
-    ['pool_mode = transaction', 'server_round_robin = 1'],
-    ['pool_mode = statement'],
-  ])('Lastro refuses to start behind a PgBouncer that is configured with %s %s', async (...settings) =>
-    expectRefused(
-      await startPooler(...settings.filter((line) => typeof line === 'string')),
-      'pool_mode = session',
-    ),
-  );
-
-  it('processes signature orders when PgBouncer is in session mode', async () =>
-    expectDecides(await deskOn(await startPooler('pool_mode = session'))));
-});
+    it('processes signature orders when PgBouncer is in session mode', async () =>
+      expectDecides(await deskOn(await startPooler('pool_mode = session'))));
+  },
+);

@@ -55,7 +55,7 @@ describe('the secrets of an installation', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('accepts a changed secret after `acceptSecret`, and then rejects the old secret', async () => {
+  it('refuses a changed secret until an operator accepts it, and from then on refuses the old secret', async () => {
     const old = machine('one');
     await secretOf(old);
     const { WEBHOOK_SECRET } = await newSecrets();
@@ -72,40 +72,45 @@ describe.each([
   ['WEBHOOK_SECRET', 'webhook-secret'],
   ['PERSON_ID_KEY', 'person-id-key'],
   ['LINK_SECRET', 'link-secret'],
-] as const)('an installation that has lost the secret file for %s', (name, file) => {
-  const path = (): string => join(folder, 'one', file);
-  const start = async (): Promise<string> =>
-    name === 'CERTIFICATE_KEYS'
-      ? (await keysOf(machine('one'))).kid
-      : installationSecret(machine('one'), database.pool, name);
+] as const)(
+  'an installation does not silently regenerate the secret %s if its file is lost or empty',
+  (name, file) => {
+    const path = (): string => join(folder, 'one', file);
+    const start = async (): Promise<string> =>
+      name === 'CERTIFICATE_KEYS'
+        ? (await keysOf(machine('one'))).kid
+        : installationSecret(machine('one'), database.pool, name);
 
-  it('a lost secret file is not regenerated, and the secret loads again once the file is restored', async () => {
-    const first = await start();
-    const backup = await readFile(path());
-    await rm(path());
-    await expect(start()).rejects.toThrow(new RegExp(`${file} is missing.*Restore.*secrets accept ${name}`));
-    expect(await readdir(join(folder, 'one'))).toEqual([]);
-    await writeFile(path(), backup);
-    expect(await start()).toBe(first);
-  });
+    it('a lost secret file is not regenerated, and the secret loads again once the file is restored', async () => {
+      const first = await start();
+      const backup = await readFile(path());
+      await rm(path());
+      await expect(start()).rejects.toThrow(
+        new RegExp(`${file} is missing.*Restore.*secrets accept ${name}`),
+      );
+      expect(await readdir(join(folder, 'one'))).toEqual([]);
+      await writeFile(path(), backup);
+      expect(await start()).toBe(first);
+    });
 
-  it('replaces a lost secret file on request', async () => {
-    const first = await start();
-    await rm(path());
-    await acceptSecret(machine('one'), database.pool, name, 'plantão');
-    expect(await start()).not.toBe(first);
-  });
+    it('replaces a lost secret file on request', async () => {
+      const first = await start();
+      await rm(path());
+      await acceptSecret(machine('one'), database.pool, name, 'plantão');
+      expect(await start()).not.toBe(first);
+    });
 
-  it('rejects an empty secret file', async () => {
-    await start();
-    await writeFile(path(), '');
-    await expect(start()).rejects.toThrow(/restore/i);
-    await expect(acceptSecret(machine('one'), database.pool, name, 'plantão')).rejects.toThrow(/restore/i);
-  });
-});
+    it('rejects an empty secret file', async () => {
+      await start();
+      await writeFile(path(), '');
+      await expect(start()).rejects.toThrow(/restore/i);
+      await expect(acceptSecret(machine('one'), database.pool, name, 'plantão')).rejects.toThrow(/restore/i);
+    });
+  },
+);
 
 describe('signing key rotation', () => {
-  it('after a signing key rotation, every process must have all keys that have been used for signing', async () => {
+  it('after a key rotation, loading the signing keys fails if the configured set lacks the old key or the new one', async () => {
     const given = await newSecrets();
     const before = machine('two', given);
     await keysOf(before);

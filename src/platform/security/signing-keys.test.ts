@@ -60,7 +60,7 @@ describe('loadSigningKeys', () => {
     expect(kids[0]).toBe((await loadSigningKeys({ path })).kid);
   });
 
-  it('does not generate keys at a path that the operator configured', async () => {
+  it('fails instead of generating keys if CERTIFICATE_KEYS names a file that does not exist', async () => {
     const settings = { CERTIFICATE_KEYS: undefined, LASTRO_HOME: folder, DATABASE_URL: undefined };
     expect(() => signingKeysFile({ ...settings, CERTIFICATE_KEYS: path })).toThrow(/does not exist/);
     await expect(loadSigningKeys({ path, createIfAbsent: false })).rejects.toThrow(/does not exist/);
@@ -83,15 +83,18 @@ describe('loadSigningKeys', () => {
     ],
     ['a public key first', (text: string) => text.replace(/,"d":"[^"]*"/, ''), /no private part \("d"\)/],
     ['an RSA key', (text: string) => text.replace('"OKP"', '"RSA"'), /\/keys\/0\/kty/],
-  ])('rejects %s without revealing the key', async (_, damage, message) => {
-    await loadSigningKeys({ path });
-    const text = await readFile(path, 'utf8');
-    await writeFile(path, damage(text));
-    const error: unknown = await loadSigningKeys({ path }).catch((caught: unknown) => caught);
-    expect(error).toMatchObject({ name: 'ExpectedError', message: expect.stringMatching(message) });
-    expect(String(error)).toContain(path);
-    expect(String(error)).not.toContain(String((JSON.parse(text) as { keys: { d: string }[] }).keys[0]?.d));
-  });
+  ])(
+    'rejects a damaged or unsuitable signing key file (%s) with an error that names the file but not the private key',
+    async (_, damage, message) => {
+      await loadSigningKeys({ path });
+      const text = await readFile(path, 'utf8');
+      await writeFile(path, damage(text));
+      const error: unknown = await loadSigningKeys({ path }).catch((caught: unknown) => caught);
+      expect(error).toMatchObject({ name: 'ExpectedError', message: expect.stringMatching(message) });
+      expect(String(error)).toContain(path);
+      expect(String(error)).not.toContain(String((JSON.parse(text) as { keys: { d: string }[] }).keys[0]?.d));
+    },
+  );
 });
 
 describe('rotation', () => {

@@ -52,9 +52,12 @@ describe('the certificate holder', () => {
     ['a CPF in the name only', issue(`RITA:${cpf}`, ca), { holder: 'unknown', cpf: null }],
     ['two different CPFs', person({ serialNumber: otherCpf }), { holder: 'unknown', cpf: null }],
     ['a CPF beside a CNPJ', person({ serialNumber: cnpj }), { holder: 'seal', cpf: null }],
-  ])('the holder is identified from a certificate of this kind: %s', async ([, signer, holder]) => {
-    expect((await check(signed(signer))).signatures).toMatchObject([{ status: 'valid', ...holder }]);
-  });
+  ])(
+    "reads the holder's type (person, company, seal or unknown) and CPF or CNPJ from a signer's certificate: %s",
+    async ([, signer, holder]) => {
+      expect((await check(signed(signer))).signatures).toMatchObject([{ status: 'valid', ...holder }]);
+    },
+  );
 });
 
 describe('chains and algorithms', () => {
@@ -102,9 +105,12 @@ describe('chains and algorithms', () => {
     ['a short RSA key', 'weak_algorithm', () => signed(person({ key: 1_024 }))],
     ['an unknown format', 'unsupported', () => signed(helena, { subFilter: 'adbe.x509.rsa_sha1' })],
     ["another person's key", 'bad_signature', () => signed({ ...helena, key: person().key })],
-  ])('a signature with %s gets the code %s', async ([, code, pdf]) => {
-    expect((await check(pdf())).code).toBe(code);
-  });
+  ])(
+    'a PDF signature is valid only with a trusted certificate chain, a strong algorithm and the right key: %s gives the code %s',
+    async ([, code, pdf]) => {
+      expect((await check(pdf())).code).toBe(code);
+    },
+  );
 
   it('no signature is valid without a trust anchor', async () => {
     for (const store of [undefined, { ...trust, certificates: [ca.certificate] }])
@@ -145,9 +151,12 @@ describe('signing time', () => {
       'valid',
       () => timestampPdf(signed(expired, stamped(-20, oldTsa)), tsa, inDays(-7)),
     ],
-  ])('a signature with %s gets the code %s', async ([, code, pdf]) => {
-    expect((await check(pdf())).code).toBe(code);
-  });
+  ])(
+    'trusted timestamps, not the claimed signing time, decide if a certificate was valid at signing: a signature with %s gives %s',
+    async ([, code, pdf]) => {
+      expect((await check(pdf())).code).toBe(code);
+    },
+  );
 
   it('a trusted timestamp replaces the signing time that the signer claims', async () => {
     const [at, stamp] = [inDays(-30), inDays(-20)];
@@ -181,10 +190,13 @@ describe('revocation', () => {
     ['of the CA', 'revoked', {}, crlOf(root, { revoked: [{ identity: ca, at: inDays(-3) }] })],
     ['of the timestamp authority', 'bad_timestamp', stamped(-20), revoking(tsa)],
     ['of someone else', 'valid', {}, revoking(person())],
-  ])('a certificate revocation %s gives the signature the result code %s', async ([, code, options, crl]) => {
-    expect((await check(signed(helena, options), withLists(crlOf(ca), crl))).code).toBe(code);
-    expect((await check(withCrls(signed(helena, options), [crl]))).code).toBe(code);
-  });
+  ])(
+    'a PDF signature fails if a certificate that it relies on was revoked before any trusted timestamp: a revocation %s gives %s',
+    async ([, code, options, crl]) => {
+      expect((await check(signed(helena, options), withLists(crlOf(ca), crl))).code).toBe(code);
+      expect((await check(withCrls(signed(helena, options), [crl]))).code).toBe(code);
+    },
+  );
 
   it.for<[string, Buffer[]]>([
     ['no list', []],
@@ -197,7 +209,7 @@ describe('revocation', () => {
       [crlOf(ca, { extensions: [extension('2.5.29.28', distributionPoint('http://ca.invalid/2'), true)] })],
     ],
   ])(
-    'a signature checked with %s gets a caveat, or is indeterminate if revocation data is required',
+    'without a usable revocation list (%s), a signature is valid with a caveat, or indeterminate if revocation data is required',
     async ([, crls]) => {
       const [pdf, options] = [signed(helena), withLists(...crls)];
       expect(await check(pdf, options)).toMatchObject({

@@ -138,7 +138,7 @@ it('checkPdf rejects a file above the size limit', async () => {
   );
 });
 
-it('mutated PDFs cause no crash, no hang and no false result', async () => {
+it('checking randomly mutated signed PDFs never crashes, hangs or reports a signature over altered content as valid', async () => {
   const counts = await runMutations(checkPdf, { runs: 150, seed: 1 });
   expect(Object.keys(counts)).toEqual(expect.arrayContaining(['altered', 'changed_after', 'unreadable']));
 });

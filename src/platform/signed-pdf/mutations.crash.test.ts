@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { runMutations } from '../../../test/services/pdf-mutations.ts';
 import { checkPdf } from './check-pdf.ts';
 
-it('3,000 mutated PDFs cause no crash, no hang and no false result', { timeout: 900_000 }, async ({
-  annotate,
-}) => {
+it('checking 3,000 randomly mutated signed PDFs never crashes, hangs or reports a signature over altered content as valid', {
+  timeout: 900_000,
+}, async ({ annotate }) => {
   const counts = await runMutations(checkPdf, { runs: 3_000, seed: 2 });
   await annotate(JSON.stringify(counts));
   expect(Object.keys(counts)).toEqual(

@@ -124,9 +124,12 @@ describe('changes after a signature', () => {
       () => Buffer.concat([once, Buffer.from(`4 0 obj\n${forged}\nendobj\n`)]),
     ],
     ['a changed digit', 'altered', () => replaced(once, '40.000', '90.000')],
-  ])('a signature followed by %s gets the code %s', async ([, code, pdf]) => {
-    expect((await codesOf(pdf()))[0]).toBe(code);
-  });
+  ])(
+    'a PDF signature stays valid only if later changes to the file are permitted ones: %s gives the result code %s',
+    async ([, code, pdf]) => {
+      expect((await codesOf(pdf()))[0]).toBe(code);
+    },
+  );
 
   it("a change between two signatures affects only the first signature's result", async () => {
     expect(await codesOf(signPdf(once, otavio, { objects: { 4: forged } }))).toEqual([
@@ -160,11 +163,14 @@ describe('a later signature', () => {
     ['over one digit', 'covered', { rect: [119, 752, 112, 742] }],
     ['that does not scale with the page', 'covered', { rect: free, fieldEntries: '/F 12' }],
     ['with an action', 'changed_after', { fieldEntries: '/AA << /PO << /S /JavaScript /JS (1) >> >>' }],
-  ])('a later signature %s gives the earlier one the code %s', async ([, code, options]) => {
-    expect(await codesOf(signPdf(once, otavio, options))).toEqual([code, 'valid']);
-  });
+  ])(
+    'a PDF signature stays valid only if a later one cannot hide content or run an action: a later signature %s gives %s',
+    async ([, code, options]) => {
+      expect(await codesOf(signPdf(once, otavio, options))).toEqual([code, 'valid']);
+    },
+  );
 
-  it('later signatures may not cover a page piece by piece, with several widgets or several signatures', async () => {
+  it('marks a PDF signature as "covered" if later signatures hide the page piece by piece, with several widgets or several signatures', async () => {
     const strip = (index: number) => [0, index * 120, 595, index * 120 + 120];
     const page = objectOf(contract, 3);
     const pages = '<< /Type /Pages /Count 2 /Kids [3 0 R 6 0 R] >>';
@@ -185,7 +191,7 @@ describe('a later signature', () => {
     expect((await check(signPdf(three, otavio, { rect: strip(3) }))).code).toBe('covered');
   });
 
-  it('a later signature may overlap a signature line, but not a page whose text cannot be located', async () => {
+  it('a PDF signature stays valid if a later one overlaps a line for signing, but not if it overlaps a page whose text cannot be located', async () => {
     const twice = (pdf: Buffer) => signPdf(signPdf(pdf, helena), otavio, { rect: [50, 730, 250, 756] });
     expect(await codesOf(twice(contractPdf(['CONTRATO', '______________'])))).toEqual(['valid', 'valid']);
     const scan = contractPdf([], { 4: streamOf('595 0 0 842 0 0 cm /Scan Do') });
@@ -217,7 +223,7 @@ describe('a later signature', () => {
       { fieldEntries: '/Lock << /Action /Exclude /Fields [(Second)] >>' },
     ],
   ])(
-    'signing an existing empty field after a signature with %s gives the earlier signature the code %s',
+    "an earlier PDF signature's restrictions (%s) decide whether it stays valid when an empty field is signed later (result: %s)",
     async ([, code, options]) => {
       const first = signPdf(form(free), helena, options);
       expect(await codesOf(signPdf(first, otavio, { field: 6 }))).toEqual([code, 'valid']);
@@ -239,9 +245,12 @@ describe('a later signature', () => {
     ],
     ['fills a field', 'changed_after', { objects: { 7: objectOf(form(free), 7).replace('(40)', '(90)') } }],
     ['covers a field', 'covered', { rect: [290, 290, 350, 330] }],
-  ])('a later signature that %s gives the earlier one the code %s', async ([, code, options]) => {
-    expect(await codesOf(signPdf(signPdf(form(free), helena), otavio, options))).toEqual([code, 'valid']);
-  });
+  ])(
+    'a PDF signature stays valid only if a later signature leaves the look of form fields unchanged: the later one %s (result: %s)',
+    async ([, code, options]) => {
+      expect(await codesOf(signPdf(signPdf(form(free), helena), otavio, options))).toEqual([code, 'valid']);
+    },
+  );
 
   it('a later signature in an existing empty field that overlaps text is detected as covering the text', async () => {
     const pdf = signPdf(signPdf(form([50, 730, 250, 780]), helena), otavio, { field: 6 });
@@ -268,7 +277,7 @@ it.for<[string, OriginalMatch, () => Buffer]>([
     () => signPdf(contract, helena, { rect: [50, 730, 250, 780] }),
   ],
 ])(
-  'comparing the unsigned contract with a PDF that has %s gives the result "%s"',
+  'reports whether a validly signed PDF still matches the original unsigned contract: a PDF with %s gives "%s"',
   async ([, original, pdf]) => {
     const result = await check(pdf(), { sha256: hash('sha256', contract), length: contract.length });
     expect(result).toMatchObject({ status: 'valid', original });
@@ -330,7 +339,10 @@ describe('the whole file', () => {
       () => Array.from({ length: 151 }).reduce<Buffer>((pdf) => updatePdf(pdf, {}), once),
     ],
     ['a stream that expands too far', 'limit_exceeded', bomb],
-  ])('a PDF with this defect (%s) gets the result code %s', async ([, code, pdf]) => {
-    expect((await check(pdf())).code).toBe(code);
-  });
+  ])(
+    'checking a malformed, unsigned or overly complex PDF (%s) reports the defect with the code %s',
+    async ([, code, pdf]) => {
+      expect((await check(pdf())).code).toBe(code);
+    },
+  );
 });

@@ -164,7 +164,7 @@ it('fetches only maxBytes of a larger object', async () => {
   expect(contents.get('huge')).toBe('h'.repeat(1_001));
 });
 
-it('rejects with the error that onContent throws, without affecting other calls', async () => {
+it('a bulk read rejects with the error that its per-object callback throws, without affecting a concurrent bulk read', async () => {
   const endpoint = await serve((_, response) => response.end('{}'));
   const bulk = openBulk(endpoint, 4);
   const objects = Array.from({ length: 50 }, (_, n) => ({ key: `k${n}`, size: 2 }));

@@ -103,7 +103,7 @@ describe('signCertificate', () => {
     await expect(signCertificate({ keys }, factsOf(inputFor(), { output }))).rejects.toThrow(/decision of/);
   });
 
-  it('refuses evidence without a hash', async () => {
+  it('refuses to sign a certificate if the hash of a piece of evidence is malformed', async () => {
     const evidence = [{ source: 'powers', hash: 'md5:1' }];
     await expect(signCertificate({ keys }, factsOf(inputFor(), { evidence }))).rejects.toThrow(
       /evidence hash of powers/,
@@ -128,13 +128,16 @@ describe('personal data', () => {
     ['a CNPJ with letters in lower case', '12abc34501de35'],
     ['a CNPJ with punctuation', '12.ABC.345/01DE-35'],
     ['a CNPJ inside a text', 'party 11222333000181, branch 1'],
-  ])('refuses to sign a certificate that contains %s', async (_, document) => {
-    await refused(factsOf(inputFor(document)));
-    await refused(factsOf(inputFor('per_1', document)));
-    await refused(factsOf(inputFor(), { party: document }));
-    await refused(factsOf(inputFor(), { orderKey: document }));
-    await refused(factsOf(inputFor(), { evidence: [{ source: document, hash }] }));
-  });
+  ])(
+    'refuses to sign a certificate that contains anything shaped like a CPF or CNPJ number: %s',
+    async (_, document) => {
+      await refused(factsOf(inputFor(document)));
+      await refused(factsOf(inputFor('per_1', document)));
+      await refused(factsOf(inputFor(), { party: document }));
+      await refused(factsOf(inputFor(), { orderKey: document }));
+      await refused(factsOf(inputFor(), { evidence: [{ source: document, hash }] }));
+    },
+  );
 
   it('refuses any 11- or 14-digit id, and omits it from the error message', async () => {
     await fc.assert(

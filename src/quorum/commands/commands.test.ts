@@ -200,7 +200,7 @@ describe('quorum lint', () => {
 });
 
 describe('quorum keys and verify', () => {
-  it("verifies a certificate with the installation's keys, after a rotation, and with published keys", async () => {
+  it("`quorum verify` accepts a certificate signed before a key rotation, using either the installation's keys or a published key set", async () => {
     const keys = await loadSigningKeys({ path: file('signing-keys.json') });
     const text = await readFile(example('quorum'), 'utf8');
     const parsed = parseInput(text);
@@ -244,7 +244,7 @@ describe('quorum keys and verify', () => {
 });
 
 describe('quorum replay', () => {
-  it('exits with code 2 for invalid rules, and with code 1 if a case is invalid', async () => {
+  it('`quorum replay` exits with code 2 for invalid rules, and with code 1 if a case is invalid', async () => {
     const replayed = async (rules: unknown, line: string) =>
       quorum(['replay', '--rules', await put('rules.json', { rules }), '--threads', '1'], `${line}\n`);
     expect((await replayed([{ id: 'r1' }], JSON.stringify(newCase()))).code).toBe(2);
@@ -254,7 +254,7 @@ describe('quorum replay', () => {
     });
   });
 
-  it('`quorum replay` lists the changed cases and prints a summary', async () => {
+  it('`quorum replay` decides cases again under new rules, lists those whose verdict or signers change, and prints a summary', async () => {
     const text = JSON.stringify(JSON.parse(await readFile(example('many-combinations'), 'utf8')));
     const one = JSON.parse(text);
     const [rule] = one.rules;

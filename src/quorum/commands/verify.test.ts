@@ -66,16 +66,19 @@ const headlines: Record<string, string> = {
 };
 
 const itReports = (rows: Row[]): void =>
-  it.each(rows)('verifying %s gives the result %s', async (_, outcome, make) => {
-    const content = await make();
-    const [json, report] = [await verify(content, '--json'), await verify(content)];
-    expect(JSON.parse(json.text)).toMatchObject(
-      outcome in headlines ? { status: outcome } : { status: 'not_authentic', code: outcome },
-    );
-    expect(/^[A-Z ]*[A-Z]/.exec(report.text)?.[0]).toBe(headlines[outcome] ?? 'NOT AUTHENTIC');
-    const exit = outcome === 'verified' || outcome === 'authentic' ? 0 : 1;
-    expect([json.exit, report.exit]).toEqual([exit, exit]);
-  });
+  it.each(rows)(
+    'the verify command exits with 0 for a genuine certificate, order or PDF and with 1 otherwise, naming the result: %s gives %s',
+    async (_, outcome, make) => {
+      const content = await make();
+      const [json, report] = [await verify(content, '--json'), await verify(content)];
+      expect(JSON.parse(json.text)).toMatchObject(
+        outcome in headlines ? { status: outcome } : { status: 'not_authentic', code: outcome },
+      );
+      expect(/^[A-Z ]*[A-Z]/.exec(report.text)?.[0]).toBe(headlines[outcome] ?? 'NOT AUTHENTIC');
+      const exit = outcome === 'verified' || outcome === 'authentic' ? 0 : 1;
+      expect([json.exit, report.exit]).toEqual([exit, exit]);
+    },
+  );
 
 const orderKey = 'ord_1';
 const input = newCase();
@@ -211,7 +214,7 @@ describe("an order's PDF", () => {
   it.each([
     ['refers to a missing object', /(\/EF <<\n\/F )\d+/, '$1999'],
     ['has no length', /\/Length/g, '/Size'],
-  ])('treats a PDF attachment as absent if it %s', async (_, from, to) => {
+  ])('treats a malformed PDF attachment as absent: it %s', async (_, from, to) => {
     const pdf = await unsignedPdf({ 'a.txt': 'text' });
     expect([pdf, replaced(pdf, from, to)].map((file) => attachmentOf(file, 'a.txt'))).toEqual([
       'text',

@@ -45,7 +45,7 @@ describe('alternatives', () => {
     expect(coalitions({}, { requires: [], mandatory: ['p4', 'p1'] })).toEqual([['p1', 'p4']]);
   });
 
-  it('excludes coalitions that contain a notTogether pair', () => {
+  it('excludes signer combinations that contain two people who may not sign together', () => {
     expect(coalitions({ A: 1, B: 1 }, { notTogether: [['p1', 'p3']] })).toEqual([
       ['p1', 'p2'],
       ['p2', 'p3'],
@@ -94,7 +94,7 @@ describe('alternatives', () => {
     });
   });
 
-  it("reports an unsatisfied alternative's missing signatures, and lists in order every cause that makes it unsatisfiable", () => {
+  it('reports how many signers each group lacks for an unsatisfied alternative, and every other cause that prevents it, in a fixed order', () => {
     const people = [eligible('p1'), blocked('p2'), eligible('p3'), eligible('p4')];
     const first = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) =>
       decided({ groups, people, requester: 'p1', ...asking(mins, more) }).alternatives[0];

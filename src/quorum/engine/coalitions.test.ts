@@ -22,7 +22,7 @@ describe('coalitions', () => {
     });
   });
 
-  it('reports the indispensable people and the number of tolerated absences', () => {
+  it('reports who is needed in every valid signer combination, and how many people can be absent without losing quorum', () => {
     const output = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) => {
       const { indispensable, toleratedAbsences } = decided(asking(mins, more));
       return [indispensable, toleratedAbsences];
@@ -34,7 +34,7 @@ describe('coalitions', () => {
     expect(output({ A: 5 })).toEqual([[], null]);
   });
 
-  it('lists the people who could complete the signatures', () => {
+  it('given who has already signed, lists the sets of further signers that would complete the quorum', () => {
     const signed = (...ids: string[]) => decided({ ...asking({ A: 2 }), signed: ids }).signed;
     expect(signed()).toEqual({
       sufficient: false,
@@ -67,7 +67,7 @@ describe('coalitions', () => {
 });
 
 describe('the smallest sets of fixes that would create a quorum (nearest)', () => {
-  it('lists the smallest sets of fixes that would create a quorum first, each with every fix that its people need to be eligible', () => {
+  it("suggests the smallest sets of fixes to signers' eligibility that would create a quorum first, with every fix that each signer needs", () => {
     const output = decided({
       ...asking({ A: 2 }),
       people: [

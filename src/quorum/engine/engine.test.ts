@@ -21,7 +21,7 @@ describe('the verdict', () => {
     return [verdict, reasons, coalitions.total];
   };
 
-  it('returns no_quorum if a complete rule forbids the act, and still lists the coalitions', () => {
+  it('returns no_quorum if a fully interpreted rule forbids the act, and still lists the signer combinations that other rules allow', () => {
     expect(outcome({ rules: [...permit, forbid()] })).toEqual(['no_quorum', ['forbidden'], 4]);
     expect(outcome({ rules: [...permit, forbid({ power: 'pay' })] })).toEqual(['quorum', [], 4]);
     expect(outcome({ rules: [...permit, forbid({ band: { minCents: 200_000 } })] })).toEqual([
@@ -93,7 +93,7 @@ describe('the verdict', () => {
 });
 
 describe('the other fields of a decision', () => {
-  it('sets stableUntil to the next start or end date of any membership, rule or restriction, even one that does not apply to the act', () => {
+  it('a decision holds until (stableUntil) the next start or end of any membership, rule or restriction, even one irrelevant to the act', () => {
     const until = (more: Partial<QuorumInput>): string | null => decided(more).stableUntil;
     expect(until({})).toBeNull();
     const member = (span: object) => ({ groups: [{ id: 'A', members: [{ person: 'p1', ...span }] }] });

@@ -3,7 +3,7 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import { smallestHittingSetByTable } from './bitmask/table.ts';
 import { smallestHittingSet } from './hitting-set.ts';
 
-it('the search and the subset table find the same size for the smallest hitting set', () => {
+it('the search algorithm and the table of all subsets find the same size for the smallest hitting set on 500 random inputs', () => {
   const random = newRandom(1);
   for (let round = 0; round < 500; round++) {
     const people = 1 + random.below(10);
@@ -12,7 +12,7 @@ it('the search and the subset table find the same size for the smallest hitting 
   }
 });
 
-it('returns undefined once the search exhausts its step budget', () => {
+it('the search for the smallest hitting set gives up and returns undefined once it exhausts its step budget', () => {
   const sets = Array.from({ length: 2 ** 12 }, (_, mask) => mask).filter(
     (mask) => mask.toString(2).length > 6,
   );

@@ -120,7 +120,7 @@ describe('a decision', () => {
     });
   });
 
-  it("a case gains a coalition once all fixes of a suggested set are applied, but not if one person's fixes are left out", () => {
+  it("applying a suggested set of eligibility fixes yields a valid signer combination, but leaving out any one person's fixes yields none", () => {
     let repaired = 0;
     forCases((input) => {
       for (const { repairs, coalition } of decide(input).nearest) {

@@ -64,7 +64,7 @@ describe('large cases', () => {
     rules: [rule('r1', [{ id: 'a1', requires: requires(mins), ...more }])],
   });
 
-  it('gives an exact verdict for 500 people without notTogether pairs, even if overlapping groups prevent a quorum', () => {
+  it('gives an exact verdict for 500 people if no pair is barred from signing together, even if overlapping groups prevent a quorum', () => {
     const people = names('p', 500);
     // Each group overlaps the next, and two extra groups have the same 10 people.
     const groups = Array.from({ length: 50 }, (_, i) => group(`g${i}`, ...people.slice(i * 10, i * 10 + 15)));
@@ -78,7 +78,7 @@ describe('large cases', () => {
     expect(overlap.alternatives[0]).toMatchObject({ missing: [], causes: ['overlap'] });
   });
 
-  it('proves no_quorum if notTogether pairs allow only one person of each pair, which leaves too few signers', () => {
+  it('proves no_quorum if pairs of people who may not sign together leave too few signers', () => {
     const people = names('p', 100);
     const notTogether = Array.from({ length: 50 }, (_, i) => [people[2 * i], people[2 * i + 1]]);
     const input = (min: number) =>
@@ -94,7 +94,7 @@ describe('large cases', () => {
     expect(decided(input(51))).toMatchObject({ verdict: 'no_quorum', reasons: ['not_enough_people'] });
   });
 
-  it('returns undetermined, never no_quorum, if the notTogether pairs make the search too hard', () => {
+  it('returns undetermined, never no_quorum, if pairs of people who may not sign together make the search too hard', () => {
     const input = largeCase(newRandom(7), {
       people: 200,
       groups: 50,
@@ -146,7 +146,7 @@ describe('large cases', () => {
 });
 
 describe('the bitmask engine and the engine for interchangeable people', () => {
-  it('the bitmask engine and the engine for interchangeable people decide alike for up to 26 people, whenever both are exact', () => {
+  it('the two quorum algorithms (bitmasks, and classes of interchangeable people) agree on random cases of up to 26 people if both are exact', () => {
     let exact = 0;
     for (let seed = 0; seed < 40; seed++) {
       const random = newRandom(seed);

@@ -109,7 +109,7 @@ describe('people', () => {
     expect(people(null, [{ kind: 'suspended' }])?.status).toBe('blocked');
   });
 
-  it('ignores the operator status if channel access is not required', () => {
+  it('treats people with inactive or unknown online-banking access as eligible if the case does not require channel access', () => {
     const people = [
       uncertain('p1'),
       { id: 'p2', operator: { active: false, accountAccess: true } },

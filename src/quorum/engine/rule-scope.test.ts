@@ -30,7 +30,7 @@ const rule: fc.Arbitrary<Omit<Rule, 'id'>> = fc.record(
   { requiredKeys: ['version', 'coverage', 'power', 'alternatives'] },
 );
 
-it('ruleApplies selects the same rules as the engine', () => {
+it('the rule-matching helper used for lint findings selects the same applicable rules as the quorum engine, for random rules and acts', () => {
   fc.assert(
     fc.property(
       fc.array(rule, { minLength: 1, maxLength: 6 }),

@@ -18,7 +18,7 @@ describe('rules', () => {
     expect(applies({ products: ['fx'] })).toBe(false);
   });
 
-  it('applies a rule to an act without a product only if its product list is empty', () => {
+  it('a rule applies to an act that names no product only if the rule is not limited to certain products', () => {
     const act = { power: 'sign', amountCents: 1, channel: 'bankline' };
     const total = (products: string[]): number =>
       decided({ act, rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], { products })] })

@@ -171,7 +171,7 @@ describe('lint', () => {
     );
   });
 
-  it('lint reports quorum_ends if and only if some act loses its quorum within the days checked', () => {
+  it('the rule linter reports an upcoming loss of quorum if and only if some act loses its quorum within the next 30 days', () => {
     const samples = [
       '2026-06-15T12:00:00Z',
       '2026-06-19T00:00:00Z',

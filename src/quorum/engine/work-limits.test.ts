@@ -25,7 +25,7 @@ describe('cumulative counting with too many assignments to enumerate', () => {
     ['a mandatory person', { mandatory: [first] }, [], (set) => set.includes(first)],
     ['a pair', { notTogether: [[first, second]] }, [], (set) => !isInside([first, second], set)],
   ])(
-    'cumulative counting lists as a coalition every allowed set of five people with at least two managers, in a case with %s',
+    'if one person may count for several requirements, lists every allowed set of five signers with two or more managers, given %s',
     (_, more, suspended, isAllowed) => {
       const { coalitions } = decided({
         people: ids.map((id) => (suspended.includes(id) ? blocked(id) : eligible(id))),
@@ -72,7 +72,7 @@ describe('thousands of coalitions', () => {
       17,
     ],
   ])(
-    'counts the coalitions and the tolerated absences exactly if the rule requires these signers: %s',
+    'counts the valid signer combinations, and how many people may be absent, exactly even with thousands of combinations: %s',
     (_, ranges, total, toleratedAbsences) => {
       expect(decideRanges(ranges)).toMatchObject({
         verdict: 'quorum',

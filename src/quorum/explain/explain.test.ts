@@ -23,13 +23,13 @@ const linesOf = (text: string): string[] => text.split('\n');
 describe('explain', () => {
   for (const name of cases)
     for (const language of languages)
-      it(`explains the decision of "${name}" in ${language}`, async () => {
+      it(`the explanation of the quorum decision for the example case "${name}" in ${language} matches its stored snapshot`, async () => {
         const input = read(name);
         const text = explain(input, decide(input), { language, names });
         await expect(text).toMatchFileSnapshot(new URL(`${name}.${language}.txt`, folder).pathname);
       });
 
-  it('summarises impediments and remedies in short rows without ids', async () => {
+  it('summarises why people cannot sign, and how to fix it, in short rows that match the stored snapshot in both languages', async () => {
     const rows = cases.flatMap((name) => {
       const input = read(name);
       const output = decide(input);
@@ -73,7 +73,7 @@ describe('explain', () => {
     },
   );
 
-  it('never calls an undetermined case a refusal', () => {
+  it('the explanation of an undetermined verdict states that it is not a refusal, in English and in Portuguese', () => {
     for (const name of cases) {
       const input = read(name);
       const output = decide(input);

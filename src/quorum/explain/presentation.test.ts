@@ -23,16 +23,21 @@ describe('the presentation', () => {
     ['ab cd', 'Assinam a e b, em conjunto; ou c e d, em conjunto'],
     ['ab ac ad ae', 'a assina em conjunto com outros, de 4 maneiras'],
     ['a b c d', 'Há 4 combinações que podem assinar'],
-  ])('states in the headline who signs with whom for the combinations %s', (sets, headline) => {
-    const alternatives = sets.split(' ').map((id) => ({ id, mandatory: [...id] }));
-    const input: QuorumInput = {
-      ...explained('on-leave').input,
-      people: [...'abcde'].map((id) => ({ id })),
-      groups: [],
-      rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
-    };
-    expect(explainInParts(input, decide(input), { language: 'pt-BR' }).presentation.headline).toBe(headline);
-  });
+  ])(
+    "the explanation's headline summarises who signs with whom, or gives a count if there are many signer combinations: %s",
+    (sets, headline) => {
+      const alternatives = sets.split(' ').map((id) => ({ id, mandatory: [...id] }));
+      const input: QuorumInput = {
+        ...explained('on-leave').input,
+        people: [...'abcde'].map((id) => ({ id })),
+        groups: [],
+        rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
+      };
+      expect(explainInParts(input, decide(input), { language: 'pt-BR' }).presentation.headline).toBe(
+        headline,
+      );
+    },
+  );
 
   it("describes a gap between a person's two terms of office as a leave of absence, and suggests no renewal", () => {
     const { input, text } = explained('on-leave');
@@ -58,7 +63,7 @@ describe('the presentation', () => {
     });
   });
 
-  it('lists exactly the combinations of the decision, and gives every person a reason', () => {
+  it("for random cases, the explanation lists exactly the decision's signer combinations, and says why each person can or cannot sign", () => {
     const random = newRandom(7);
     for (let round = 0; round < 1_500; round++) {
       const input = round % 5 === 0 ? randomCase(random, 5) : randomCase2(random);

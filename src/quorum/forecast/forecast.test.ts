@@ -70,7 +70,7 @@ describe('forecast', () => {
     });
   });
 
-  it('reports ending rules, ending powers and new prohibitions as causes', () => {
+  it("names the cause of a forecast loss of quorum: a rule that expires, a person's powers that expire, or a prohibition that starts", () => {
     const alone = [{ id: 'a', requires: requires({ A: 1 }) }];
     const base = { groups: [group('A', 'p1')], people: [eligible('p1')] };
     const causes = (input: QuorumInput): unknown => {

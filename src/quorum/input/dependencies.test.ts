@@ -32,7 +32,7 @@ describe('a case of version 2', () => {
     expect(refused({ version: 1 })).toEqual(['/version']);
   });
 
-  it('requires facts to exist and to be listed only once', () => {
+  it('rejects a rule that depends on an undeclared fact, and a fact that is declared or required twice', () => {
     const facts = [{ id: 'f', holds: true }];
     const needing = (...needs: string[]) => [rule('r', [{ id: 'a', requires: requires({ A: 1 }), needs }])];
     expect(refused({ facts, rules: needing('f') })).toEqual([]);
@@ -77,7 +77,7 @@ describe('a case of version 2', () => {
     ]);
   });
 
-  it('requires a weight on all members of a weighted group, and an end on an extended term', () => {
+  it('rejects a majority by weight if a group member has no weight, and a membership extension unless the term has an earlier end date', () => {
     const rules = [rule('r', [{ id: 'a', requires: [{ group: 'A', min: 'majority', by: 'weight' }] }])];
     expect(refused({ ...groupOf([{ person: 'p1', weight: 1 }]), rules })).toEqual([]);
     expect(refused({ ...groupOf([{ person: 'p1', weight: 1 }, { person: 'p2' }]), rules })).toEqual([
@@ -90,7 +90,7 @@ describe('a case of version 2', () => {
     ]);
   });
 
-  it('rejects an act that has both an open amount and a stated amount', () => {
+  it('rejects an act that is declared to have no fixed amount but also states an amount', () => {
     const act = { power: 'sign', channel: 'bankline', openAmount: true };
     expect(refused({ act: { ...act, amountCents: null } })).toEqual([]);
     expect(refused({ act: { ...act, amountCents: 5 } })).toEqual(['/act/amountCents']);

@@ -25,7 +25,7 @@ describe('document numbers', () => {
     '529.98224725',
     'ord_52998224725',
     '019ab6d2-7c1e-7000-8000-000000000000',
-  ])('treats %s as an opaque id', (text) => {
+  ])('does not mistake %s for a valid CPF or CNPJ', (text) => {
     expect(isDocumentNumber(text)).toBe(false);
   });
 });

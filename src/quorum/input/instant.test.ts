@@ -19,7 +19,7 @@ describe('instants (RFC 3339)', () => {
     ['0099-12-31T00:00:00Z', '0099-12-31T00:00:00Z'],
     ['9999-12-31T23:59:59Z', '9999-12-31T23:59:59Z'],
     ['2026-11-22T12:00:00-00:00', '2026-11-22T12:00:00Z'],
-  ])('parses %s as %s', (text, expected) => {
+  ])('parses the timestamp %s as the UTC instant %s', (text, expected) => {
     expect(utc(text)).toBe(expected);
   });
 
@@ -49,7 +49,7 @@ describe('instants (RFC 3339)', () => {
     expect(parseInstant(text)).toBeUndefined();
   });
 
-  it('agrees with Date on every day of leap and non-leap years', () => {
+  it("parses the timestamp of every day of leap and non-leap years to the same time as JavaScript's Date", () => {
     const days = [1900, 2000, 2023, 2024].flatMap((year) =>
       Array.from({ length: 366 }, (_, day) => Date.UTC(year, 0, 1 + day)),
     );

@@ -54,7 +54,7 @@ describe('a malformed version 2 case', () => {
       ['/groups/0/members/1', '/groups/0/members/2'],
     ],
   ])(
-    'a version 2 case is refused for %s, with violations only at the JSON pointers of that mistake',
+    "rejects a quorum input of format version 2 that has one mistake, with violations only at that mistake's JSON pointers: %s",
     (_, more, pointers) => {
       const violations = violationsOf({ ...newCase({ version: 2 }), ...more });
       expect(violations.map(({ pointer }) => pointer)).toEqual(pointers);
@@ -83,7 +83,7 @@ describe('the nesting limit of an input', () => {
     [512, true],
     [513, false],
   ])(
-    'gives an input nested %d levels deep the result ok = %s, both as a parsed value and as JSON text',
+    'limits input nesting to 512 levels, both in a parsed value and in JSON text (%d levels, accepted: %s)',
     (levels, ok) => {
       const input = nested(levels);
       expect([parseInput(input).ok, parseInput(JSON.stringify(input)).ok]).toEqual([ok, ok]);

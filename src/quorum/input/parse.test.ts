@@ -121,7 +121,7 @@ describe('a valid input', () => {
         { person: 'p3', from: '2025-12-31T21:00:00-03:00' },
       ],
     ],
-  ])('accepts an input with %s set to %j', (pointer, value) => {
+  ])('accepts an input whose field %s has the permitted value %j', (pointer, value) => {
     expect(wrongWith(pointer, value)).toEqual([]);
   });
 });
@@ -151,7 +151,7 @@ describe('an invalid input', () => {
     '/people/0/operator/accountAccess',
     '/people/0/reservations/0/maxCents',
     '/people/0/reservations/0/kind',
-  ])('rejects an input without %s', (pointer) => {
+  ])('rejects an input that lacks the required field %s', (pointer) => {
     expect(wrongWith(pointer)).toContain(pointer);
   });
 
@@ -208,9 +208,12 @@ describe('an invalid input', () => {
     ['/people/0/reservations/0/kind', 'limit'],
     ['/people/0/reservations/0/maxCents', null],
     ['/people/0/id', 7],
-  ])('rejects an input with %s set to %j', (pointer, value) => {
-    expect(wrongWith(pointer, value)).toContain(pointer);
-  });
+  ])(
+    'rejects an input whose field %s has the invalid value %j, and points to that field',
+    (pointer, value) => {
+      expect(wrongWith(pointer, value)).toContain(pointer);
+    },
+  );
 
   it('rejects duplicate ids', () => {
     expect(wrongWith('/people/1/id', 'p1')).toContain('/people/1/id');
@@ -266,7 +269,7 @@ describe('an invalid input', () => {
     ]);
   });
 
-  it('reports an invalid date or band bound without follow-on violations', () => {
+  it('reports an invalid membership date or amount range limit once, without further violations derived from it', () => {
     const members = [{ person: 'p3' }, { person: 'p3', from: 'soon' }, { person: 'p3', to: 5 }];
     expect(wrongWith('/groups/1/members', members)).toEqual([
       '/groups/1/members/1/from',
@@ -278,7 +281,7 @@ describe('an invalid input', () => {
     ]);
   });
 
-  it('rejects empty validity intervals and bands', () => {
+  it('rejects a validity period or an amount range whose end is not after its start', () => {
     const at = '2026-01-01T00:00:00Z';
     expect(wrongWith('/rules/0/from', at)).toEqual([]);
     const same = { person: 'p3', from: at, to: '2025-12-31T21:00:00-03:00' };
@@ -301,7 +304,7 @@ describe('an invalid input', () => {
     expect(wrongWith('/rules/0/coverage', 'unknown')).toEqual(['/rules/0/alternatives']);
   });
 
-  it('rejects excludesRequester if the input has no requester', () => {
+  it('rejects a rule that bars the requester from signing if the input names no requester', () => {
     expect(wrongWith('/requester')).toEqual(['/rules/0/alternatives/0/excludesRequester']);
   });
 
@@ -352,9 +355,12 @@ describe('an invalid input', () => {
     ['nothing', '', ['']],
     ['an array', '[]', ['']],
     ['null', 'null', ['']],
-  ])('rejects JSON text with %s', (_, json, expected) => {
-    expect(pointersOf(json)).toEqual(expected);
-  });
+  ])(
+    'rejects JSON text that is malformed, ambiguous or not an object, and points to the mistake: %s',
+    (_, json, expected) => {
+      expect(pointersOf(json)).toEqual(expected);
+    },
+  );
 
   it('accepts a surrogate pair, escaped or not', () => {
     expect(pointersOf(text.replaceAll('"p1"', '"\\ud83d\\ude00"'))).toEqual([]);

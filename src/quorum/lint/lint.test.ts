@@ -50,7 +50,7 @@ describe('lint of value bands', () => {
   const banded = (...bands: [number | null, number | null][]): Rule[] =>
     bands.map(([minCents, maxCents], index) => rule(`r${index}`, { band: { minCents, maxCents } }));
 
-  it('finds gaps between, below and above bands', () => {
+  it("finds amounts that no rule covers: between two rules' amount ranges, below the lowest range and above the highest", () => {
     const findings = lint(subject(banded([1000, 2000], [2001, 3000])));
     expect(short(findings)).toEqual([
       'error band_gap /rules/1/band/minCents',
@@ -65,7 +65,7 @@ describe('lint of value bands', () => {
     );
   });
 
-  it('finds overlapping bands, including with a rule that has no band', () => {
+  it('warns about rules whose amount ranges overlap, including with a rule that applies to any amount', () => {
     expect(short(lint(subject(banded([0, 2000], [1999, null]))))).toEqual([
       'warning band_overlap /rules/1/band',
     ]);
@@ -74,7 +74,7 @@ describe('lint of value bands', () => {
     expect(messages(findings)).toContain('rules r0 and any both cover acts from BRL 0.00 to under BRL 20.00');
   });
 
-  it('checks each channel and product separately, and names them in the finding', () => {
+  it("looks for gaps in the rules' amount ranges per channel and product, and names the channel and product in the finding", () => {
     const findings = lint(
       subject([
         rule('desk', { channels: ['desk'], band: { maxCents: 1000 } }),
@@ -93,7 +93,7 @@ describe('lint of value bands', () => {
     );
   });
 
-  it('ignores prohibitions and expired rules, and counts uninterpreted rules as covering their amount range', () => {
+  it('the check for gaps and overlaps in amount ranges ignores prohibitions and expired rules, but counts rules marked as uninterpreted', () => {
     expect(
       short(
         lint(
@@ -131,13 +131,13 @@ describe('lint of groups and people', () => {
     );
   });
 
-  it('does not report a mandatory person as being in no group', () => {
+  it("warns about a person who is in no group, unless a rule requires that person's signature by name", () => {
     const alternatives: Alternative[] = [{ id: 'a', requires: [{ group: 'A', min: 1 }], mandatory: ['p9'] }];
     const findings = lint(subject([rule('r', { alternatives })], undefined, { p8: [], p9: [] }));
     expect(short(findings)).toEqual(['warning person_in_no_group /people/2']);
   });
 
-  it('warns in version 1 if a mandatory person also counts towards a group requirement', () => {
+  it("warns if a signer required by name also counts towards a group's minimum, which happens only in input format version 1", () => {
     const alternatives: Alternative[] = [{ id: 'a', requires: [{ group: 'A', min: 1 }], mandatory: ['p1'] }];
     const findings = lint(subject([rule('r', { alternatives })]));
     expect(short(findings)).toEqual(['warning mandatory_fills_place /rules/0/alternatives/0/requires/0']);
@@ -201,7 +201,7 @@ describe('lint of satisfiability', () => {
     ]);
   });
 
-  it('reports redundancy across rules only if the other rule covers the same acts', () => {
+  it("reports a rule's signing alternative as redundant only if a more lenient rule covers all the same acts", () => {
     const two: Alternative[] = [{ id: 'two', requires: [{ group: 'A', min: 2 }] }];
     const redundant = (other: Partial<Rule>, strict: Partial<Rule> = {}): string[] =>
       short(lint(subject([rule('lenient', other), rule('strict', { alternatives: two, ...strict })]))).filter(
@@ -246,7 +246,7 @@ describe('lint of expiry dates', () => {
     expect(of({ person: 'p1', to: '2026-12-22T12:00:00.000000001-03:00' })).toEqual([]);
   });
 
-  it('reports losses of quorum caused by rules, signer restrictions and prohibitions, with the affected amounts', () => {
+  it("reports a future loss of quorum, with the amounts affected, when a rule or a signer's validity ends or a prohibition starts", () => {
     const until: Reservation[] = [{ kind: 'validity', to: ending }];
     const findings = lint(
       subject(
@@ -309,7 +309,7 @@ describe('parseLintSubject', () => {
     expect(parsed).toMatchObject({ ok: true, subject: { at, people: [{ id: 'p1' }, { id: 'p9' }] } });
   });
 
-  it('accepts a whole quorum input, and uses its `at` time unless an option overrides it', () => {
+  it('lints a complete quorum decision input as of the time stated in it, unless the caller gives another time', () => {
     const whole = {
       at: '2026-01-01T00:00:00Z',
       act: { power: 'x', amountCents: 1, channel: 'c' },

@@ -34,9 +34,12 @@ describe('a change to version 2 rules', () => {
     ['a fact that the case denies', 'no_quorum', approval(false), withApproval],
     ['a company of the case', 'quorum', withHolding, throughHolding],
     ['a company that the case lacks', 'undetermined', {}, throughHolding],
-  ])('with new rules that need %s, the replayed verdict is %s', (_, after, stored, change) => {
-    expect(replayed(stored, change)).toMatchObject({ before: 'quorum', after });
-  });
+  ])(
+    'replaying a case that had quorum under new rules that depend on %s gives the verdict %s',
+    (_, after, stored, change) => {
+      expect(replayed(stored, change)).toMatchObject({ before: 'quorum', after });
+    },
+  );
 });
 
 it('counts a case as gaining quorum only if its new verdict is quorum, not undetermined', () => {

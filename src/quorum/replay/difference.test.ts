@@ -4,7 +4,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { differencesOf } from './difference.ts';
 
 describe('differencesOf', () => {
-  it('reports each differing pointer once, with both values', () => {
+  it('comparing two JSON values lists each place where they differ once, with its JSON pointer and both values', () => {
     expect(
       differencesOf(
         { same: [1, { a: null }], changed: { 'a/b~': 1 }, shorter: [1, 2], gone: false, kind: [] },

@@ -62,7 +62,7 @@ describe('replay', () => {
     ]);
   });
 
-  it('reports the gained and lost combinations if the verdict is unchanged', async () => {
+  it('a replay lists the signer combinations that new rules add or remove for a case that keeps its quorum', async () => {
     const president: Rule = { ...rule(1), alternatives: [{ id: 'p', mandatory: ['p1'] }] };
     const change = { rules: [president, { ...rule(1), id: 'r2' }] };
     const [result] = await run([caseOf(2, [president])], change);
@@ -76,7 +76,7 @@ describe('replay', () => {
     expect(back).toMatchObject({ effect: 'combinations', combinations: { gained: [], lost: [['p2']] } });
   });
 
-  it('decides a version 1 case as version 2 if the new rules are version 2', async () => {
+  it('replays a case stored in input format version 1 with version 2 semantics if the new rules declare version 2', async () => {
     const together: Rule = {
       ...rule(1),
       alternatives: [{ id: 'a', mandatory: ['p1'], requires: [{ group: 'A', min: 1 }] }],
@@ -90,14 +90,14 @@ describe('replay', () => {
     expect(verdicts(await run([input], { rules: [] }))).toEqual(['1 quorum → no_quorum: lost']);
   });
 
-  it('replaces the groups if the change includes them', async () => {
+  it('a replay uses the signer groups of the proposed rule change, if it has any, instead of those of the stored case', async () => {
     const cases = [caseOf(2, [rule(2)])];
     expect(
       verdicts(await run(cases, { rules: [rule(2)], groups: [{ id: 'A', members: [{ person: 'p1' }] }] })),
     ).toEqual(['1 quorum → no_quorum: lost']);
   });
 
-  it('treats people who are not in the stored case as uncertain', async () => {
+  it('a replay gives an undetermined verdict if the new rules need a signer about whom the stored case has no data', async () => {
     const cases = [caseOf(1, [rule(1)])];
     const groups = [{ id: 'A', members: [{ person: 'p1' }, { person: 'p2' }] }];
     expect(verdicts(await run(cases, { rules: [rule(2)], groups }))).toEqual([
@@ -124,7 +124,7 @@ describe('replay', () => {
     });
   });
 
-  it('counts the verdict transitions in the summary', async () => {
+  it("a replay's summary counts the cases for each pair of old and new verdict", async () => {
     const cases = [1, 2, 2, 3].map((members) => caseOf(members, [rule(2)]));
     const { summary, count } = newReplaySummary();
     for await (const result of replay([...cases, ''], { rules: [rule(3)] })) count(result);
@@ -176,7 +176,7 @@ describe('replay', () => {
 });
 
 describe('parseChange', () => {
-  it('parses a change with rules only, or with rules and groups', () => {
+  it('parses a proposed rule change for a replay that has only rules, or rules and signer groups', () => {
     expect(parseChange(JSON.stringify({ rules: [rule(1)] }))).toEqual({
       ok: true,
       change: { rules: [rule(1)] },
@@ -196,7 +196,7 @@ describe('parseChange', () => {
     ['{"rules":[],"rules":[]}', '/rules'],
     [JSON.stringify({ rules: [rule(0)] }), '/rules/0/alternatives/0/requires/0/min'],
     [JSON.stringify({ rules: [rule(1, 'B')], groups: [] }), '/rules/0/alternatives/0/requires/0/group'],
-  ])('rejects the invalid change %s', (text, pointer) => {
+  ])('rejects the invalid rule change file %s, and points to the mistake', (text, pointer) => {
     const parsed = parseChange(text);
     expect(parsed.ok ? [] : parsed.violations.map((violation) => violation.pointer)).toContain(pointer);
   });

@@ -11,7 +11,7 @@ const made = (...args: Parameters<typeof fromTemplate>) => {
 };
 
 describe('templates', () => {
-  it('lists twenty templates', () => {
+  it('the catalogue of signing rule templates has twenty entries', () => {
     expect(listTemplates()).toHaveLength(20);
   });
 
@@ -31,7 +31,7 @@ describe('templates', () => {
     },
   );
 
-  it('every template marked `declarable` gives the same signers when its rules are decided as version 1 input', () => {
+  it('every template whose rules can be sent inline with an order lists the same signer combinations as a version 1 decision on those rules', () => {
     const declarable = listTemplates().filter((one) => one.declarable);
     expect(declarable).toHaveLength(12);
     for (const { id } of declarable) {
@@ -70,7 +70,7 @@ describe('templates', () => {
     ]);
   });
 
-  it('lists the facts that must be on record before an act can be signed', () => {
+  it('a template that requires board approval above an amount limit lists that approval as a precondition only for amounts above it', () => {
     const { signers } = made('com-aprovacao-acima-do-limite', { diretores: ['ana', 'bia'], limite: 100 });
     expect(signers.map(({ facts }) => facts)).toEqual([[], ['aprovacao-do-conselho']]);
   });

@@ -12,7 +12,7 @@ const ambiguous = valid.replace('{', '{"rules":[],');
 const answer = (body: string) => decideBody(Buffer.from(body));
 
 describe('decideBody', () => {
-  it('decides a single case', () => {
+  it('answers a request body that holds one quorum case with its decision in canonical JSON', () => {
     expect(answer(valid)).toEqual({ text: canonicalJson(decision) });
   });
 
@@ -25,7 +25,7 @@ describe('decideBody', () => {
     ['two lists of cases', `{"cases":[],"cases":[${valid}]}`, '/cases'],
     ['another key beside the cases', `{"cases":[${valid}],"limit":1}`, '/limit'],
     ['1,001 cases', `{"cases":[${'{},'.repeat(1_000)}{}]}`, '/cases'],
-  ])('refuses a decision request body with %s', (_, body, pointer) => {
+  ])('refuses a malformed decision request body, and points to the mistake: %s', (_, body, pointer) => {
     expect(answer(body)).toMatchObject({ refused: [{ pointer }] });
   });
 

@@ -19,7 +19,7 @@ const endless = bytesOf({ cases: new Array(1_000).fill(hard) });
 const decisions = openDecisions({ most: 2 });
 afterAll(() => decisions.close());
 
-it('returns the matching response for each of many small concurrent bodies', async () => {
+it('answers each of 70 small concurrent decision requests with its own decision', async () => {
   const asked = Array.from({ length: 70 }, (_, index) => newCase({ context: { index } }));
   const answers = await Promise.all(asked.map((one) => decisions.answer('one', bytesOf(one))));
   expect(answers).toEqual(asked.map((one) => ({ text: canonicalJson(decide(one)) })));
@@ -35,7 +35,7 @@ it('decides small and large inputs passed as objects, and returns null for an in
     expect(await decisions.decide('one', { ...small, people, rules: [{ id: '' }] as never })).toBeNull();
 });
 
-it('throws DecisionFailure if the decision itself fails', async () => {
+it('the decision pool throws DecisionFailure if an unexpected error occurs while it decides a valid input', async () => {
   let reads = 0;
   const input = {
     ...small,

@@ -10,7 +10,7 @@ import { openDatabaseFence } from './database-fence.ts';
 import { enterRegion } from './enter.ts';
 import { readHolder } from './records.ts';
 
-it('a region that takes over an external database starts one new transaction-id epoch, and no other when it restarts', async () => {
+it('a region that takes over an external database records one new epoch (generation of transaction ids), and none when it restarts', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-lease-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const { pool, url, drop } = await testDatabase();
@@ -96,7 +96,7 @@ it('a standby region with no embedded database leaves an unclaimed lease to the 
   expect(await readHolder(store)).toBeUndefined();
 });
 
-it('reading the region fence fails if the database turns read-only while the connection is open', async () => {
+it('reading which region owns the database fails if the database turns read-only while the connection is open', async () => {
   const { pool, drop } = await testDatabase({ max: 1 });
   onTestFinished(drop);
   const fence = openDatabaseFence(pool, 'one');

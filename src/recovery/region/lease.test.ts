@@ -125,7 +125,7 @@ describe('with an external database', () => {
 });
 
 describe('with the embedded database', () => {
-  it('only one process renews the lease, and another takes over the renewals without any other process exiting', () =>
+  it("only one of a region's processes renews the lease; if it dies, another takes over the renewals and the rest keep running", () =>
     checkRenewerReplacement({ processes: 20, minutes: 3 }));
 
   it('keeps renewing the lease at the usual interval after another process changes the lease record', async () => {

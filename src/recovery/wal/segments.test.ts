@@ -32,7 +32,7 @@ describe('planReplay', () => {
     planned.map(({ timeline, number }) => `${timeline}/${number}`);
   const plain = { timeline: 1, history: [], segmentBytes: size };
 
-  it('replays from the backup to the last segment', () => {
+  it('plans to replay every WAL segment from the start of the base backup to the last one stored', () => {
     expect(names(planReplay(segments(1, 1, 2, 3, 4), { ...plain, from: 2n }))).toEqual(['1/2', '1/3', '1/4']);
   });
 

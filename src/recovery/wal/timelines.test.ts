@@ -33,7 +33,7 @@ it('a restore follows the timeline that had started at the requested time', asyn
   ).toEqual([2, 1, 2]);
 });
 
-it("detects from the objects' write times that two timelines overlapped, if the history file is from release 0.2.0", async () => {
+it("refuses to choose between two WAL timelines whose objects' write times overlap, even if the history file is from release 0.2.0", async () => {
   const archive = newArchive();
   await write(archive, 1, 400);
   await archive.store.put(historyKey(archive, 2), `${history}# ${new Date(5_000).toISOString()}\n`);

@@ -33,13 +33,16 @@ it.each([
   ['--document', '529.982.247-26', '--document: expected a valid CPF or CNPJ'],
   ['--area', 'CRD01 CRD02', '--area: expected the id of an area'],
   ['--subject', 'maria', 'matches several subjects'],
-])('refuses to withdraw a right given as %s %s, and stores nothing', async (option, value, message) => {
-  const before = await readWithdrawals(database.pool);
-  await expect(withdraw('portal', option, value)).rejects.toThrow(message);
-  expect(await readWithdrawals(database.pool)).toEqual(before);
-});
+])(
+  'refuses to withdraw a right if an option has an invalid or ambiguous value (%s %s), and stores nothing',
+  async (option, value, message) => {
+    const before = await readWithdrawals(database.pool);
+    await expect(withdraw('portal', option, value)).rejects.toThrow(message);
+    expect(await readWithdrawals(database.pool)).toEqual(before);
+  },
+);
 
-it('stores a withdrawal of access to a CNPJ in upper case, and applies it to reports only', async () => {
+it("withdrawing an API client's access to a company stores the CNPJ in upper case, and marks the withdrawal as affecting only reports", async () => {
   const { stdout, stderr } = await withdraw('portal', '--document', '12abc34501de35');
   expect(JSON.parse(stdout)).toMatchObject({
     right: { type: 'client', value: '12ABC34501DE35' },
@@ -61,7 +64,7 @@ it.each(['--area', '--document'])(
   },
 );
 
-it('publishes the withdrawal of a right, and its reversal, to the journal', async () => {
+it('withdrawing a right and restoring it each leave no entry waiting to be written to the recovery journal', async () => {
   const unpublished = async () => (await database.pool.query('SELECT FROM journal_entries')).rowCount;
   const { id } = JSON.parse((await withdraw('portal', '--scope', 'reports:read')).stdout);
   expect(await unpublished()).toBe(0);

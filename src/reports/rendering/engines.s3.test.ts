@@ -82,79 +82,82 @@ const started = () =>
 
 // Athena's two modes, paged results and UNLOAD, behave the same until the row count is known. UNLOAD has its
 // own tests below.
-describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
-  let engine: LakeEngine;
-  beforeAll(() => {
-    engine = open(fixture);
-  });
-  afterAll(() => engine.close());
-  const isTrino = name.startsWith('Trino');
+describe.each(emulatedEngines.slice(0, 2))(
+  'generating a report through the remote query engine %s',
+  (name, open) => {
+    let engine: LakeEngine;
+    beforeAll(() => {
+      engine = open(fixture);
+    });
+    afterAll(() => engine.close());
+    const isTrino = name.startsWith('Trino');
 
-  /** Returns the statements sent to the engine, with their parameters. */
-  const statements = (): { sql: string; parameters: string[] }[] =>
-    isTrino
-      ? fixture.trino.requests
-          .filter(({ method }) => method === 'POST')
-          .map(({ body }) => parseExecute(body))
-          .map(({ sql, literals }) => ({ sql, parameters: literals }))
-      : started();
+    /** Returns the statements sent to the engine, with their parameters. */
+    const statements = (): { sql: string; parameters: string[] }[] =>
+      isTrino
+        ? fixture.trino.requests
+            .filter(({ method }) => method === 'POST')
+            .map(({ body }) => parseExecute(body))
+            .map(({ sql, literals }) => ({ sql, parameters: literals }))
+        : started();
 
-  it("sends the viewer's rights and the request's filters as bound parameters", async () => {
-    const client = "O'Brien'); DROP TABLE x; --";
-    await produce(
-      engine,
-      {
-        kind: 'participant-orders',
-        parameters: { participantId: client },
-        from: '2026-09-05T00:00:00.000Z',
-        to: '2026-10-05T00:00:00.000Z',
-      },
-      { viewer: { ...everyone, areas: ['ARE01', "A'2"] } },
-    );
-    expect(statements()).toHaveLength(1);
-    for (const { sql, parameters } of statements()) {
-      expect(sql).toMatch(/FOR VERSION AS OF \d+ WHERE \("area_id" IN \(\?, \?\)\) AND /);
-      expect(sql).not.toContain('Brien');
-      expect(parameters).toEqual([
-        "'ARE01'",
-        "'A''2'",
-        "'2026-09-05T00:00:00.000Z'",
-        "'2026-10-05T00:00:00.000Z'",
-        "'O''Brien''); DROP TABLE x; --'",
-      ]);
-    }
-  });
+    it("sends the viewer's rights and the request's filters as bound parameters", async () => {
+      const client = "O'Brien'); DROP TABLE x; --";
+      await produce(
+        engine,
+        {
+          kind: 'participant-orders',
+          parameters: { participantId: client },
+          from: '2026-09-05T00:00:00.000Z',
+          to: '2026-10-05T00:00:00.000Z',
+        },
+        { viewer: { ...everyone, areas: ['ARE01', "A'2"] } },
+      );
+      expect(statements()).toHaveLength(1);
+      for (const { sql, parameters } of statements()) {
+        expect(sql).toMatch(/FOR VERSION AS OF \d+ WHERE \("area_id" IN \(\?, \?\)\) AND /);
+        expect(sql).not.toContain('Brien');
+        expect(parameters).toEqual([
+          "'ARE01'",
+          "'A''2'",
+          "'2026-09-05T00:00:00.000Z'",
+          "'2026-10-05T00:00:00.000Z'",
+          "'O''Brien''); DROP TABLE x; --'",
+        ]);
+      }
+    });
 
-  it('a report waits for a query engine that does not know the newest table snapshot yet', async () => {
-    fixture.played.forget(1);
-    expect((await produce(engine, area)).length).toBeGreaterThan(0);
-  });
+    it('a report waits for a query engine that does not know the newest table snapshot yet', async () => {
+      fixture.played.forget(1);
+      expect((await produce(engine, area)).length).toBeGreaterThan(0);
+    });
 
-  it('a report fails, instead of being empty, if the query engine fails', async () => {
-    if (isTrino) fixture.trino.spoil(500);
-    else fixture.athena.spoil({ status: 500, type: 'InternalServerException' }, ...internal);
-    await expect(produce(engine, area)).rejects.toThrow(isTrino ? /returned 500/ : /InternalServer/);
-    expect(await left()).toEqual([]);
-  });
+    it('a report fails, instead of being empty, if the query engine fails', async () => {
+      if (isTrino) fixture.trino.spoil(500);
+      else fixture.athena.spoil({ status: 500, type: 'InternalServerException' }, ...internal);
+      await expect(produce(engine, area)).rejects.toThrow(isTrino ? /returned 500/ : /InternalServer/);
+      expect(await left()).toEqual([]);
+    });
 
-  it("stops the engine's query when the report is cancelled", async () => {
-    const stop = new AbortController();
-    const cancelled = produce(
-      {
-        ...engine,
-        query: (sql, options) => engine.query(sql.replace('count(*) AS n', 'count(*) AS endless'), options),
-      },
-      area,
-      { signal: stop.signal },
-    );
-    await expect.poll(() => statements().length).toBe(1);
-    stop.abort(new Error('cancelled'));
-    await expect(cancelled).rejects.toThrow('cancelled');
-    const ended = isTrino ? fixture.trino.cancelled : fixture.athena.stopped;
-    await expect.poll(() => ended.length).toBe(1);
-    expect(await left()).toEqual([]);
-  });
-});
+    it("stops the engine's query when the report is cancelled", async () => {
+      const stop = new AbortController();
+      const cancelled = produce(
+        {
+          ...engine,
+          query: (sql, options) => engine.query(sql.replace('count(*) AS n', 'count(*) AS endless'), options),
+        },
+        area,
+        { signal: stop.signal },
+      );
+      await expect.poll(() => statements().length).toBe(1);
+      stop.abort(new Error('cancelled'));
+      await expect(cancelled).rejects.toThrow('cancelled');
+      const ended = isTrino ? fixture.trino.cancelled : fixture.athena.stopped;
+      await expect.poll(() => ended.length).toBe(1);
+      expect(await left()).toEqual([]);
+    });
+  },
+);
 
 describe('a report on any engine', () => {
   let engine: LakeEngine;

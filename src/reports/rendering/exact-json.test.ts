@@ -63,7 +63,7 @@ const column = async (expression: string, texts: readonly string[]): Promise<unk
 };
 
 describe('masks in SQL', () => {
-  it('masks text in SQL exactly as maskText does', async () => {
+  it('masking personal data in SQL gives the same text as masking it in TypeScript', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(text, { minLength: 50, maxLength: 200 }), async (texts) => {
         expect(await column(maskSql('x'), texts)).toEqual(texts.map(maskText));
@@ -72,7 +72,7 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('masks each element of a list as maskText does', async () => {
+  it('masking a list column in SQL gives each element the same result as masking it in TypeScript', async () => {
     const list = fc.option(fc.array(fc.option(text, { freq: 5 }), { maxLength: 4 }), { freq: 9 });
     const sql = (texts: readonly (string | null)[] | null): string =>
       texts === null
@@ -93,7 +93,7 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('flags every row that has something to mask, in any column', async () => {
+  it('the SQL check for personal data flags every row with a value that needs masking, in any text or list column', async () => {
     const row = fc.record({
       one: fc.option(text, { freq: 4 }),
       other: fc.option(text, { freq: 4 }),

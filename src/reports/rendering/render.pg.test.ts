@@ -167,7 +167,7 @@ describe('produceReport', () => {
     }
   });
 
-  it('flattens JSON into one column per member, keeping the digits of long numbers', async () => {
+  it('a report with flattened JSON has one column per JSON field, and keeps all digits of long numbers', async () => {
     const produced = await produce(
       { kind: 'order-rules', parameters: { areaId: 'ARE01' }, format: 'ndjson', options: { json: 'flat' } },
       { ...everyone, unmasked: true },

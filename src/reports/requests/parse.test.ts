@@ -32,13 +32,16 @@ describe('parseReportRequest', () => {
     ['a control character of Latin-1', 'ord\u0085'],
     ['half a surrogate pair', 'ord\ud800'],
     ['nothing', ''],
-  ])('rejects a parameter that contains %s, and gives its JSON pointer', (_, value) => {
-    expect(pointers({ parameters: { participantId: '52998224725', orderId: value } })).toContain(
-      '/parameters/orderId',
-    );
-  });
+  ])(
+    'rejects a report parameter that is empty or has an invalid character (%s), and gives its JSON pointer',
+    (_, value) => {
+      expect(pointers({ parameters: { participantId: '52998224725', orderId: value } })).toContain(
+        '/parameters/orderId',
+      );
+    },
+  );
 
-  it('accepts an id with unusual but valid characters', () => {
+  it('accepts a report filter id that contains spreadsheet formula characters, Hebrew text and emoji', () => {
     const odd = "=cmd|' /C calc'!A0 שלום 👨‍👩‍👧";
     expect(ask({ parameters: { participantId: odd } }).request?.parameters).toEqual({ participantId: odd });
   });

@@ -39,7 +39,7 @@ describe('withdrawn rights', () => {
     ['the area', 'CRD02', { type: 'area', value: 'CRD02' }],
     ['the scope', 'CAM01', { type: 'scope', value: 'reports:unmasked' }],
   ])(
-    'rejects new requests, fails queued reports and blocks downloads after a withdrawal of %s',
+    "rejects new report requests, fails queued reports and blocks downloads once the requester's rights are withdrawn (%s)",
     async (_, area, right) => {
       const { body: done } = await ask(fresh({ unmasked: true }), area);
       await make(done);

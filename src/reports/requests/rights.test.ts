@@ -68,7 +68,7 @@ describe('withoutWithdrawnRights', () => {
     fc.constant(null),
   );
 
-  it("never widens a viewer's access, and removes everything that was withdrawn", () => {
+  it('applying withdrawals of rights never lets a report viewer see more, and hides all data that a withdrawn right covered', () => {
     fc.assert(
       fc.property(viewers, fc.array(rights, { maxLength: 4 }), (viewer, taken) => {
         const withdrawals = taken.map((right) => ({ ...withdrawal, right }));

@@ -125,7 +125,7 @@ it('filters entries, and rejects an unknown table or an inapplicable filter', as
   await expect(json('list', '--table', 'silver.rates', '--run', 'x')).rejects.toThrow('no run id');
 });
 
-it('keeps the 0.1.0 output format for a consolidated table', async () => {
+it("`lastro quarantine` lists and shows a consolidated table's entries in the output format of release 0.1.0", async () => {
   const [entry] = await json('--table', 'app.events');
   expect(entry).toMatchObject({ objectKey: 'a.json', position: 1, reason: 'duplicate_key', rawCut: false });
   const { stdout, stderr } = await lastro('quarantine', 'show', entry.id, '--table', 'app.events');

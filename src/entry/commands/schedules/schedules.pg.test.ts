@@ -27,7 +27,7 @@ const lastro = async (...args: string[]): Promise<string> => {
 };
 const json = async (...args: string[]) => JSON.parse(await lastro(...args, '--json'));
 
-it("lists the job queue's schedules with their last runs, and housekeeping only on request", async () => {
+it('`lastro schedules` lists scheduled jobs with their next and last runs, and includes internal jobs only with --all', async () => {
   const { jobs } = desk.parts;
   await scheduleRun(jobs, maintenanceRun, { cron: '17 * * * *', input: { scope: 'metadata' } });
   await scheduleRun(jobs, archiveRun, { cron: '0 3 * * *', input: { table: 'ordens' } });
@@ -51,7 +51,7 @@ it("lists the job queue's schedules with their last runs, and housekeeping only 
   await expect(lastro('schedules', 'remove', 'archive', 'ordens')).rejects.toThrow('ARCHIVE_SCHEDULE=off');
 });
 
-it("lists each cadence of a pipeline in the pipeline's time zone", async () => {
+it("`lastro schedules` lists every schedule of each pipeline, and computes the next run in the pipeline's time zone", async () => {
   const found = await json('schedules', '--kind', 'pipeline');
   const pipelines = await json('pipeline', 'list');
   expect(found).toHaveLength(pipelines.flatMap(({ windows }) => windows.split(', ')).length);
@@ -61,7 +61,7 @@ it("lists each cadence of a pipeline in the pipeline's time zone", async () => {
   expect(new Date(nextRunAt).getUTCHours()).toBe((Number(cron.split(' ')[1]) + 3) % 24);
 });
 
-it('lists and removes a consolidation schedule, like the consolidate command', async () => {
+it('`lastro schedules` lists and removes a schedule that was added with `lastro consolidate schedule add`', async () => {
   const inbox = join(desk.home, 'inbox');
   await mkdir(inbox);
   const add = () =>

@@ -29,7 +29,7 @@ it('kills a query that exceeds the memory limit through allocations that DuckDB 
   ).rejects.toThrow('Out of Memory');
 });
 
-it('only the query fails if its child process cannot be started', async () => {
+it('a query whose child process cannot be started fails with the spawn error, without crashing the parent process', async () => {
   const { execPath } = process;
   process.execPath = join(folder, 'nothing');
   await expect(ask('SELECT 1').finally(() => (process.execPath = execPath))).rejects.toThrow('ENOENT');

@@ -36,7 +36,7 @@ describe('Avro files', () => {
     );
   });
 
-  it('reuses one compiled type for files with the same schema', () => {
+  it('reading two Avro files with the same schema compiles that schema only once', () => {
     const [one, other] = [1n, 2n].map((id) =>
       readAvro(writeAvro(schema, [{ id, at: null, b: [] }], {}), 'x'),
     );

@@ -84,14 +84,14 @@ describe('manifestCache', () => {
     expect([await ask(0), await ask(2), await ask(1)]).toEqual([0, 0, 1]);
   });
 
-  it('never caches more entries than its limit', async () => {
+  it("the manifest cache does not store a manifest that has more entries than the cache's limit", async () => {
     const { ask } = await fixture(3, [4, 3]);
     expect([await ask(0), await ask(0)]).toEqual([1, 1]);
     expect([await ask(1), await ask(1)]).toEqual([1, 0]);
     expect([await ask(0), await ask(1)]).toEqual([1, 0]);
   });
 
-  it('counts a manifest once if it is read twice concurrently', async () => {
+  it("a manifest that is read twice concurrently counts only once against the cache's size limit", async () => {
     const { store, manifests, read, ask } = await fixture(4, [2, 2]);
     const first = manifests[0] as ManifestFile;
     await Promise.all([read(store, metadata, first), read(store, metadata, first)]);
@@ -111,7 +111,7 @@ describe('manifestCache', () => {
     expect([await ask(0), await ask(0)]).toEqual([1, 0]);
   });
 
-  it('caches separately per store object and per inherited sequence number', async () => {
+  it('a cached manifest is not reused for another object store with the same URL, or for a read with another sequence number', async () => {
     const one = await fixture(5, [2]);
     const { store: other } = openMemoryStore();
     const manifest = one.manifests[0] as ManifestFile;

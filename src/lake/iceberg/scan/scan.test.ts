@@ -201,7 +201,7 @@ describe('unsupported tables', () => {
     expect(await idsOf(good)).toEqual([0, 1]);
   });
 
-  it('rejects struct members that were renamed, or dropped and re-created', async () => {
+  it('refuses to scan a table in which a field of a struct column was renamed, or dropped and re-created', async () => {
     const member = (id: number, name: string) => ({ id, name, required: false, type: 'long' as const });
     const withStruct = (schemaId: number, members: ReturnType<typeof member>[], name = 's') => ({
       type: 'struct' as const,
@@ -227,7 +227,7 @@ describe('unsupported tables', () => {
 });
 
 describe('values that Parquet statistics omit', () => {
-  it("sorts NaN above every number even if a file's statistics omit it", async () => {
+  it("a scan treats NaN as greater than every number in filters and max(), even if the Parquet file's statistics omit NaN", async () => {
     const columns = [
       { name: 'i', type: 'long' },
       { name: 'x', type: 'double' },

@@ -69,7 +69,7 @@ it('the fast scanner finds the same fields as the full JSON parser, or leaves th
   expect(Math.min(records.plain, records.parsed)).toBeGreaterThan(500);
 });
 
-it('findList locates the same list as the parser, or returns undefined', () => {
+it('the fast JSON scanner finds the same record array at a path as the full parser, or reports no result', () => {
   let found = 0;
   fc.assert(
     fc.property(object, list, fc.nat(2), (other, records, place) => {

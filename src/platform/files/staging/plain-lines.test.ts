@@ -247,7 +247,7 @@ describe('a large file', () => {
     },
   );
 
-  it('the fast path checks a mid-file subtotal that is in a different column from the final total', async () => {
+  it("the fast CSV path checks a mid-file subtotal and a final total that are in different columns, each against its own column's sum", async () => {
     const group = `"a;""b";2;${'p'.repeat(1_200)};"1,50"\n`.repeat(1_500);
     const file = await fileOf(`id;n;pad;x\n${group}Subtotal;3001;;\n${group}Total;;;4.500,00\n`);
     const { assumptions } = await inspect(file, { bulkBytes: 0 });
@@ -279,7 +279,7 @@ describe('a large file', () => {
     ['4% of words at the end', (at: number) => (at > 1_920 ? 'x' : '1,50'), 'all rows'],
     ['10% of words at the end', (at: number) => (at > 1_800 ? 'x' : '1,50'), 'all rows'],
   ])(
-    'the fast path gives the same columns and rows as the slow path for a column with this variation: %s',
+    "the fast and slow CSV paths give the same columns and rows when some of a column's values differ in form from the rest: %s",
     async (_, cell, expected) => {
       const file = await large(cell);
       const [fast, careful] = [

@@ -48,7 +48,7 @@ describe('totals', () => {
   });
 
   it.each(['Caio;;300,00', 'Total Energias;SP;300,00', 'Total Energias;;7,00', ';;301,00'])(
-    'the reader keeps %j as a data row',
+    'the reader keeps a last line that only resembles a total row as data: %j',
     async (end) => {
       expect((await read(`${start}${end}\n`)).rows).toHaveLength(3);
     },
@@ -83,7 +83,7 @@ describe('totals', () => {
     },
   );
 
-  it('the reader reports a total that disagrees with the sum under either decimal mark', async () => {
+  it('the reader reports a total row that differs from the sum of the data rows, whether the decimal mark is a comma or a point', async () => {
     const { rows, notes } = await read(`${start}Total;;1.310,00\nValores em reais\n`);
     expect(rows).toHaveLength(2);
     expect(notes).toContain('line 4 DISAGREES: it states 1310.00 for "Saldo", but the rows add up to 300.00');
@@ -125,10 +125,13 @@ describe('layouts', () => {
     ['Nome;Apto\nAna;12 D\n', 'Nome|Apto', 'Ana|12 D'],
     ['[{"dia":"a]\\"","v":[1,{"x":2}]},\n {"dia":"b"}]', 'dia|v', 'a]"|[1,{"x":2}]'],
     ['{\n  "a": 1,\n  "b": [1]\n}\n', 'a|b', '1|[1]'],
-  ])('the reader finds the header and first row of %j', async (text, header, row) => {
-    const table = await read(text);
-    expect([table.header, table.rows[0]]).toEqual([header, row]);
-  });
+  ])(
+    'the reader detects the layout of the text %j without options, and returns its column names and first data row',
+    async (text, header, row) => {
+      const table = await read(text);
+      expect([table.header, table.rows[0]]).toEqual([header, row]);
+    },
+  );
 
   it('the reader does not split fixed-width text at its decimal commas', async () => {
     await expect(read('000123   ANA SILVA   10,50\n000124   BIA         20,00\n')).rejects.toThrow(

@@ -44,9 +44,12 @@ describe('text files', () => {
     ],
     ['NUL and decomposed accents', 'a;b\nSa\u0303o\0;1\n', ['a|b', 'São|1']],
     ['nothing', '', ['']],
-  ])('reads the expected rows from delimited text with this content: %s', async (_, text, expected) => {
-    expect(await lines(pasted(text))).toEqual(expected);
-  });
+  ])(
+    'the table reader extracts the header and data rows from delimited text with an irregular layout or content: %s',
+    async (_, text, expected) => {
+      expect(await lines(pasted(text))).toEqual(expected);
+    },
+  );
 
   it.each([
     ['a,b\n1,"x\ny"\n2,3,4\n', /line 4: expected 2 cells, found 3/],
@@ -56,9 +59,12 @@ describe('text files', () => {
     ['%PDF-1.7', /found a PDF document/],
     [`${'a,'.repeat(2_500)}a\n`, /more than the limit of 2000 columns/],
     [`a\n${'x'.repeat(5_000_000)}`, /line 2: the row is longer than the limit/],
-  ])('rejects malformed or oversized text (case %#)', async (text, message) => {
-    await expect(readTable(pasted(text))).rejects.toThrow(message);
-  });
+  ])(
+    'the table reader rejects malformed or oversized delimited text with an error that names the problem (case %#)',
+    async (text, message) => {
+      await expect(readTable(pasted(text))).rejects.toThrow(message);
+    },
+  );
 
   it('the table reader reports the format, encoding, separator and header line that it assumed, and accepts overrides', async () => {
     const source = pasted(Buffer.from('Relatório\n\nnome;valor\nJoão;1\nTotal;1\n', 'latin1'));
@@ -94,7 +100,7 @@ describe('workbooks', () => {
     expect(await lines(fixture('planilha/filtrada.xlsx'), { hiddenRows: true })).toHaveLength(4);
   });
 
-  it('interprets cells by their number formats, wherever the table starts', async () => {
+  it('reads spreadsheet cells as dates, times or padded codes according to their number formats, in a table that does not start at A1', async () => {
     const bytes = await workbookOf([
       [],
       [null, 'dia', 'hora', 'quando', 'cep', 'soma', 'sim'],

@@ -34,7 +34,7 @@ it('writes exact timestamps to CSV with the UTC offset that Brasília had at eac
   }
 });
 
-it("confirms that Brasília's offset has been UTC-3 since `fixedOffsetSince`", () => {
+it('the time zone database confirms that Brasília has stayed at UTC-3 since its last daylight saving time ended in February 2019', () => {
   const since = Date.parse(fixedOffsetSince);
   expect(offsetOf(since - 1)).toBe('GMT-02:00');
   for (let at = since; at < Date.now() + 400 * day; at += day) expect(offsetOf(at)).toBe('GMT-03:00');

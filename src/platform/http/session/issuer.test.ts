@@ -72,7 +72,7 @@ it.each([
   ['an issuer that does not decode Basic credentials', {}],
   ['an issuer that offers only client_secret_post', { methods: ['client_secret_post'] }],
   ['Entra ID, which needs the scope', { preset: 'entra' }],
-])('refreshes tokens at %s', async (_, vendor) => {
+])("refreshes a session's tokens despite an identity provider's quirks: %s", async (_, vendor) => {
   using client = await startVendor(vendor);
   expect(await client.refresh(held)).toMatchObject({ access: 'renewed' });
 });

@@ -114,12 +114,15 @@ describe('requests with a session cookie', () => {
     ['an old browser at another site', { origin: 'https://evil.example' }],
     ['an address that somebody typed', { 'sec-fetch-site': 'none' }],
     ['nobody knows where', {}],
-  ])('rejects a state-changing request from %s', async (_, headers) => {
-    expect((await ask(ana, '/v1/orders', { ...order, headers })).status).toBe(403);
-    expect((await ask(ana, '/session/end', { json: {}, headers })).status).toBe(403);
-  });
+  ])(
+    "responds with 403 to a state-changing request that has a session cookie but does not come from the portal's origin (CSRF): %s",
+    async (_, headers) => {
+      expect((await ask(ana, '/v1/orders', { ...order, headers })).status).toBe(403);
+      expect((await ask(ana, '/session/end', { json: {}, headers })).status).toBe(403);
+    },
+  );
 
-  it("accepts requests from the portal's pages, also from browsers that send only Origin", async () => {
+  it("accepts state-changing requests from the portal's own pages, even if the browser sends an Origin header but no Sec-Fetch-Site", async () => {
     expect((await ask(ana, '/v1/orders', order)).status).toBe(422);
     expect((await ask(ana, '/v1/orders', { ...order, headers: { origin: desk.url } })).status).toBe(422);
   });

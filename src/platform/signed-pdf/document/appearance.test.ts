@@ -88,14 +88,14 @@ describe("a later signature's visible stamp on a page with a text footer", () =>
     ['text in outlines', '110 420 m 115 430 120 430 120 420 c f'],
     ['a drawing of dots', `${dots} f`],
   ])(
-    'a later stamp gives the code "covered" if it overlaps %s, and "valid" if it is in free space',
+    'a later signature\'s stamp counts as hiding signed content ("covered") if it overlaps %s, but not if it is in free space',
     async (_, content, objects) => {
       const page = pageWith(content, objects);
       expect([await codeOf(page, onContent), await codeOf(page, inFreeSpace)]).toEqual(['covered', 'valid']);
     },
   );
 
-  test('a later stamp anywhere on an undecodable image gives the code "covered"', async () => {
+  test('a later signature\'s stamp anywhere on an undecodable image counts as hiding signed content (result code "covered")', async () => {
     const page = pageWith(wholePage, { 6: imageOf(scan, '/Filter /JBIG2Decode') });
     expect(await codeOf(page, inFreeSpace)).toBe('covered');
   });
@@ -123,7 +123,7 @@ describe('comparison of a signed PDF with the unsigned contract', () => {
       expect((await check(file, contract)).original).toBe('unknown');
   });
 
-  test('a PDF matches the contract despite valid stamps, an invisible untrusted signature, or a stamp that is part of the contract', async () => {
+  test("a PDF matches the original contract despite valid signatures' stamps, an invisible untrusted signature, or a stamp already in the original", async () => {
     const stamped = signPdf(contract, stranger, onContent);
     expect((await check(signPdf(signed, stranger), contract)).original).toBe('matches');
     expect((await check(signPdf(stamped, ana, inFreeSpace), stamped)).original).toBe('matches');

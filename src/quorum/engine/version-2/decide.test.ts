@@ -5,7 +5,7 @@ import type { QuorumInput } from '../../contract.ts';
 import { decide } from '../engine.ts';
 import { toVersion2 } from './upgrade.ts';
 
-it("sets stableUntil to the start date of a restriction on a person's future membership", () => {
+it('a decision holds only until (stableUntil) the start of a restriction, even if the restriction is on a membership that begins later', () => {
   const members = [
     { person: 'p1', to: '2028-01-01T00:00:00Z' },
     {
@@ -25,7 +25,7 @@ describe('a version 1 rule for the power "*", after conversion to version 2', ()
     ['sign', 'no_quorum'],
     ['*', 'quorum'],
   ])(
-    'a version 1 rule for the power "*", converted to version 2, decides an act with the power "%s" as %s, as version 1 does',
+    'converting a rule for the power "*" from input version 1 to 2 keeps "*" literal, not a wildcard: the power "%s" gives %s in both',
     (power, verdict) => {
       const input = newCase({
         act: { power, amountCents: null, channel: 'bankline' },

@@ -76,16 +76,19 @@ const rows = async (table: string): Promise<unknown[]> =>
 it.each([
   ['ranked', { newest: ['v'] }],
   ['unranked', {}],
-])('reloading a past day neither changes nor rebuilds silver (%s)', async (name, silver) => {
-  feed = { 1: [[row(1, 'open', 1), row(2, 'open', 1)]], 2: [[row(1, 'paid', 2), row(2, 'deleted', 2)]] };
-  expect(await load(make(name, silver), 1, 2, 1)).toMatchObject({ records: 2, added: 0, restated: 0 });
-  expect(await rows(name)).toEqual(['1 paid']);
-  feed[2] = [[row(1, 'refunded', 2)]];
-  expect(await load(make(name, silver), 2)).toMatchObject({ records: 1, restated: 1 });
-  expect(await rows(name)).toEqual(['1 refunded']);
-});
+])(
+  'reloading a past day does not overwrite newer silver rows or trigger a rebuild, with or without a version column (%s)',
+  async (name, silver) => {
+    feed = { 1: [[row(1, 'open', 1), row(2, 'open', 1)]], 2: [[row(1, 'paid', 2), row(2, 'deleted', 2)]] };
+    expect(await load(make(name, silver), 1, 2, 1)).toMatchObject({ records: 2, added: 0, restated: 0 });
+    expect(await rows(name)).toEqual(['1 paid']);
+    feed[2] = [[row(1, 'refunded', 2)]];
+    expect(await load(make(name, silver), 2)).toMatchObject({ records: 1, restated: 1 });
+    expect(await rows(name)).toEqual(['1 refunded']);
+  },
+);
 
-it('silver keeps the newest version when it is on an earlier page, and the older version has an empty validity period', async () => {
+it("if a row's older version arrives on a later page, silver keeps the newer one and the history records the older one as never valid", async () => {
   feed = { 1: [[row(2, 'open', 3), row(1, 'paid', 2)], [row(1, 'open', 1)]] };
   await load(make('paged', { newest: ['v'] }), 1);
   expect(await rows('paged')).toEqual(['1 paid', '2 open']);
@@ -94,7 +97,7 @@ it('silver keeps the newest version when it is on an earlier page, and the older
   ]);
 });
 
-it('a merge keeps a row deleted by a release without the deletion index, and applies a deletion that has no version number', async () => {
+it('a row that an earlier release deleted is not restored by an older version of it, and a deletion without a version number still applies', async () => {
   feed = { 1: [[row(1, 'deleted', 2), row(2, 'open', 5)]], 2: [[row(1, 'open', 1), row(2, 'deleted')]] };
   const pipeline = make('older', { newest: ['v'], contract: { columns: 'freeze' } });
   await load(pipeline, 1);
@@ -104,7 +107,7 @@ it('a merge keeps a row deleted by a release without the deletion index, and app
 });
 
 it.each([[[1, 2, 3, 1]], [[3, 1, 2]]])(
-  'a truncate record deletes only the rows with an older version when days arrive as %j',
+  'a truncate record (delete all rows) removes only rows with an older version than its own, when daily windows load in the order %j',
   async (days) => {
     feed = { 1: [[row(1, 'open', 1)]], 2: [[{ status: 'all', v: 2 }]], 3: [[row(2, 'open', 3)]] };
     const name = `emptied_${days[0]}`;
