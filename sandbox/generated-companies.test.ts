@@ -1,6 +1,6 @@
 import { cnpj, cpf } from 'cpf-cnpj-validator';
 import { describe, expect, it } from 'vitest';
-import { readPowers } from '../src/partners/powers.ts';
+import { readPowers } from '../src/partners/powers/powers.ts';
 import { demoCompanies } from './demo-companies.ts';
 import { generateCompanies } from './generated-companies.ts';
 

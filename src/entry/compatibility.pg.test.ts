@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
 import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
+import { register as registerMandates } from '../mandates/cli.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import { register } from '../reports/cli.ts';
 import type { ReportView } from '../reports/view.ts';
@@ -56,6 +57,27 @@ it("with PARTNERS_CONTRACT=1, a signer's legal capacity is not checked, and part
   expect((await desk.decide(incapable.request)).status).toBe('completed');
   const call = { requestId: 'req_1', signal: new AbortController().signal };
   expect((await desk.parts.partners.companies(['12ABC34501DE35'], call)).value).toEqual([]);
+});
+
+it('`mandates apply --dry-run` compares a new person with the civil status that orders get under PARTNERS_CONTRACT', async () => {
+  const { request } = sandboxCases().find(({ name }) => name === 'person who is represented by others');
+  const dryRun = async (contract: string) =>
+    (
+      await runCommand(registerMandates, ['mandates', 'apply', '-', '--dry-run'], {
+        pool: desk.db,
+        env: {
+          LASTRO_HOME: desk.home,
+          PARTNERS_URL: desk.parts.config.PARTNERS_URL,
+          PARTNERS_CONTRACT: contract,
+          MANDATES_FIRST: 'true',
+        },
+        stdin: JSON.stringify({
+          people: [{ cpf: request.requester.document, name: 'Rui', born: '1980-01-01' }],
+        }),
+      })
+    ).stdout;
+  expect(await dryRun('2')).toContain('capacity');
+  expect(await dryRun('1')).not.toContain('capacity');
 });
 
 it("after the retention period, only an order's stored partner responses are deleted; with ORDER_RETENTION=orders, the order is deleted too", async () => {

@@ -1,81 +1,12 @@
-import type {
-  CivilRecord,
-  PartnerName,
-  PartnerResult,
-  Partners,
-  PersonContact,
-} from '../partners/partners.ts';
+import { contractVersion } from '../partners/partners.ts';
 import type { Config } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { wasConverted } from '../platform/postgres/upgrade/first-release.ts';
 
-type Compatibility = Required<Pick<Config, 'ORDER_RETENTION' | 'PARTNERS_CONTRACT'>>;
+type Compatibility = { [Name in 'ORDER_RETENTION' | 'PARTNERS_CONTRACT']: NonNullable<Config[Name]> };
 
 /** The settings whose defaults depend on the release that created the database. */
-export const compatibilitySettings = async (config: Config, db: Db): Promise<Compatibility> => {
-  const isFromFirstRelease = await wasConverted(db);
-  return {
-    ORDER_RETENTION: config.ORDER_RETENTION ?? (isFromFirstRelease ? 'evidence' : 'orders'),
-    PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? (isFromFirstRelease ? '1' : '2'),
-  };
-};
-
-/** A date early enough that any age threshold has passed. */
-const always = '1900-01-01T00:00:00Z';
-
-/**
- * Builds the civil record of a fully capable, unmarried adult, because version 1 of the partner API contract
- * has no civil status. A reported death is kept.
- */
-const asAdult = (contact: PersonContact): CivilRecord => ({
-  ...contact,
-  alive: contact.alive ?? true,
-  birthdays: { sixteenth: always, eighteenth: always },
-  emancipated: false,
-  capacity: 'full',
-  assistants: [],
-  marriage: { married: false },
+export const compatibilitySettings = async (config: Config, db: Db): Promise<Compatibility> => ({
+  ORDER_RETENTION: config.ORDER_RETENTION ?? ((await wasConverted(db)) ? 'evidence' : 'orders'),
+  PARTNERS_CONTRACT: await contractVersion(config, db),
 });
-
-/**
- * The empty result of a call that version 1 of the partner API contract lacks. It is never stored as
- * evidence.
- */
-const emptyAnswer = async (partner: PartnerName): Promise<PartnerResult<never[]>> => ({
-  value: [],
-  partner,
-  raw: '',
-  sha256: '',
-  receivedAt: new Date().toISOString(),
-  fromCache: false,
-});
-
-/** Limits the calls to partners to those of the given contract version; see `PARTNERS_CONTRACT`. */
-export const withContract = <Given extends Partners>(
-  contract: Compatibility['PARTNERS_CONTRACT'],
-  partners: Given,
-): Given =>
-  contract === '1'
-    ? {
-        ...partners,
-        ...({
-          civilRecords: async (documents, call) => {
-            const answer = await partners.people(documents, call);
-            // In version 1 of the partner API contract, a person missing from the response is valid, and
-            // merely has no contact details.
-            const contactOf = (document: string): PersonContact =>
-              answer.value.find((each) => each.document === document) ?? {
-                document,
-                name: '',
-                email: null,
-                phone: null,
-                alive: null,
-              };
-            return { ...answer, value: [...new Set(documents)].map(contactOf).map(asAdult) };
-          },
-          companies: () => emptyAnswer('registry'),
-          arrivals: () => emptyAnswer('notifications'),
-          notify: ({ message: _, ...notification }, call) => partners.notify(notification, call),
-        } satisfies Partial<Partners>),
-      }
-    : partners;

@@ -11,6 +11,7 @@ import {
   openConfiguredPartners,
   type PartnerName,
   type PartnersDeps,
+  withContract,
 } from '../partners/partners.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
@@ -48,7 +49,7 @@ import { startTelemetry } from '../platform/telemetry.ts';
 import { registerWalMetrics } from '../recovery/recovery.ts';
 import type { ReportRoutesDeps } from '../reports/http.ts';
 import { openReportMaker, type ReportMaker, reportLimits } from '../reports/reports.ts';
-import { compatibilitySettings, withContract } from './compatibility.ts';
+import { compatibilitySettings } from './compatibility.ts';
 import { allQueues } from './queues.ts';
 import { keepJournal } from './recovery/desk.ts';
 

@@ -18,5 +18,5 @@ export {
 export { type AdapterViolation, checkPartnerAdapter } from '../partners/adapters/conformance.ts';
 export type { RecordedResponse } from '../partners/adapters/run.ts';
 export { amount as decimalCents } from '../partners/money.ts';
-export { validityOf } from '../partners/powers-terms.ts';
+export { validityOf } from '../partners/powers/terms.ts';
 export type { Fact, Group, Reservation, Rule } from '../quorum/contract.ts';

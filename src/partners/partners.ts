@@ -16,26 +16,20 @@ import {
   sharedConnection,
 } from './connection.ts';
 import {
-  type Arrival,
   type BreakerState,
   type Call,
-  type CivilRecord,
-  type CompanyName,
-  type CompanyPowers,
   type FinishedCall,
-  type Notification,
   type PartnerName,
   type PartnerResult,
-  type PersonContact,
   partnerNames,
-  type RegistryOperator,
 } from './contract.ts';
 import { fetchArrivals, requestNotification } from './notifications.ts';
+import type { Partners } from './operations.ts';
 import { type AreaParameters, fetchParameters } from './parameters.ts';
 import { type PartnerMetrics, partnerMetrics } from './partner-metrics.ts';
 import { fetchCivilRecords, fetchPeople } from './people.ts';
 import { withPersonIds } from './person-ids.ts';
-import { fetchPowers } from './powers.ts';
+import { fetchPowers } from './powers/powers.ts';
 import { fetchReferenceData, type ReferenceData } from './reference-data.ts';
 import { fetchCompanyNames, fetchOperators } from './registry.ts';
 import { defaultConcurrency, type ResilienceOptions } from './resilience.ts';
@@ -63,7 +57,8 @@ export type {
   Representative,
 } from './contract.ts';
 export { defaultGuarantorPower, hasAmount, type Precedence, withoutAlias } from './contract.ts';
-export type { AreaParameters, ReferenceData };
+export { contractVersion, withContract } from './contract-version.ts';
+export type { AreaParameters, Partners, ReferenceData };
 export {
   lastChange,
   nullIfUnavailable,
@@ -72,47 +67,6 @@ export {
   partnerNames,
   recordChanges,
   withPersonIds,
-};
-
-/**
- * The partner operations that orders use. Each throws `PartnerUnavailable` if there is no trustworthy
- * response.
- */
-export type Partners = {
-  /**
-   * Returns the parameters of a bank department (area), or null if the parameters service does not know it.
-   */
-  parameters(areaId: string, call: Call): Promise<PartnerResult<AreaParameters | null>>;
-  domains(call: Call): Promise<PartnerResult<ReferenceData>>;
-  /**
-   * Returns a company's powers. `company` is a CNPJ (14 characters, upper case), and `power` is a key from
-   * the reference data.
-   */
-  powers(input: { company: string; power: string }, call: Call): Promise<PartnerResult<CompanyPowers>>;
-  /** Returns people's contact details, in any order. Unknown people are omitted. */
-  people(documents: readonly string[], call: Call): Promise<PartnerResult<PersonContact[]>>;
-  /**
-   * Returns the civil records of people who sign on their own behalf, and of their spouses and legal
-   * assistants, in any order. Unknown people are omitted. Never cached, because the quorum decision depends
-   * on these records.
-   */
-  civilRecords(documents: readonly string[], call: Call): Promise<PartnerResult<CivilRecord[]>>;
-  /**
-   * Returns one online banking operator record per CPF in `documents`, in input order. A person missing from
-   * the operator registry is returned as inactive and without account access.
-   */
-  registry(
-    input: { company: string; documents: readonly string[] },
-    call: Call,
-  ): Promise<PartnerResult<RegistryOperator[]>>;
-  /** Returns company names, in any order. Unknown companies are omitted. */
-  companies(documents: readonly string[], call: Call): Promise<PartnerResult<CompanyName[]>>;
-  notify(input: Notification, call: Call): Promise<PartnerResult<{ id: string; channel: string | null }>>;
-  /**
-   * Returns the delivery status of notifications, by the partner's ids. Those whose status is still unknown
-   * are omitted.
-   */
-  arrivals(ids: readonly string[], call: Call): Promise<PartnerResult<Arrival[]>>;
 };
 
 export type PartnersDeps = {

@@ -20,7 +20,8 @@ export const register: RegisterCommands = (program, context) => {
     .addHelpText(
       'after',
       `
-A withdrawal applies to every route of every process within two seconds. Orders already placed continue.
+A withdrawal applies to every route; each process reloads withdrawals once a second.
+Orders already placed continue.
 
 Examples:
   lastro access withdraw area-CRD01 --reason "Chave vazada"

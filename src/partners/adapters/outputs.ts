@@ -4,7 +4,7 @@ import { parseInput } from '../../quorum/quorum.ts';
 import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
 import type { CompanyPowers } from '../contract.ts';
 import { withPersonIds } from '../person-ids.ts';
-import { assertConsistent } from '../powers.ts';
+import { assertConsistent } from '../powers/powers.ts';
 import type { Input, Operation, Output } from './adapter.ts';
 
 /** The validated result type of each operation. */

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import type { Group, Rule, Source } from '../quorum/contract.ts';
-import { namesIn } from '../quorum/quorum.ts';
-import type { Channel } from './channel.ts';
-import type { Call, CompanyPowers, PartnerResult } from './contract.ts';
+import type { Group, Rule, Source } from '../../quorum/contract.ts';
+import { namesIn } from '../../quorum/quorum.ts';
+import type { Channel } from '../channel.ts';
+import type { Call, CompanyPowers, PartnerResult } from '../contract.ts';
+import { companyName } from '../registry.ts';
 import {
   documentOf,
   groupSchema,
@@ -13,8 +14,7 @@ import {
   readReservation,
   readRule,
   validityOf,
-} from './powers-terms.ts';
-import { companyName } from './registry.ts';
+} from './terms.ts';
 
 const sources = { grupos: 'groups', regras: 'rules' } as const;
 const anyObject = z.record(z.string(), z.unknown());

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { withPersonIds } from './person-ids.ts';
+import { withPersonIds } from '../person-ids.ts';
+import { readRegistry } from '../registry.ts';
 import { readPowers } from './powers.ts';
-import { readRegistry } from './registry.ts';
 
 const company = '12ABC34501DE35';
 const asked = { company, power: 'sign' };

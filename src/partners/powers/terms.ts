@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import type { Alternative, Group, Membership, Reservation, Rule } from '../quorum/contract.ts';
-import { endOfDay, isLocalDate, startOfDay } from '../shared/local-days.ts';
-import { amount } from './money.ts';
+import type { Alternative, Group, Membership, Reservation, Rule } from '../../quorum/contract.ts';
+import { endOfDay, isLocalDate, startOfDay } from '../../shared/local-days.ts';
+import { amount } from '../money.ts';
 
 /**
  * Converts the powers service's format to the quorum contract's. The service uses inclusive local dates and

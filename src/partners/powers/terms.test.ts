@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { centsOf } from './money.ts';
-import { bandOf, groupSchema, readGroup, readReservation, readRule, validityOf } from './powers-terms.ts';
+import { centsOf } from '../money.ts';
+import { bandOf, groupSchema, readGroup, readReservation, readRule, validityOf } from './terms.ts';
 
 const inside = (instant: string, { from, to }: { from: string | null; to: string | null }): boolean =>
   (from === null || Date.parse(instant) >= Date.parse(from)) &&
