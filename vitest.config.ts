@@ -66,6 +66,7 @@ export default defineConfig({
       include: ['src/**/*.ts'],
       exclude: ['**/*.test.ts', '**/*.d.ts'],
       reporter: ['text-summary', 'html', 'json', 'json-summary'],
+      reportOnFailure: true,
     },
     reporters: process.env.CI === 'true' ? ['verbose'] : ['default'],
   },

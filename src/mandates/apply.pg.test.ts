@@ -63,7 +63,7 @@ describe('the example file, without any partner system', () => {
     ]);
   });
 
-  it('refuses to decide an order that was accepted through a partner system if PARTNERS_URL is not set', async () => {
+  it('refuses to look up powers for an order that was accepted through a partner system if PARTNERS_URL is not set', async () => {
     const call = { requestId: 'r', account: { areaId: 'CRD01', flow: 'assembly' as const } };
     await expect(
       desk.parts.partners.powers({ company: cnpjNumber(999), power: 'open_account' }, call),

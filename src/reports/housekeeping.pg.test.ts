@@ -131,16 +131,22 @@ describe('orphaned objects', () => {
 });
 
 describe('lost jobs', () => {
-  it('queues new jobs for waiting reports and for reports whose lease has expired', async () => {
+  it('queues new jobs for overdue waiting reports and for running reports whose lease no worker holds', async () => {
     const waiting = await fixture.place('c', 'ord-1');
-    fixture.turns.splice(0);
-    expect((await keep()).turns).toBe(1);
+    const abandoned = await fixture.place('e', 'ord-1');
+    const others = (await keep()).turns;
+    await fixture.deps.db.query(
+      `UPDATE relatorios SET status_relatorio = 'em_andamento' WHERE relatorio_id = $1`,
+      [abandoned],
+    );
+    expect((await keep()).turns).toBe(others + 1);
     await fixture.deps.db.query(
       `UPDATE relatorios SET nao_antes = now() - interval '1 minute' WHERE relatorio_id = $1`,
       [waiting],
     );
-    expect((await keep()).turns).toBe(2);
-    expect(fixture.turns).toHaveLength(3);
+    fixture.turns.splice(0);
+    expect((await keep()).turns).toBe(others + 2);
+    expect(fixture.turns).toHaveLength(others + 2);
   });
 });
 

@@ -108,7 +108,7 @@ describe('a change over HTTP', () => {
     expect(preview?.findings.map(({ code }) => code)).toContain('empty_group');
   });
 
-  it('analyses a mandate change for a company with many representatives in a worker thread', async () => {
+  it('counts the signer combinations and previews a mandate change for a company with 30 representatives', async () => {
     const people = Array.from({ length: 30 }, (_, n) => person(100 + n, `Pessoa ${n}`));
     const cnpj = await stored(3, { people });
     expect((await page(cnpj)).body.signing.map(({ total }) => total)).toEqual([30, 435, 435]);

@@ -101,6 +101,9 @@ describe('an operator registry response', () => {
   });
 
   it('returns people missing from the registry as inactive, in input order', () => {
-    expect(read('ativo', account)[1]).toEqual({ document: '2', active: false, accountAccess: false });
+    expect(read('ativo', account)).toEqual([
+      { document: '1', active: true, accountAccess: true },
+      { document: '2', active: false, accountAccess: false },
+    ]);
   });
 });

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
 import type { App } from './app.ts';
@@ -222,8 +222,15 @@ describe('requests through a proxy', () => {
   });
 });
 
+/** With a running clock, a pause of the test process would let a reserved time slot pass. */
+const pacerWithStoppedClock = () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
+  return openBodyPacer();
+};
+
 it("delays a client's second large request body, but not its small bodies or another client's large body", async () => {
-  const pace = openBodyPacer();
+  const pace = pacerWithStoppedClock();
   const read: string[] = [];
   const send = async (ip: string, bytes: number): Promise<void> => {
     await pace({ principal: undefined, ip, headers: { 'content-length': String(bytes) } }, Readable.from([]));
@@ -234,7 +241,7 @@ it("delays a client's second large request body, but not its small bodies or ano
 });
 
 it("delays a client's large chunked body like one with a Content-Length, but not its small bodies or another client's large body", async () => {
-  const pace = openBodyPacer();
+  const pace = pacerWithStoppedClock();
   const read: string[] = [];
   const send = async (ip: string, bytes: number): Promise<void> => {
     const request = { principal: undefined, ip, headers: { 'transfer-encoding': 'chunked' } };
