@@ -48,7 +48,7 @@ export default defineConfig({
     // machine.
     testTimeout: excluded ? 180_000 : 1_800_000,
     hookTimeout: suite === 'package' ? 1_200_000 : 180_000,
-    // The default of one second is too short for a busy machine.
+    // The default `expect.poll` timeout of one second is too short for a busy machine.
     expect: { poll: { timeout: 60_000 } },
     // Tests spend half of their time waiting, so three workers keep two processors busy. The package tests
     // run in one worker, because they share their installations.

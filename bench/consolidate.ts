@@ -102,7 +102,7 @@ const compare = async (): Promise<void> => {
   }
   row("DuckDB, read_json('**/*.json')", await duckdb('manual', folder));
   const coldHome = join(scratch, 'cold');
-  // The first start creates the database.
+  // Run Lastro once before measuring, because its first start creates the database.
   await measure(process.execPath, [join(root, 'src/entry/lastro.ts'), 'consolidate', 'runs'], {
     env: { LASTRO_HOME: coldHome },
   });
@@ -203,8 +203,8 @@ const shared = async (): Promise<void> => {
     const running = lastro(folder, { ...env, LAKE_ASSISTANTS: '1' }).finally(() => {
       isOver = true;
     });
-    // Start the second process (`consolidate assist`) once the first has claimed a task, as a worker would on
-    // receiving the job to assist.
+    // Start the second process (`consolidate assist`) once the first has claimed a batch of files, as a
+    // worker would when asked to share the run.
     const jobs = `SELECT run_id FROM runs WHERE state = 'running' AND EXISTS (SELECT FROM run_tasks WHERE claim IS NOT NULL)`;
     let runId: string | undefined;
     while (runId === undefined && !isOver) {

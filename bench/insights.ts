@@ -60,7 +60,9 @@ const eventsSql = `
         200 + i % 1000 + CASE WHEN i % 20 = 0 THEN 60000 ELSE 0 END, '{}')) e (n, tipo, depois, detalhe)
   WHERE e.tipo IS NOT NULL ORDER BY envelope_id, e.n`;
 
-/** Records one partner call per order through the production call counter. */
+/**
+ * Records one simulated partner system call per order, through the code that counts such calls in production.
+ */
 const countCalls = async (pool: Pool): Promise<void> => {
   let at = new Date();
   const prices = { powers: 0.2 };
@@ -155,7 +157,10 @@ const compare = async (pool: Pool, period: Period): Promise<void> => {
   expectStep(decision.medianMs, ended[0]?.median);
 };
 
-/** Checks a reported median, which is rounded up to a histogram bucket 12% wide. */
+/**
+ * Asserts that a reported median matches the exact one. The reported value is rounded up to a histogram
+ * bucket, so it may be up to 12% higher.
+ */
 const expectStep = (found: number | null, exact: number | undefined): void => {
   const ratio = (found ?? 0) / (exact ?? 1);
   assert.ok(ratio >= 1 && ratio < 1.13, `expected the median within a step of 12%, found ${ratio} times it`);

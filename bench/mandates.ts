@@ -15,8 +15,8 @@ import { machine, quantile } from './machine.ts';
 import { writeMandates } from './mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from './processes.ts';
 
-// Benchmarks Lastro with many stored mandates: import, search and the work list. Also compares order
-// throughput with that of bench:orders, where the data comes from partner systems.
+// Benchmarks Lastro with many stored mandates: import, search and the work list of powers about to lapse.
+// Also compares order throughput with that of bench:orders, where the data comes from partner systems.
 
 const { values } = parseArgs({
   options: {
@@ -167,7 +167,8 @@ if ((await countOf(stored, "mandatos WHERE tipo = 'companies'")) < companies) {
   const onFailure = (_: string, error: unknown): never => {
     throw error;
   };
-  // Analyse the imported companies now, instead of waiting for the worker, which does so every minute.
+  // Compute the imported companies' items for the work list (powers about to lapse) now, instead of waiting
+  // for the worker, which does so every minute.
   while ((await countOf(stored, "mandate_analyses WHERE due = '-infinity'")) > 0)
     await analyseCompanies({ db: stored.db, clock: () => new Date(), onFailure });
   report('first analysis for the work list', {
@@ -192,7 +193,8 @@ if (Number(values.rounds) > 0) {
   await flood(partners, 500);
   await flood(stored, 500);
   const ratios: number[] = [];
-  // Alternate between the two installations, so that other load on the machine affects both.
+  // Alternate between the installation that uses partner systems and the one that uses stored mandates, so
+  // that other load on the machine affects both.
   for (let turn = 0; turn < Number(values.rounds); turn++) {
     const theirs = await flood(partners, Number(values.orders));
     const ours = await flood(stored, Number(values.orders));

@@ -141,7 +141,8 @@ try {
   // Create Lastro's own tables before measuring, as an existing installation has them.
   await lastro('status');
 
-  // Without this file pgloader fails on the first non-ASCII character.
+  // Configure FreeTDS, pgloader's SQL Server driver, for UTF-8. Otherwise pgloader fails on the first
+  // non-ASCII character.
   const freetds = join(home, 'freetds.conf');
   await writeFile(freetds, '[global]\n  tds version = 7.4\n  client charset = UTF-8\n');
   const script = join(home, 'pgloader.load');

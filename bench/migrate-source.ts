@@ -1,8 +1,8 @@
 import { encodingOf } from '../sandbox/sqlserver/encode.ts';
 import { resultSetBytes, serveTds } from '../sandbox/sqlserver/server.ts';
 
-// A SQL Server stand-in that serves a table of instalments from memory, so that only the reader is measured.
-// Run as a process, it takes a row count, prints its port and returns those rows.
+// A SQL Server stand-in that serves a table of instalments from memory, so that only the client that reads it
+// is measured. Run as a process, it takes a row count, prints its port and serves that many rows.
 
 export const instalmentColumns = [
   ['Id', 'bigint'],

@@ -94,8 +94,8 @@ await Promise.all(
 await untilNone('envelopes WHERE decidido_em IS NULL');
 
 /**
- * Until `work` ends, alternately fetches one order and the order list of the unaffected department (area).
- * Returns the latencies.
+ * Until `work` ends, alternately fetches one order and the order list of a bank department (area) that the
+ * mandate change does not affect. Returns the latencies.
  */
 const readDuring = async (work: Promise<unknown>) => {
   let isDone = false;

@@ -39,7 +39,7 @@ type Deps = {
   readonly base: string;
   readonly postgresPid: number;
   readonly freshDatabase: () => Promise<string>;
-  /** An empty folder. */
+  /** An empty folder for the benchmark's temporary files. */
   readonly scratch: string;
   readonly rows: number;
   readonly runs: number;

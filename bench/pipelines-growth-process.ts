@@ -31,7 +31,7 @@ const files = await openFileCache({ store: lake.store, folder: join(config.LASTR
 const engine = () => openEngine({ lake: async () => lake, config });
 const stagingFolder = join(config.LASTRO_HOME, 'staging');
 
-/** Fails if a SQL model falls back from the cluster to DuckDB, which would measure the wrong engine. */
+/** Fails if a SQL model falls back from the Trino cluster to DuckDB, which would measure the wrong engine. */
 const notice = (message: string): void => {
   if (message.includes('runs on DuckDB')) throw new Error(message);
 };

@@ -53,7 +53,8 @@ export const showStep = (what: string, { seconds, cpuSeconds, peakMb }: Measured
   );
 
 /**
- * Loads each table, applies daily increments, runs maintenance and checks the contents.
+ * Runs the growth benchmark: loads each table, applies daily increments, runs table maintenance and verifies
+ * the contents.
  * @throws Error if a step fails or a table has unexpected rows
  */
 export const growth = async (options: GrowthOptions): Promise<void> => {
@@ -101,7 +102,10 @@ export const growth = async (options: GrowthOptions): Promise<void> => {
   showRatios([...costs].filter(([table]) => table.startsWith('narrow')));
 };
 
-/** Prints each step's cost for the larger tables, as a multiple of its cost for the first table. */
+/**
+ * Prints each benchmark step's time, CPU and memory for the larger tables, as multiples of those for the
+ * first table.
+ */
 const showRatios = ([small, ...larger]: [table: string, steps: Map<string, Measured>][]): void => {
   for (const [table, steps] of larger) {
     console.log(`${table} against ${small?.[0]}`);

@@ -93,8 +93,8 @@ export const measureLarge = (name: string): Measured => {
 };
 
 /**
- * Decides 40 hard random cases with many incompatible pairs. Returns the worst time and the count of each
- * verdict.
+ * Decides 40 hard random cases with many pairs of people who may not sign together. Returns the worst time
+ * and the count of each verdict.
  */
 export const measureHard = (): { worstMs: number; verdicts: Record<string, number> } => {
   const verdicts: Record<string, number> = {};

@@ -23,7 +23,10 @@ const { values } = parseArgs({
     orders: { type: 'string', default: '10000000' },
     runs: { type: 'string', default: '7' },
     'export-runs': { type: 'string', default: '1' },
-    /** `interactive` times small reports by key. `exports` compares large files with DuckDB's COPY. */
+    /**
+     * The parts to run. `interactive` times small reports, such as those for one client or one order.
+     * `exports` compares large report files with DuckDB's COPY.
+     */
     parts: { type: 'string', default: 'interactive,exports' },
     formats: { type: 'string', default: 'csv,ndjson,json,parquet,xlsx,pdf' },
   },

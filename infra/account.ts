@@ -62,7 +62,7 @@ const makeAlerts = (scope: Construct, address: string): sns.Topic => {
   });
   topic.addSubscription(new EmailSubscription(address));
   for (const service of ['aps', 'budgets', 'cloudwatch', 'events']) {
-    // EventBridge does not set aws:SourceAccount.
+    // Restrict each service to this account, except EventBridge, which does not set aws:SourceAccount.
     const conditions =
       service === 'events' ? {} : { StringEquals: { 'aws:SourceAccount': Stack.of(scope).account } };
     const principal = new iam.ServicePrincipal(`${service}.amazonaws.com`, { conditions });
@@ -125,7 +125,7 @@ const makeRepository = (scope: Construct, { account, region, peer, isStandby, ve
 
 const alertOnFindings = (scope: Construct, alerts: sns.ITopic): void => {
   const patterns: Record<string, events.EventPattern> = {
-    // Medium severity and above.
+    // GuardDuty findings of medium severity (4) and above.
     ThreatFound: { source: ['aws.guardduty'], detail: { severity: events.Match.greaterThanOrEqual(4) } },
     WeaknessFound: {
       source: ['aws.inspector2'],

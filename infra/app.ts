@@ -19,11 +19,13 @@ const zones = [first, ...(standby ? [standby] : [])].map((here) => [
 ]);
 const app = new App({
   context: {
-    // Otherwise CDK looks the zones up at AWS, or invents names if it has no account.
+    // Supply the availability zones. Otherwise CDK looks them up at AWS, or invents names if it has no
+    // account.
     ...Object.fromEntries(zones),
     // New buckets reject ACLs, so access logging is granted by bucket policy.
     '@aws-cdk/aws-s3:serverAccessLogsUseBucketPolicy': true,
-    // Otherwise the replication role has the same name in both regions, and role names are unique per account.
+    // Without this flag, the S3 replication role has the same name in both regions, and IAM role names must
+    // be unique per account.
     '@aws-cdk/aws-s3:setUniqueReplicationRoleName': true,
   },
 });

@@ -59,7 +59,7 @@ export const makeBalancer = (
 const visibility = (metricName: string): waf.CfnWebACL.VisibilityConfigProperty => ({
   metricName,
   cloudWatchMetricsEnabled: true,
-  // Sampled requests would contain tokens and CPFs.
+  // WAF must not store sample requests, because they would contain tokens and CPFs.
   sampledRequestsEnabled: false,
 });
 

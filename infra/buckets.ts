@@ -15,7 +15,10 @@ export const closed = {
   removalPolicy: RemovalPolicy.RETAIN,
 } as const;
 
-/** Moves objects to Glacier. They are read only in investigations, which can wait hours for a restore. */
+/**
+ * A lifecycle rule that moves objects to Glacier after 90 days, for data that is read only in investigations,
+ * which can wait hours for a restore.
+ */
 const toGlacier: s3.LifecycleRule = {
   transitions: [{ storageClass: s3.StorageClass.GLACIER, transitionAfter: Duration.days(90) }],
 };

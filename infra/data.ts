@@ -21,9 +21,9 @@ export type Data = {
   readonly vpc: ec2.Vpc;
   readonly key: kms.Key;
   readonly database: rds.DatabaseCluster;
-  /** The user name and password of the tables' owner. */
+  /** The secret with the user name and password of the database role that owns the tables. */
   readonly owner: secrets.ISecret;
-  /** The secret settings, by name. */
+  /** The Secrets Manager secret that holds Lastro's confidential settings, keyed by setting name. */
   readonly settings: secrets.ISecret;
   readonly store: s3.Bucket;
   readonly logs: s3.Bucket;

@@ -34,7 +34,8 @@ export const makeDatabase = (
     // Matches the version of the embedded PostgreSQL, on which the tests run.
     engine: rds.DatabaseClusterEngine.auroraPostgres({ version: rds.AuroraPostgresEngineVersion.VER_18_4 }),
     writer: rds.ClusterInstance.serverlessV2('writer', { enablePerformanceInsights: true }),
-    // The reader scales with the writer, so that it can take over at once.
+    // The Aurora reader instance scales with the writer instance, so that it can take over at once in a
+    // failover.
     readers: [
       rds.ClusterInstance.serverlessV2('standby', { scaleWithWriter: true, enablePerformanceInsights: true }),
     ],
@@ -81,8 +82,8 @@ export const makeDatabase = (
 };
 
 /**
- * Outputs the shell command that creates the database role. It loops because the Data API takes one statement
- * per call.
+ * Outputs the shell command that creates the database role of Lastro's processes. It loops because the RDS
+ * Data API takes one statement per call.
  */
 const outputBootstrap = (scope: Construct, database: rds.DatabaseCluster, owner: secrets.ISecret): void => {
   const { name, bootstrap_sql } = deployment.database;
@@ -92,7 +93,10 @@ const outputBootstrap = (scope: Construct, database: rds.DatabaseCluster, owner:
   });
 };
 
-/** Joins the global database. A secondary inherits these properties and must not set them. */
+/**
+ * Adds the standby region's cluster to the Aurora global database. As a secondary, it inherits the database
+ * name and master credentials, and must not set them.
+ */
 const follow = (cluster: rds.CfnDBCluster): void => {
   cluster.globalClusterIdentifier = globalDatabaseName;
   for (const inherited of ['DatabaseName', 'MasterUsername', 'MasterUserPassword'])

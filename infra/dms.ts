@@ -93,7 +93,8 @@ export const makeDms = (
       ],
     }),
     replicationTaskSettings: JSON.stringify({
-      // S3 targets do not support full LOB mode. DMS truncates longer values, which `lastro migrate run` then repairs.
+      // S3 targets do not support full LOB mode, so DMS truncates values longer than `LobMaxSize`. `lastro
+      // migrate run` then restores their full contents.
       TargetMetadata: {
         SupportLobs: true,
         FullLobMode: false,

@@ -13,7 +13,10 @@ type Container = Properties & { Name: string; Environment: { Name: string; Value
 
 const written = readdirSync(new URL('cdk.out', import.meta.url));
 
-/** A template from `npm run synth`. The names of the standby's templates end in a hash. */
+/**
+ * Reads a stack's CloudFormation template, as written by `npm run synth`. Matches the file name by prefix,
+ * because the names of the standby region's templates end in a hash.
+ */
 const templateOf = (stack: string): Template => {
   const file = written.find((name) => name.startsWith(stack) && name.endsWith('.template.json'));
   assert.ok(file, `expected a template of ${stack}`);

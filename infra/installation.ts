@@ -1,7 +1,10 @@
 import manifest from '../package.json' with { type: 'json' };
 
 export type Size = {
-  /** With fewer gateways than zones, the loss of one zone can cut the others off from the internet. */
+  /**
+   * The number of NAT gateways. With fewer than one per availability zone, the loss of one zone can cut the
+   * others off from the internet.
+   */
   readonly natGateways: number;
   readonly api: TaskSize;
   readonly worker: TaskSize;
@@ -12,7 +15,7 @@ export type Size = {
 export type TaskSize = {
   readonly tasks: number;
   readonly maxTasks: number;
-  /** 1024 is one vCPU. */
+  /** ECS CPU units: 1024 is one vCPU. */
   readonly cpu: number;
   readonly memoryMiB: number;
 };
@@ -75,7 +78,10 @@ export type Installation = Place & {
   readonly configFolders?: Readonly<
     Record<string, { readonly bucket: string; readonly prefix: string; readonly keyArn?: string }>
   >;
-  /** Keys of the secret `lastro/settings`, besides those from `lastro secrets new`. */
+  /**
+   * The names of the settings stored in the Secrets Manager secret `lastro/settings`, besides those that
+   * `lastro secrets new` generates.
+   */
   readonly secretSettings: readonly string[];
   /** Other settings (docs/reference/configuration.md). Those in `description/settings.ts` override them. */
   readonly settings: Readonly<Record<string, string>>;
@@ -111,15 +117,18 @@ export type Installation = Place & {
     readonly secret: string;
     readonly database: string;
     readonly schema: string;
-    /** `maxLobKb` of `lastro migrate assess --json`. Default: 32. */
+    /**
+     * The size in kB of the largest large object (LOB) that DMS must copy whole. `lastro migrate assess
+     * --json` reports it as `maxLobKb`. Default: 32.
+     */
     readonly maxLobKb?: number;
   };
 };
 
-/** An installation as seen from one of its regions. */
+/** The installation's settings for one of its regions, with that region's role (primary or standby). */
 export type Here = Installation & {
   readonly isStandby: boolean;
-  /** The other region. */
+  /** The installation's other region: the standby for the primary, and the primary for the standby. */
   readonly peer?: string;
 };
 

@@ -11,7 +11,10 @@ export const keyAlias = 'alias/lastro';
 export const keyIn = (region: string, account: string): string =>
   `arn:aws:kms:${region}:${account}:${keyAlias}`;
 
-/** The region to which secrets are replicated, with its key. */
+/**
+ * Returns the region to which secrets are replicated, with the KMS key that encrypts them there. Empty if the
+ * installation has one region.
+ */
 export const copiesOf = (scope: Construct, { account, peer }: Here): secrets.ReplicaRegion[] =>
   peer
     ? [{ region: peer, encryptionKey: kms.Key.fromKeyArn(scope, 'SecretsKey', keyIn(peer, account)) }]

@@ -41,7 +41,8 @@ export const makeSharing = async (
     areas: Object.keys(here.areas),
     laterTables: here.lake?.laterTables ?? [],
   });
-  // CloudFormation names a filter's properties as the API does.
+  // The filters can be passed unchanged, because CloudFormation uses the same property names as the Lake
+  // Formation API.
   for (const filter of filters)
     new CfnResource(stack, idOf(filter), {
       type: 'AWS::LakeFormation::DataCellsFilter',
@@ -115,7 +116,8 @@ const shareWith = (
     ...[...new Set(granted.map(({ DatabaseName }) => DatabaseName))].map((Name) => ({ Database: { Name } })),
     ...granted.map(({ DatabaseName, TableName }) => ({ Table: { DatabaseName, Name: TableName } })),
   ];
-  // CloudFormation has no resource for an opt-in.
+  // CloudFormation has no resource for a Lake Formation opt-in, so the stack outputs the CLI command that
+  // creates it.
   new CfnOutput(stack, `OptIn${area}`, {
     description: `Run as a data lake administrator, so that Lake Formation instead of IAM decides what ${reader} reads`,
     value: `for r in ${resources.map((resource) => `'${JSON.stringify(resource)}'`).join(' ')}; do aws lakeformation create-lake-formation-opt-in --region ${stack.region} --principal DataLakePrincipalIdentifier=${reader} --resource "$r"; done`,

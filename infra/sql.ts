@@ -14,10 +14,11 @@ export const makeWorkgroup = (
   new athena.CfnWorkGroup(scope, 'Sql', {
     name: workgroup,
     workGroupConfiguration: {
-      // An enforced workgroup configuration would also override the output location of reports.
+      // If the workgroup's settings were enforced, they would also override the S3 output location that
+      // report queries set.
       enforceWorkGroupConfiguration: false,
       publishCloudWatchMetricsEnabled: true,
-      // One terabyte, about five dollars.
+      // Athena cancels a query that scans more than one terabyte, which costs about five dollars.
       bytesScannedCutoffPerQuery: 1_000_000_000_000,
       resultConfiguration: {
         outputLocation: store.s3UrlForObject(deployment.athena_results_prefix),

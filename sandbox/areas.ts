@@ -8,8 +8,8 @@ const creditPowers = [
   { poder: 'issue_credit_note', consulta_poderes: true, garantia: 'aval' },
   { poder: 'sign_guarantee', consulta_poderes: true },
   { poder: 'release_collateral', consulta_poderes: true },
-  // For this power, the bank department trusts the signers declared in the request and does not query the
-  // powers service.
+  // For this kind of act, the bank department trusts the signers declared in the order request, and does not
+  // look up the company's signing powers at the partner.
   { poder: 'sign_receipt_term', consulta_poderes: false },
 ];
 
@@ -133,7 +133,10 @@ export const domains = {
   ],
 };
 
-/** Powers that generated companies have rules for. */
+/**
+ * Keys of the powers (kinds of act, such as opening an account) for which generated companies have signing
+ * rules.
+ */
 export const companyPowers = [
   'sign_credit_contract',
   'sign_guarantee',

@@ -3,7 +3,10 @@ import { type SandboxTarget, sandboxTargets } from './faults.ts';
 type Count = { requests: number; health: number; spoiled: number };
 
 export type Calls = {
-  /** Increments a counter. `spoiled` counts responses that an injected fault replaced. */
+  /**
+   * Increments one of a partner's counters: requests, health checks, or responses that an injected fault
+   * replaced (`spoiled`).
+   */
   count(partner: SandboxTarget, what: keyof Count): void;
   /** Counts a request about one company, so that tests can see whether a retry repeated it. */
   countCompany(partner: SandboxTarget, company: string): void;

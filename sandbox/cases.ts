@@ -211,7 +211,8 @@ export const sandboxCases = (): SandboxCase[] => {
 };
 
 /**
- * Returns the requests that no rule can decide. They wait for a reviewer or for a usable partner response.
+ * Returns the sample orders that cannot be decided automatically. They wait for a reviewer or for a usable
+ * partner response.
  */
 export const undeterminedCases = (): UndeterminedCase[] => {
   const { order } = openCases();

@@ -275,7 +275,8 @@ const uncertain: Written = {
   },
 };
 
-// Append new companies at the end, because each company's documents depend on its position.
+// Append new companies at the end, because each company's CNPJ and its people's CPFs are derived from its
+// index in the list.
 const later: Written = {
   extended_term: {
     name: 'Seguradora Porto Sereno S.A.',

@@ -21,11 +21,17 @@ type Member = {
 export type Demo = {
   key: string;
   name: string;
-  /** The first twelve characters of the CNPJ. Default: derived from the company's position. */
+  /**
+   * The first twelve characters of the CNPJ. Default: derived from the company's index in the list of demo
+   * companies.
+   */
   cnpjBase?: string;
   /** Members by key. A string value is shorthand for the person's name. */
   members: Record<string, Member | string>;
-  /** Groups by id: keys of members, or memberships with dates. */
+  /**
+   * Signer groups by id. Each entry is a member's key, or an object with that key and the membership's start
+   * and end dates.
+   */
   groups?: Record<
     string,
     (string | { who: string; desde?: string; ate?: string; prorrogacao?: 'em_vigor' | 'a_confirmar' })[]
@@ -70,7 +76,10 @@ const operatorFor = (cpf: string, access: Access, cnpj: string): Operator[] =>
     ? []
     : [{ cpf, situacao: access === 'inactive' ? 'inativo' : 'ativo', contas: accountsFor(access, cnpj) }];
 
-/** Returns a group's display name, inferred from its id and the members' keys. */
+/**
+ * Returns a signer group's display name, such as "Diretoria", inferred from the group's id and its members'
+ * keys, such as `procurador`.
+ */
 const groupName = (id: string, members: readonly string[]): string => {
   if (id !== 'A' || members.every((member) => member.startsWith('procurador'))) return 'Procuradores';
   return members.every((member) => /^(soci|dono|irma)/.test(member)) ? 'Sócios' : 'Diretoria';

@@ -5,7 +5,10 @@ import { type CivilStatus, naturalPersons } from './natural-persons.ts';
 
 export type Directory = {
   company(cnpj: string): Company | undefined;
-  /** Looks up a person. `civil` is present if the person has a specific civil status. */
+  /**
+   * Looks up a person by CPF. `civil` holds civil status data (age, legal capacity, marriage), if any is
+   * defined for the person.
+   */
   person(cpf: string): (Person & { civil?: CivilStatus }) | undefined;
   /** Lists all companies. `demo` is a demo company's key, or null for a generated company. */
   list(): { cnpj: string; nome: string; demo: string | null; representantes: number }[];

@@ -24,7 +24,10 @@ const listIn = (body: unknown): unknown[] | undefined => {
   return isRecord(body) ? Object.values(body).find((value) => Array.isArray(value)) : undefined;
 };
 
-/** Applies `change` to every record of a response. Other values keep their exact digits. */
+/**
+ * Applies `change` to every record of a JSON response. Numbers that it does not change keep their exact
+ * digits.
+ */
 const ofRecords = (answer: HttpResponse, change: (record: JsonRecord) => void): HttpResponse => {
   const body = parse(answer.body);
   for (const record of listIn(body) ?? [body]) if (isRecord(record)) change(record);
@@ -54,7 +57,10 @@ const cutConnection = (response: ServerResponse): void => {
 
 const page = '<!doctype html><html><body><h1>Manutenção programada</h1></body></html>';
 
-/** The handler for each fault kind. Faults that still process the request call `answer`. */
+/**
+ * The handler for each kind of injected fault. A handler calls `answer` if the simulated service must still
+ * process the request.
+ */
 const faultHandlers: Record<
   SpoilingKind,
   (response: ServerResponse, fault: Fault, answer: () => HttpResponse) => void

@@ -34,7 +34,8 @@ const tokenSeconds = 8 * 3_600;
 type Secrets = { keys: JWK[]; cookieKeys: string[] };
 
 const makeSecrets = async (): Promise<Secrets> => {
-  // RS256: the API checks a signature on every request, and RSA checks several times faster than it signs.
+  // RS256, because the API verifies a token's signature on every request, and RSA verification is several
+  // times faster than RSA signing.
   const { privateKey } = await generateKeyPair('RS256', { extractable: true });
   const key = {
     ...(await exportJWK(privateKey)),
@@ -119,8 +120,8 @@ const configuration = (url: string, secrets: Secrets): Configuration => ({
     const person = 'accountId' in token ? demoPerson(token.accountId) : undefined;
     if (person)
       return { areas: [...person.areas], clients: [...person.clients], idtyp: 'user', scopes_filtered: true };
-    // A staff OAuth client gets a user token, as a back-office employee would, so that order reviews can be
-    // tried from a terminal.
+    // The OAuth client of a department's staff gets a token marked as a person's (`idtyp: user`) instead of
+    // an application's, so that order reviews can be tried from a terminal.
     const idtyp = clientId.startsWith('staff-') && oidc.body?.system === undefined ? 'user' : 'app';
     return isFinalClientId(clientId)
       ? { areas: [], clients: documentsOf(clientId, oidc.body) }

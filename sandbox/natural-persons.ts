@@ -64,8 +64,8 @@ const married = (conjuge: NaturalPerson, regime_bens = 'comunhao_parcial'): Civi
 const parents = { assistentes: [cpfOfPerson('mother'), cpfOfPerson('father')] };
 
 /**
- * Names and civil statuses by key. `stranger` is omitted, so that one person is unknown to the people
- * service.
+ * Each sample individual's name and civil status. The person with the key `stranger` is omitted, so that one
+ * person is unknown to the people service.
  */
 const written: Record<Exclude<NaturalPerson, 'stranger'>, [name: string, status: CivilStatus]> = {
   somebody: ['Lúcia Andrade', {}],

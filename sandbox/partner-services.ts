@@ -43,7 +43,8 @@ const contacts = (directory: Directory, documents: readonly string[]) =>
   });
 
 /**
- * Returns the civil records of the requested people, followed by those of their spouses and legal assistants.
+ * Returns the contact details and civil status of the requested people, followed by those of their spouses
+ * and of the parents or guardians who must sign with them.
  */
 const civilRecords = (directory: Directory, documents: readonly string[]) => {
   const statusOf = (cpf: string): CivilStatus => ({ ...usualStatus, ...directory.person(cpf)?.civil });

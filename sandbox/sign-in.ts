@@ -60,8 +60,9 @@ export const signInConfiguration = (url: string, resource: string) =>
       if (!person || !oidc.client) return undefined;
       const grant = new oidc.provider.Grant({ accountId: person.id, clientId: oidc.client.clientId });
       const theirs = person.scopes.join(' ');
-      // Reject requested scopes that the user lacks, without a prompt, so that tokens carry only the user's
-      // scopes. The API's scopes are both OIDC scopes and resource scopes.
+      // Reject requested scopes that the user lacks, without a consent prompt, so that tokens carry only the
+      // user's scopes. oidc-provider tracks each API scope twice, as an OIDC scope and as a resource scope,
+      // so both are set.
       const others = portalScopes.filter((scope) => !person.scopes.includes(scope)).join(' ');
       grant.addOIDCScope(`openid profile ${theirs}`);
       grant.rejectOIDCScope(others);

@@ -16,7 +16,10 @@ const service = (name: keyof typeof ports, diskGiB: number) => ({
   ],
 });
 
-/** An S3 lifecycle rule. Every rule has every key, because Terraform's lists hold one type. */
+/**
+ * An S3 lifecycle rule. No property is optional, because all elements of a Terraform list must have the same
+ * type.
+ */
 export type LifecycleRule = {
   readonly id: string;
   readonly prefix: string;
@@ -45,7 +48,7 @@ const lifecycle = {
       abort_upload_days: 7,
       expired_delete_markers: true,
     }),
-    // Query results can hold personal data, and Lastro reads them at once.
+    // Expire Athena's query results after a day: they can hold personal data, and Lastro reads them at once.
     rule('athena', { prefix: 'scratch/athena/', expiration_days: 1, noncurrent_days: 1 }),
     // Bodies of order result messages that are too large for SQS. The messages that point to them stay up to
     // 14 days in the queue, then 30 in the EventBridge archive.
@@ -58,7 +61,8 @@ const lifecycle = {
 const metrics = {
   namespace: 'Lastro',
   log_group: '/lastro/metrics',
-  // Workers that wait for partners use no CPU, so CPU alone does not show that there are too few.
+  // Scale the workers on their job backlog too. Workers that wait for partner systems use no CPU, so CPU
+  // alone does not show that there are too few.
   scaling: {
     name: 'lastro_worker_backlog_seconds',
     dimensions: { service: 'worker' },
@@ -99,8 +103,8 @@ export const deployment = {
     worker: service('worker', 100),
     upgrade: { command: ['schema', 'upgrade', '--grant-to', database.role], disk_gib: 21 },
   },
-  // The API's default SQL_MEMORY by the memory of its ECS task, largest first. The API runs two queries at
-  // once, and each needs SQL_MEMORY plus 300 MiB.
+  // The API's default SQL_MEMORY for each memory size of its ECS task, largest first. The API runs two
+  // queries at once, and each needs SQL_MEMORY plus 300 MiB.
   api_sql_memory: [
     { from_mib: 3072, value: '800MB' },
     { from_mib: 2048, value: '500MB' },
@@ -119,7 +123,8 @@ export const deployment = {
     bootstrap_sql: [
       `CREATE ROLE ${database.role} LOGIN`,
       `GRANT rds_iam TO ${database.role}`,
-      // `lastro migrate` creates `lastro_migrate` and the schemas of the migrated tables.
+      // The role needs CREATE because `lastro migrate` creates its own schema, `lastro_migrate`, and the
+      // schemas of the migrated tables.
       `GRANT CREATE ON DATABASE ${database.name} TO ${database.role}`,
     ],
   },

@@ -27,7 +27,8 @@ export const declaredFilters = async ({
     const policy = name.includes('*') ? undefined : policies.tables[name];
     if (!policy)
       throw new Error(`Cannot share ${name}: src/lake/policies/policies.json has no table of that name.`);
-    // A filter needs to know only the personal columns, which it excludes.
+    // Describe each table by its personal-data columns only. A Lake Formation filter lists the columns that
+    // it excludes, so it needs no others.
     const fields = Object.keys(policy.personal).map((column, id) => ({
       id,
       name: column,

@@ -28,7 +28,7 @@ export const arnKinds = {
   metrics_log: 'The log group from which CloudWatch extracts metrics, without a trailing :*.',
 } as const;
 
-/** A key of {@link arnKinds}. */
+/** A kind of AWS resource that the IAM policies cover: a key of {@link arnKinds}. */
 export type ArnKind = keyof typeof arnKinds;
 
 /**
@@ -52,7 +52,7 @@ type Target = Pick<Statement, 'on'> & Partial<Pick<Statement, 'suffixes' | 'cond
  */
 const targets = {
   Store: { on: 'store' },
-  // The whole bucket: a list of prefixes would have to grow with every release.
+  // Covers every object in the bucket, because a list of key prefixes would have to grow with every release.
   StoreObjects: { on: 'store', suffixes: ['/*'] },
   Replicas: { on: 'replicas' },
   ReplicaObjects: { on: 'replicas', suffixes: ['/*'] },
@@ -149,7 +149,10 @@ export const calls: Readonly<Record<string, Needs>> = {
   UpdateTableCommand: { Catalog: ['glue:UpdateTable'] },
 };
 
-/** The API reads tables and files, stores results and may evaluate alerts. Workers make all other calls. */
+/**
+ * The AWS SDK commands that Lastro's API process may send: it reads tables and files, stores query results
+ * and may evaluate alerts. Only workers send the others.
+ */
 const apiCalls = [
   'DeleteObjectCommand',
   'GetIPSetCommand',
@@ -163,7 +166,10 @@ const apiCalls = [
   'UpdateIPSetCommand',
 ];
 
-/** What every process needs besides SDK commands. */
+/**
+ * The IAM permissions that every Lastro process needs, besides those derived from the AWS SDK commands that
+ * it sends.
+ */
 const everyProcess: readonly Needs[] = [
   // Lastro lists objects with its own S3 client instead of an SDK command. Also, without s3:ListBucket, S3
   // returns 403 instead of 404 for a missing object.
@@ -193,7 +199,10 @@ const dataProcess: readonly Needs[] = [
   { Catalog: ['glue:UpdateTable'], StoreObjects: ['s3:DeleteObject'] },
 ];
 
-/** The collector runs in the same task as the API or worker, and so under the same role. */
+/**
+ * Permissions of the OpenTelemetry collector. It runs in the same ECS task as the API or worker, and so under
+ * the same IAM role.
+ */
 const collector: Needs = {
   Metrics: ['aps:RemoteWrite'],
   MetricsLog: ['logs:CreateLogStream', 'logs:DescribeLogStreams', 'logs:PutLogEvents'],
@@ -206,7 +215,7 @@ const statementsFor = (needs: readonly Needs[]): Statement[] =>
     return actions.length === 0 ? [] : [{ sid, actions, on, suffixes, conditions }];
   });
 
-/** The policy of each task role. The task that upgrades the schema has none. */
+/** The IAM policy of each ECS task role. The task that upgrades the schema has none. */
 export const policies = {
   api: statementsFor([...apiCalls.map((name) => calls[name] ?? {}), ...everyProcess, collector]),
   worker: statementsFor([...dataProcess, collector]),

@@ -1,10 +1,10 @@
 import type { ArnKind, Statement } from './permissions.ts';
 import { type Placeholder, type Setting, slot } from './settings.ts';
 
-/** The ARNs of a deployment, by kind. */
+/** The ARNs of a deployment, by kind of AWS resource. */
 export type Arns = Readonly<Record<ArnKind, readonly string[]>>;
 
-/** A value for every placeholder; empty if the deployment lacks it. */
+/** The deployment's value for each placeholder in the settings, or an empty string if it has none. */
 export type Values = Readonly<Record<Placeholder, string>>;
 
 /** An IAM statement in the JSON policy language. */

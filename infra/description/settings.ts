@@ -1,6 +1,9 @@
 import type { Config } from '../../src/platform/config.ts';
 
-/** The values that a deployment supplies. An empty value drops the settings that use it. */
+/**
+ * The placeholders in the settings, whose values a deployment supplies. If a value is empty, the settings
+ * that use it are left out.
+ */
 export const placeholders = {
   region: 'The AWS region.',
   database_host: "The cluster's writer endpoint.",
@@ -25,7 +28,7 @@ export const placeholders = {
   lease_region: 'The region of the lease bucket.',
 } as const;
 
-/** A key of {@link placeholders}. */
+/** The name of a value that a deployment supplies to the settings: a key of {@link placeholders}. */
 export type Placeholder = keyof typeof placeholders;
 
 /** An environment variable whose value contains `${name}` for each name in `uses`. */

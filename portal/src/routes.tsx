@@ -31,7 +31,10 @@ declare module '@tanstack/react-router' {
     scope?: Scope;
   }
   interface HistoryState {
-    /** The individual to edit. A CPF stays out of the URL. */
+    /**
+     * The person to open in the editor. Passed in the browser's history state, so that the CPF stays out of
+     * the URL.
+     */
     person?: { cpf: string; name: string };
   }
   interface Register {

@@ -16,8 +16,9 @@ it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
       );
     const defaults: Record<string, unknown> = { power: 'other', fact: 'other', kind: 'outro' };
     const fields = Object.keys(companySchema.shape[section].unwrap().element.shape);
-    // Two rule fields are not shown to the approver: `id` grants nothing, and `review` is implied by a rule
-    // without signers.
+    // The person who approves a mandate change is not shown two fields of a signing rule: `id`, which grants
+    // nothing, and the `review` flag (a reviewer must read the rule for each order), which is implied by a
+    // rule without signers.
     expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id', 'review'] : []);
   },
 );

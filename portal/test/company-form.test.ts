@@ -107,8 +107,8 @@ describe('the company form with any valid mandate', () => {
 
   it('the company form can express every field and value of the mandates file format', () => {
     const short = /^\/rules\/signers\/\*\/weight/;
-    // The form never writes the `weight` shorthand for required signers, and omits the default `counting:
-    // distinct`.
+    // The form never writes the shorthand form of a rule's signers with `weight` (the number of shares that
+    // they must hold), and omits the default `counting: distinct`.
     expect(
       missingPaths(companySchema, samples.map(retypedCompany)).filter((path) => !short.test(path)),
     ).toEqual(['/rules/signers/counting=distinct']);

@@ -49,7 +49,10 @@ const filled: NewOrderState = {
 
 const templates = listTemplates() as QuorumTemplate[];
 
-/** Generates the rules that the API would return for a company's clause. */
+/**
+ * Generates the signing rules that the API would return for the signing clause entered for a company in the
+ * new-order form.
+ */
 const madeRules = (state: NewOrderState, company: string): QuorumRules => {
   const request = rulesRequest(state, company, templates);
   const made = request && fromTemplate(request.template, request.parameters ?? {}, request.power);

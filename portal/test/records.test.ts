@@ -8,7 +8,10 @@ import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
 import { recordOf, type StoredRecord, valuesOf } from '../src/pages/records/record-values.ts';
 import { fieldPaths, missingPaths } from './schema-fields.ts';
 
-/** Generates strings in every format that records use. Each field filters them by its own schema. */
+/**
+ * Generates strings in every format that the records of a mandates file use, such as amounts, dates and CPFs.
+ * Each field keeps only the strings that its schema accepts.
+ */
 const texts = fc.oneof(
   fc.string({ unit: 'grapheme', minLength: 1 }),
   fc.stringMatching(/^[A-Za-z0-9_.-]{1,12}$/),

@@ -63,8 +63,8 @@ export const registerConsorcio = (sandbox: Command, context: CliContext): void =
     .addHelpText('after', examples)
     .action(async ({ port, serve: isServed, json, ...size }: Options) => {
       if (json && !isServed) throw new ExpectedError('--json requires --serve: the script is T-SQL');
-      // Every generated database includes a fixed set of consórcio groups, so their instalments set the
-      // minimum size.
+      // Every generated database includes a fixed set of consórcio groups, so `--parcelas` (the total number
+      // of instalments) must be large enough to hold theirs.
       const { minInstalments } = await import('./groups.ts');
       if (size.parcelas < minInstalments)
         throw new ExpectedError(`expected at least ${minInstalments} for --parcelas, found ${size.parcelas}`);

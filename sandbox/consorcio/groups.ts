@@ -5,11 +5,14 @@ import { type Random, random } from '../random.ts';
 /** The current date of the synthetic database. */
 export const today = '2026-12-15';
 
-/** A plan that a consórcio group sells: a credit for one asset, with prices in cents. */
+/** One of the goods that a consórcio group sells quotas for, such as a car, with its prices in cents. */
 export type GeneratedPlan = {
   readonly idBem: number;
   readonly descricao: string;
-  /** The credit's price in each year of the group, up to `today`. */
+  /**
+   * The good's price, and so the amount of the credit, in each year of the consórcio group up to the
+   * synthetic database's current date.
+   */
   readonly prices: readonly bigint[];
 };
 
@@ -33,7 +36,9 @@ export const monthsLater = (day: string, months: number): string => {
   return `${Math.floor(count / 12)}-${String((count % 12) + 1).padStart(2, '0')}${day.slice(7)}`;
 };
 
-/** Synthetic monthly changes of the two price indices: mostly 0.1% to 0.7%, occasionally negative. */
+/**
+ * Synthetic monthly changes of the price indices INCC and IPCA: mostly 0.1% to 0.7%, occasionally negative.
+ */
 export const indexMonths: readonly IndexMonth[] = (['INCC', 'IPCA'] as const).flatMap((indice, at) => {
   const made = random(11_795 + at);
   return Array.from({ length: 251 }, (_, month) => ({

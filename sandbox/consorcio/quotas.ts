@@ -4,7 +4,7 @@ import type { GeneratedGroup, GeneratedPlan } from './groups.ts';
 
 export type GeneratedQuota = {
   readonly numero: number;
-  /** 1 if the quota had a previous holder who left. */
+  /** 1 if an earlier member held this quota and left the consórcio group, otherwise 0. */
   readonly versao: 0 | 1;
   readonly plano: GeneratedPlan;
   /**
@@ -27,7 +27,7 @@ export const quotaOf = (group: GeneratedGroup, numero: number): GeneratedQuota =
   const made = random(group.seed * 1_000 + numero);
   const number = (): number => made.int(0, 2 ** 32 - 1);
   const [first, second, third, last] = [number(), number(), number(), number()].map(hex);
-  // Each assembly has two winners: one by draw and one by bid.
+  // Each monthly assembly of the consórcio group awards the credit to two quotas: one by draw and one by bid.
   const na = Math.ceil(numero / 2);
   const maxPaidByBid = Math.min(24, Math.floor(group.prazo * 0.35), group.prazo - na - 1);
   const quitadas = numero % 2 === 0 && maxPaidByBid > 0 ? made.int(1, maxPaidByBid) : 0;
@@ -46,7 +46,10 @@ export type GeneratedInstalment = Instalment & { readonly byBid: boolean };
 
 const schedules = new WeakMap<GeneratedPlan, readonly GeneratedInstalment[]>();
 
-/** Returns a plan's credit price at the given monthly assembly. Future assemblies use the current price. */
+/**
+ * Returns the price of a quota's good at the consórcio group's given monthly assembly. Future assemblies use
+ * the current price.
+ */
 const priceAt = ({ prices }: GeneratedPlan, assembly: number): bigint =>
   prices[Math.min(Math.floor((assembly - 1) / 12), prices.length - 1)] ?? 0n;
 
@@ -60,8 +63,8 @@ const scheduleOf = (group: GeneratedGroup, plano: GeneratedPlan): readonly Gener
 };
 
 /**
- * Computes a quota's instalments with Lastro's production formulas. A bid pays off the last instalments, at
- * the credit's price on the day of the bid.
+ * Computes a quota's instalments with Lastro's production formulas. A winning bid pays off the last
+ * instalments, at the price that the quota's good had on the day of the bid.
  */
 export const instalmentsOfQuota = (
   group: GeneratedGroup,

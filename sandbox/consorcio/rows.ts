@@ -110,7 +110,8 @@ function* consorciados(groups: readonly GeneratedGroup[]): Generator<Row> {
         `${made.int(1940, 2007)}-0${made.int(1, 9)}-${made.int(10, 28)}`,
       ];
       const name = personName(made);
-      // Edge cases that commonly break programs: the name "Null", the maximum `money` income, and a company.
+      // Two members have values that commonly break programs: one is named "Null" and has the largest income
+      // that the `money` type can hold, and the other is a company.
       if (group.codigo === 'A00060' && numero === 1)
         yield [id, document.padEnd(14), 'Null', '', '922337203685477.5807', '1900-02-28'];
       else if (group.codigo === 'A00060' && numero === 2)
@@ -187,8 +188,8 @@ const channels = ['boleto', 'pix', 'débito'];
 const amounts = new WeakMap<Instalment, Row>();
 
 /**
- * Returns an instalment's amounts, and the ratio of its credit price to the price when the quota was sold.
- * Cached, because most quotas of a plan have identical instalments.
+ * Returns an instalment's amounts, and the ratio of the good's price at that instalment to its price when the
+ * quota was sold. Cached, because most quotas for the same good in a group have identical instalments.
  */
 const amountsOf = (instalment: Instalment, sold: bigint): Row => {
   const { fundoComum, taxaAdministracao, fundoReserva, seguro, price } = instalment;

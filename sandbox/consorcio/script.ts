@@ -47,8 +47,8 @@ function* inserts(table: TableName, columns: readonly Column[], rows: Iterable<R
 
 /**
  * Yields the synthetic database as T-SQL, in whole batches: tables, rows, then views and the trigger. The
- * server assigns the ids of `Bem`, and one row is inserted and deleted to leave an identity gap. `tables`
- * selects the tables that get rows.
+ * table of goods (`Bem`) has an IDENTITY key, and one row is inserted and deleted to leave a gap in its ids.
+ * `tables` selects the tables that get rows.
  */
 export async function* consorcioScript(
   size: DatabaseSize,

@@ -37,7 +37,7 @@ export const startConsorcioSource = async ({
     } finally {
       client.release();
     }
-    // The stand-in reports table sizes from PostgreSQL's statistics.
+    // Run ANALYZE, because the stand-in reports table sizes from PostgreSQL's statistics.
     await server.pool.query('ANALYZE');
     return server;
   } catch (error) {

@@ -15,7 +15,7 @@ const customerOf = (number: number, today: Day) => {
     1 / (1 + Math.exp(2.6 + conduct / 70 - 0.45 * arrears + (income - 6_000) / 5_000 - (share - 25) / 20)),
   );
   const applied = addDays(today, -draw.int(200, 560));
-  // Each customer has data for two dates: the application date and today.
+  // Each customer has data for two dates: the day of the loan application and today.
   const days = [applied, today];
   const report = (day: Day, score: number) => ({
     cpf,

@@ -8,8 +8,9 @@ import { type Random, random } from '../random.ts';
 export const portfolioStart: Day = '2025-01-02';
 
 /**
- * The start of a simulated drift: trade and construction default far more often, and credit limit usage
- * predicts less. No application variable reveals the drift; only outcomes do.
+ * The start of a simulated concept drift: companies in trade and construction default far more often, and
+ * credit limit usage predicts default less well. The loan applications' features do not reveal the drift;
+ * only the defaults do.
  */
 export const shockFrom: Day = '2025-11-01';
 
@@ -111,8 +112,8 @@ const makeCompany = (day: Day, numbers: Random) => {
 type Company = ReturnType<typeof makeCompany>;
 
 /**
- * Applies the bank's pre-model policy, based on bureau score and late payments. One in five applicants below
- * the cut-off is approved at random.
+ * Approves or declines a loan application by the fixed rule that the bank used before it had a credit model,
+ * based on bureau score and late payments. One in five applicants who fail the rule is approved at random.
  */
 const decideByHand = (score: number, { late }: Company, numbers: Random) => {
   const passes = score >= 510 && late <= 2;
@@ -125,7 +126,8 @@ const makeContract = (application: Application, { badChance }: Company, numbers:
   const data_contrato = addDays(data_proposta, numbers.int(1, 10));
   const isBad = numbers.chance(badChance);
   // The first instalment is due after a month, so the earliest default (90 days late) comes after four
-  // months. A few contracts that count as good default after the outcome window.
+  // months. A few contracts labelled good also default, but only after the six months that determine the
+  // label.
   const isLate = isBad || numbers.chance(0.02);
   const failure = numbers.int(isBad ? 121 : 200, isBad ? 178 : 330);
   const event = (days: number, tipo: CreditEvent['tipo'], share: number): CreditEvent => ({
@@ -171,8 +173,8 @@ const makeCase = (day: Day, number: number): CreditCase => {
   });
   return {
     application,
-    // The second report is dated before the application but published after it, and reflects the outcome. A
-    // join on the reference date alone would leak the label.
+    // The second credit bureau report is dated before the loan application but published after it, and its
+    // score reflects whether the loan defaults. A join on the reference date alone would leak the label.
     bureau: [report(-25, -20, score), report(-5, 45, score + (made.isBad ? -250 : 20))],
     // Not every company has an account at the bank.
     accounts: numbers.chance(0.75)
@@ -227,7 +229,10 @@ export const creditRows = (table: CreditTable, from: Day, to: Day): object[] => 
   return rowsOf(table, days.flatMap(casesOf), from, to);
 };
 
-/** Like `creditRows`, but takes loan applications that are already generated. */
+/**
+ * Returns a table's rows that became known between `from` and `to` inclusive, taken from loan applications
+ * that are already generated.
+ */
 export const rowsOf = (table: CreditTable, cases: readonly CreditCase[], from: Day, to: Day): object[] => {
   const { day, of }: TableRule = tables[table];
   return cases.flatMap(of).filter((row) => {

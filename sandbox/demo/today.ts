@@ -5,7 +5,7 @@ import { sandboxCases, undeterminedCases } from '../cases.ts';
 import { demoPerson } from '../demo-people.ts';
 import type { Session } from './session.ts';
 
-/** Name prefixes of the sandbox cases that the demo shows. */
+/** Name prefixes that select which of the sandbox's sample orders the demo places. */
 const shown = [
   'mandate in force',
   'person of 16 with both parents',
@@ -60,7 +60,10 @@ export const placeTodaysOrders = async (ana: Session, callbackUrl: string | unde
   return shown.length;
 };
 
-/** Requests reports and leaves feedback, as an operator and as a client. Returns how many reports it requested. */
+/**
+ * Requests reports and submits feedback as two demo users: a back-office employee and a bank customer.
+ * Returns how many reports it requested.
+ */
 export const requestReports = async (ana: Session, davi: Session): Promise<number> => {
   const area = { parameters: { areaId: 'CRD01' }, purpose: 'Fechamento do mês' };
   const requests: [Session, object][] = [

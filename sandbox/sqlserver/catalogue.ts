@@ -131,8 +131,8 @@ export const catalogueSql = `
   ${collations.join(' ')} ${unusedViews} ${security} ${conversions}`;
 
 /**
- * Catalog additions that run at every start, so that they also apply to a database created by an earlier
- * release.
+ * SQL that extends the emulated SQL Server catalog. It runs at every start of the stand-in, so that it also
+ * applies to a database created by an earlier release.
  */
 export const catalogueAdditionsSql = `
   ALTER TABLE sys.state ADD IF NOT EXISTS ansi_nulls boolean DEFAULT true, ADD IF NOT EXISTS compatibility_level integer DEFAULT 140;

@@ -51,7 +51,8 @@ const openSessions = (pool: pg.Pool) => {
 
 export type StandInOptions = {
   /**
-   * Intercepts a query. It may return its own response, or call `ask` to run the query and cache the result.
+   * A hook that sees each SQL batch before the stand-in does. It may return a response of its own, such as a
+   * cached one, or call `ask` to run the query. If it returns undefined, the batch runs as usual.
    */
   readonly recorded?: (
     sql: string,
@@ -97,7 +98,8 @@ export const startSqlServer = async ({
         await sessions.beginSnapshot(session);
         return beginTransactionResponse;
       }
-      // Ignore a driver's initial session options, which must not override those that a script set.
+      // Ignore the `SET ANSI_NULLS …` batch that a driver sends on connecting. It must not override the
+      // options that a T-SQL script has set on the stand-in.
       if (/^set ansi_nulls/i.test(sql)) return undefined;
       await run(sql);
       return undefined;

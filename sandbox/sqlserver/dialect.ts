@@ -27,7 +27,7 @@ export const treeOf = (sql: string): Node[] => {
       levels.at(-1)?.push({ kind: 'group', nodes });
     } else levels.at(-1)?.push(token);
   }
-  // Unclosed parentheses mean truncated SQL, so their contents are simply flattened.
+  // If the SQL is truncated and leaves a parenthesis open, the tokens after it are returned ungrouped.
   return levels.flat();
 };
 
@@ -122,7 +122,7 @@ export const translate = (sql: string): string => {
     const count = rest.findIndex((node) => node.kind !== 'space');
     const limit = sourceText(rest[count] ?? { kind: 'space', text: '' }).replace(/^\((.*)\)$/s, '$1');
     const next = rest.findIndex((node, index) => index > count && node.kind !== 'space');
-    // TOP 100 PERCENT only allows ORDER BY in a view, and limits nothing.
+    // `TOP 100 PERCENT` limits no rows. T-SQL authors write it only so that a view may have an ORDER BY.
     return isWord(rest[next], 'percent') ? { limit: '', size: next + 2 } : { limit, size: count + 2 };
   };
 

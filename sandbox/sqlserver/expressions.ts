@@ -33,8 +33,8 @@ const environment: Environment = {
 };
 
 /**
- * Converts a column from the stand-in's storage type to the PostgreSQL type that the T-SQL translator expects
- * after a migration.
+ * Converts a column from the type in which the stand-in stores it to the PostgreSQL type that it would have
+ * after `lastro migrate`, which is what the T-SQL translator expects.
  */
 const loaded = ({ name, type, collation }: StoredColumn, prefix = ''): OutputColumn => {
   const sql = `${prefix}${quoted(name.toLowerCase())}`;

@@ -81,8 +81,8 @@ const columnsOf = async (db: Db, fields: readonly pg.FieldDef[]): Promise<Result
   );
   return fields.map(({ name }, at) => {
     const { declared, collation, type } = rows[at] ?? { declared: null, collation: null, type: 'text' };
-    // hierarchyid, spatial and sql_variant columns are sent as text, because `ownWords` removes their
-    // conversion methods from the query.
+    // hierarchyid, spatial and sql_variant columns are sent as text, because the stand-in strips their
+    // conversion methods such as `.ToString()` from the query.
     const own = /^(hierarchyid|geo|sql_variant)/.test(declared ?? '') ? 'nvarchar(max)' : declared;
     return { name, encoding: encodingOf(own ?? sourceType(type), collation) };
   });
@@ -95,7 +95,7 @@ const rowsScanned = async (db: Db): Promise<number> => {
   return Number(rows[0]?.count);
 };
 
-/** A connection inside a transaction. `end` rolls back the query's effects. */
+/** A PostgreSQL connection lent to one query, inside a transaction. `end` rolls back the query's effects. */
 export type Lease = {
   readonly client: pg.PoolClient;
   readonly end: () => Promise<void>;
@@ -119,8 +119,9 @@ export const runSelect = async (
     });
   try {
     await checkQuery(client, sql, isSnapshot);
-    // Migration assessment queries evaluate expressions on a derived table named `[probe]`, and need the
-    // typed T-SQL translator.
+    // The queries with which `lastro migrate` assesses a database evaluate expressions on a derived table
+    // named `[probe]`. They need the type-aware T-SQL translator, because token-by-token rewriting is not
+    // enough.
     const typed = sql.endsWith(' AS [probe]') ? await selectSql(client, sql) : undefined;
     const before = scanned ? await rowsScanned(client) : 0;
     await client.query(

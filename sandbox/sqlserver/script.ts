@@ -114,7 +114,10 @@ const insert: Handler = async (db, [table = '', rest = '']) => {
   );
 };
 
-/** Returns a handler that records an object in the catalog without making it executable. */
+/**
+ * Returns a statement handler that lists an object, such as a procedure or a trigger, in the emulated catalog
+ * without making it executable.
+ */
 const catalogued =
   (type: string): Handler =>
   (db, [name = ''], definition) =>

@@ -46,7 +46,10 @@ export const nameSql = (name: string): string => quoted(name.toLowerCase());
 export const pathSql = (path: readonly string[]): string =>
   (path.length > 1 ? path : ['dbo', ...path]).map(nameSql).join('.');
 
-/** The id of a table, view or sequence is its oid. */
+/**
+ * Returns the SQL Server object id of a table, view or sequence, for which the stand-in uses its PostgreSQL
+ * OID.
+ */
 export const objectId = async (db: Db, path: readonly string[]): Promise<number> => {
   const { rows } = await db.query<{ id: number }>('SELECT $1::regclass::oid::integer AS id', [pathSql(path)]);
   return rows[0]?.id ?? 0;

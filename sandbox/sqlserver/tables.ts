@@ -62,7 +62,10 @@ const recordColumns = (db: Db, object: number, columns: readonly NotedColumn[]):
   );
 };
 
-/** Resolves alias types, and finds the types of computed columns. */
+/**
+ * Returns a table's columns with their types resolved: a T-SQL alias type becomes its base type, and a
+ * computed column's type is inferred.
+ */
 const typedColumns = async (
   db: Db,
   declared: readonly DeclaredColumn[],
@@ -160,8 +163,8 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
 };
 
 /**
- * Creates a view that the translator does not support, by token rewriting or, if that fails, as an empty
- * view.
+ * Creates a view that the T-SQL translator of `lastro migrate` does not support. Its query is rewritten token
+ * by token or, if that fails, replaced with one that returns no rows.
  */
 const createRoughView = async (db: Db, path: readonly string[], body: string): Promise<StoredColumn[]> => {
   if (!(await tryToEmulate(db, `CREATE VIEW ${pathSql(path)} AS ${translate(body)}`)))

@@ -91,7 +91,7 @@ export const openAlerts = async (deps: AlertsDeps) => {
     routes,
     /** The dependencies for delivering alert notifications. */
     deliver,
-    /** Whether an address is blocked. Tokens that were already verified are exempt from the block. */
+    /** Whether an IP address is blocked. Tokens that were already verified are exempt from the block. */
     isBlocked: blocked.isBlocked,
     /** Lastro's ECS services, if it runs on Amazon ECS. */
     services,
@@ -106,8 +106,8 @@ export const openAlerts = async (deps: AlertsDeps) => {
     },
     close: async (): Promise<void> => {
       clearInterval(timer);
-      // Unsetting `timer` disables `look`, so that a partner outage during shutdown cannot trigger an
-      // evaluation, which would reacquire the evaluator's lease.
+      // Unsetting `timer` also disables on-demand evaluations (`look`). Otherwise a partner outage during
+      // shutdown could trigger one, which would reacquire the lease for evaluating alerts.
       timer = undefined;
       blocked.close();
       await watch.close();

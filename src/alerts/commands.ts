@@ -19,8 +19,8 @@ import { type AlertView, actionView } from './view.ts';
 export type Json = { readonly json?: boolean | undefined };
 
 /**
- * Loads the routes as `lastro up` does: if the sandbox captures all mail, the default is the example routes
- * file.
+ * Loads the alert routing file, which says who is notified, as `lastro up` does: if the sandbox captures all
+ * mail, it defaults to the example file.
  */
 const routesOf = (context: CliContext): Promise<Routes> => {
   const config = context.config();
@@ -41,8 +41,8 @@ const minute = (instant: string): string => instant.slice(0, 16).replace('T', ' 
 const me = ({ env }: CliContext): string => runOrigin(env).startedBy;
 
 /**
- * Runs an operation directly on the database, with full permissions, and converts API problems to command
- * errors.
+ * Runs an alert operation directly on the database, with full permissions, and converts its HTTP API errors
+ * (`Problem`) to command-line errors.
  */
 const handled = async <T>(context: CliContext, act: (deps: HandlingDeps) => Promise<T>): Promise<T> => {
   const db = await context.postgres();

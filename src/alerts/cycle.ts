@@ -12,7 +12,10 @@ export type Outcome = {
   /** Ids of pending alerts that cleared before firing. */
   readonly dropped: readonly string[];
   readonly messages: readonly Message[];
-  /** The state after the evaluation. */
+  /**
+   * The input for the next evaluation: the alerts that may still need a notification, the messages created so
+   * far, and the silences.
+   */
   readonly known: Known;
 };
 

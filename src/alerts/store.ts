@@ -182,7 +182,7 @@ export const saveMessages = async (tx: Tx, messages: readonly StoredMessage[]): 
   return added;
 };
 
-/** Names of people who have signed in at the portal, by the subject of their tokens. */
+/** Names of people who have signed in at the portal, keyed by the `sub` claim of their access tokens. */
 export const namesOf = async (db: Db, subjects: readonly string[]): Promise<ReadonlyMap<string, string>> => {
   if (subjects.length === 0) return new Map();
   const { rows } = await db.query<{ usuario_id: string; nome: string }>(

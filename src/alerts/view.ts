@@ -124,7 +124,7 @@ type Context = {
   readonly messages: readonly StoredMessage[];
   readonly actions: readonly StoredAction[];
   readonly silences: readonly Silence[];
-  /** Names of people by the subject of their tokens. */
+  /** People's names, keyed by the `sub` claim of their access tokens. */
   readonly names: ReadonlyMap<string, string>;
   readonly routes: Routes;
   readonly now: Date;

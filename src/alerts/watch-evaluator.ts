@@ -50,7 +50,7 @@ export type EvaluatorDeps = DeliverDeps & {
 
 const pending = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
 
-/** Logs an alert that is firing or resolved, regardless of the routes. */
+/** Logs an alert that is firing or resolved, whether or not a notification route matches it. */
 const logAlert = (
   { log }: EvaluatorDeps,
   { id, name, state, severity, labels, annotations }: Alert,
@@ -175,7 +175,10 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
       }
       history.endSilent(ms - silentMs, ms);
     },
-    /** Carries forward the other processes' last metric values while newer ones cannot be loaded. */
+    /**
+     * Carries forward the other processes' last metric values while newer ones cannot be loaded from the
+     * database.
+     */
     holdOthers: (now: Date): void => history.hold(instance, now.getTime()),
     evaluate: (known: Known, now: Date): Outcome => {
       const moment = { ms: now.getTime(), series: history.series };

@@ -12,7 +12,10 @@ import type { StoredMessage } from './store.ts';
 /** The alerts and messages that rule evaluations produced, ready to be written to the database. */
 export type Changes = Pick<Outcome, 'alerts' | 'dropped'> & { readonly messages: readonly StoredMessage[] };
 
-/** The process only stores its own metrics. Another process may hold the lease. */
+/**
+ * The process does not evaluate the rules, and only stores its own metrics. Another process may hold the
+ * evaluator's lease.
+ */
 export type Following = { readonly name: 'following' };
 
 /** The process holds the lease and evaluates the rules. `known` is the state after its last stored evaluation. */

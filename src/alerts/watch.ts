@@ -56,7 +56,8 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
     if (state.name === 'following') state = await acquire(deps);
     if (state.name !== 'leading') return;
     const { fence } = state;
-    // Not awaited, so that a hanging firewall does not delay notifications.
+    // Writes the blocked IP addresses to the external firewall. Not awaited, so that a hanging firewall does
+    // not delay notifications.
     void syncFirewall();
     await evaluator.loadOthers(now);
     state = leading(fence, await loadKnown(deps, now));
@@ -141,7 +142,7 @@ export const openWatch = (deps: WatchDeps) => {
       // Ignore a failure to store the metrics, because the next evaluation stores them too.
       await machine.saveOwnMetrics().catch(() => {});
       await runningStep;
-      // After `close`, another evaluation would reacquire the released lease.
+      // Do not evaluate the rules after `close`: that would reacquire the lease that `close` released.
       if (!isClosed) await tick();
     },
     close: async (): Promise<void> => {

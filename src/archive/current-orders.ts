@@ -6,9 +6,9 @@ import { type OrderRow, rowOf } from './table/row-codec.ts';
 
 /** An order that is still in DynamoDB, converted to the archive table's columns. */
 export type CurrentOrderRow = Omit<OrderRow, 'data_criacao' | 'versao'> & {
-  /** ISO 8601 UTC. */
+  /** The order's creation time, as ISO 8601 in UTC. */
   readonly data_criacao: string;
-  /** Decimal text. */
+  /** The order's version counter, as a string of decimal digits. */
   readonly versao: string | null;
   readonly hash_versao: string;
 };

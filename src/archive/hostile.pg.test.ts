@@ -39,7 +39,10 @@ const without = (item: Item, name: string): Item =>
 describe('archiving of unusual orders', () => {
   it('orders changed or recreated during a run stay in DynamoDB and are archived again, and orders deleted by others cause no error', async () => {
     const old = (id: string): Item => without(order(id), 'versao');
-    /** The state of each order just before the archive deletes it; null means already deleted. */
+    /**
+     * What another writer turns each order into just before the archive deletes it; null means that the
+     * writer deletes it.
+     */
     const meanwhile: Record<string, Item | null> = {
       changed: order('changed', { versao: { N: '4' }, metadados: { M: { canal: { S: 'app' } } } }),
       'changed by an old service': { ...old('changed by an old service'), regras: { L: [{ S: 'nova' }] } },

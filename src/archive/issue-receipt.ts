@@ -24,7 +24,7 @@ export const makeReceipt = async (
   if (!version || !batch?.statement) throw new ExpectedError(missing, 1);
   const receipts = await receiptsOf(db, batch.batchId);
   const { position } = version;
-  // The order was erased after the lookup above.
+  // A different id means that the order was erased after the lookup above.
   if (receipts.ids[position] !== orderId) throw new ExpectedError(missing, 1);
   const path = merkleProof(receipts.leaves, position);
   return {

@@ -6,7 +6,7 @@ export type ClientOptions = {
   baseUrl: string;
   /** Returns a bearer token. It is called for each request, so it can renew the token. */
   token: () => string | Promise<string>;
-  /** Timeout of a request, including its response body. Default: 60,000. */
+  /** Timeout of a request in milliseconds, including its response body. Default: 60,000. */
   timeoutMs?: number;
   /** Replaces the global `fetch`, for example to use a proxy or mTLS. */
   fetch?: typeof fetch;
@@ -28,7 +28,10 @@ type CommonOptions = {
   /** Makes a request safe to retry: the same key and body return the first response. */
   idempotencyKey?: string;
   headers?: Record<string, string>;
-  /** Cancels the request. It replaces the timeout, so it also suits long downloads and event streams. */
+  /**
+   * Cancels the request. If given, the client's timeout does not apply, so it also suits long downloads and
+   * event streams.
+   */
   signal?: AbortSignal;
 };
 

@@ -26,7 +26,10 @@ export class ApiError extends Error {
   readonly status: number;
   /** The stable problem type, such as `not-found`; `unknown` if the body is not Lastro's, such as a proxy's page. */
   readonly type: string;
-  /** The stable cause of some problems, such as `already_decided` for a `conflict` of an order. */
+  /**
+   * A stable code for the cause, which some problem types have: for example, `already_decided` for a
+   * `conflict` of an order.
+   */
   readonly reason?: string | undefined;
   readonly violations: readonly Violation[];
   /** Identifies the request in the server's logs. */

@@ -7,11 +7,13 @@ type TestMessage = {
   type: 'test';
   id: string;
   at: string;
-  /** @deprecated Never sent. Declared so that programs written for 0.3.0 compile. */
+  /**
+   * @deprecated The server never sends this field. It is declared so that programs written for 0.3.0 compile.
+   */
   arrived: WebhookTest['arrived'];
-  /** @deprecated Never sent. */
+  /** @deprecated The server never sends this field. */
   milliseconds: WebhookTest['milliseconds'];
-  /** @deprecated Never sent. */
+  /** @deprecated The server never sends this field. */
   error: WebhookTest['error'];
 };
 

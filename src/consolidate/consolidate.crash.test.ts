@@ -15,7 +15,8 @@ describe('consolidation crash recovery', () => {
     'consolidation recovers from a SIGKILL at $point, occurrence $nth',
     async ({ point, nth }) => {
       const { calm, stormy, feedback, killed } = await killedRun(7, point, nth);
-      // `before-feedback` is reached only once per run.
+      // A run reaches the crash point `before-feedback` only once, so a kill at its second occurrence never
+      // happens.
       expect(killed).toBe(point !== 'before-feedback' || nth === 1);
       expect(stormy).toEqual(calm);
       expect(feedback.sent.toSorted()).toEqual(feedback.owed.toSorted());

@@ -180,7 +180,7 @@ describe('symbolic links', () => {
     await writeFile(join(outside, 'a.json'), '"secret"');
     for (const key of ['file/a.json', 'folder/a.json', 'stays/a.json']) await fixture.put(key, '"inside"');
     const place = (path: string): string => join(fixture.inbox, path);
-    // Symlinks that exist from the start are not listed.
+    // The run's listing of the source folder skips symlinks that exist from the start.
     symlinkSync(join(outside, 'a.json'), place('link.json'));
     symlinkSync(outside, place('link'));
     const notices: string[] = [];

@@ -192,7 +192,10 @@ async function* plan(
   });
 }
 
-/** Max files per batch when workers assist. Smaller than usual, so that there are enough batches to share. */
+/**
+ * Max files per batch when other workers take batches of the run. Smaller than usual, so that there are
+ * enough batches to share.
+ */
 const sharedBatchFiles = 100_000;
 
 const runBatches = async (

@@ -36,7 +36,8 @@ const openCommandDeps = async (context: CliContext, { domains: folder }: { domai
     domains,
     deliver,
     feedbackTopic: deliver && config.KAFKA_FEEDBACK_TOPIC,
-    // If a worker started this process, the worker reports the outcome.
+    // Report to ServiceNow only if the run was started from a terminal. If a worker started this process, the
+    // worker reports the run's outcome.
     serviceNow: runOrigin().trigger === 'terminal' ? configuredServiceNow(config) : undefined,
     close,
   };

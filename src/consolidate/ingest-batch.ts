@@ -37,10 +37,10 @@ export type BatchDeps = {
   readonly lake: Lake;
   readonly files: FileCache;
   readonly limits: Limits;
-  /** Kafka topic for feedback messages. If absent, no feedback is queued. */
+  /** Kafka topic for the feedback messages that announce each commit. If absent, none are queued. */
   readonly feedbackTopic?: string | undefined;
   readonly report?: Report;
-  /** Called at each failpoint. An error that it throws ends the run like a crash. */
+  /** Test hook called at each named point. An error that it throws ends the run like a crash. */
   readonly failpoint?: (point: Failpoint) => void | Promise<void>;
 };
 

@@ -13,8 +13,8 @@ export type Limits = {
 };
 
 /**
- * 700 MB of nested JSON give about 130 MB of Parquet, within the target of 100 to 200 MB. Measured on 70,000
- * files (139 MB): a batch takes two seconds and 350 MB of memory.
+ * Default limits of a batch. 700 MB of nested JSON give about 130 MB of Parquet, within the target file size
+ * of 100 to 200 MB. Measured on 70,000 files (139 MB): a batch takes two seconds and 350 MB of memory.
  */
 export const defaultLimits: Limits = {
   memoryBytes: 1_000_000_000,

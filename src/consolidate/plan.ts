@@ -32,7 +32,7 @@ export type PlannedFiles = {
   readonly at: (index: number) => PlannedFile;
 };
 
-/** The files with their indexes. */
+/** Yields each file of a batch with its index. */
 export function* enumerate(files: PlannedFiles): Generator<[number, PlannedFile]> {
   for (let index = 0; index < files.length; index++) yield [index, files.at(index)];
 }
@@ -165,7 +165,10 @@ const openKeptFiles = () => {
   const knownHashes = new Map<number, readonly string[]>();
   let count = 0;
   let size = 0;
-  /** Index of the folder, and of the file in it. */
+  /**
+   * For each file to ingest, the index of its folder (`folderOf`) and its index within that folder
+   * (`placeOf`).
+   */
   let folderOf = new Uint32Array(1024);
   let placeOf = new Uint32Array(1024);
   /**

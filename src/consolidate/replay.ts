@@ -207,7 +207,8 @@ const stagePieces = (path: string, pieces: readonly Piece[]): StagedDocuments =>
   for (const { row, bytes, documents: cut } of pieces) {
     const { topic, kafkaPartition: partition, kafkaOffset } = row;
     const known = topic !== null && partition !== null && kafkaOffset !== null;
-    // Recover the object's start offset, since staging adds each document's position to it.
+    // Recover the Kafka offset of the source object's first document, because the staging writer adds each
+    // document's position to it.
     const kafka = known ? { topic, partition, offset: kafkaOffset - row.position } : undefined;
     const object = { key: row.objectKey, kafka, hash: row.contentHash };
     for (const [nth, { from, to }] of cut.entries()) {

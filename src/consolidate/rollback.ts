@@ -18,8 +18,7 @@ export type RollbackDeps = Pick<ConsolidateDeps, 'pool' | 'lake' | 'files' | 'do
 /**
  * Rolls back a consolidation run in one commit: its events, quarantine entries, SQL model rows, records of
  * processed objects, Kafka offsets and replays, and its day's ledger interval. The next run ingests the same
- * objects again. Queues a `rolled_back` feedback message.
- *
+ * objects again. Queues a `rolled_back` feedback message for Kafka.
  * It deletes rows instead of reverting snapshots, so it also works after compaction or snapshot expiry.
  * @throws ExpectedError if the run does not exist, was already rolled back, or another run replayed its
  * quarantine entries
@@ -52,7 +51,8 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     throw new ExpectedError(`run ${runId} has already been rolled back`, 1);
   const replays = await replayingRuns(deps, session, run.subject, runId);
   if (replays.length > 0) {
-    // After a rollback, the next run would ingest the objects again and duplicate the replayed documents.
+    // Refuse the rollback: the next run would ingest the objects again, and duplicate the documents that were
+    // replayed from the quarantine.
     throw new ExpectedError(
       `${replays.join(', ')} replayed records that ${runId} quarantined: roll back the replay first`,
       1,

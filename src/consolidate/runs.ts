@@ -9,12 +9,12 @@ export type Summary = {
   readonly files: number;
   /** Number of files that an earlier run ingested and that are unchanged. */
   readonly skipped: number;
-  /** documents = rows + quarantined + duplicates */
+  /** Number of documents read. It equals `rows` + `quarantined` + `duplicates`. */
   readonly documents: number;
   readonly rows: number;
   readonly quarantined: number;
   readonly duplicates: number;
-  /** Ranges of Kafka offsets that are missing between known ones. */
+  /** Number of gaps between the ingested ranges of Kafka offsets. */
   readonly gaps: number;
   /** Total size of the objects read, in bytes. */
   readonly bytesIn: number;
@@ -35,7 +35,10 @@ export type TableRun = {
   readonly at: Date;
 };
 
-/** Returns a batch's id, used for its lake snapshots and its feedback message. */
+/**
+ * Returns a batch's commit id, used in its lake snapshots and in the Kafka feedback message that announces
+ * it.
+ */
 export const batchCommitId = (runId: string, index: number): string => `${runId}-${index}`;
 
 /** Name of the lease that guards a table: held by its consolidation, its replays and its rollbacks. */

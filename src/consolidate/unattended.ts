@@ -15,13 +15,16 @@ import { consolidateRun } from './jobs.ts';
 export type UnattendedDeps = ConsolidateDeps & {
   /** Where to report incidents. Absent if a worker supervises the run and reports its outcome. */
   readonly serviceNow?: ServiceNow | undefined;
-  /** Sends pending feedback. If absent, none is sent. */
+  /**
+   * Sends the queued Kafka feedback messages, which announce commits and rollbacks. If absent, none is sent.
+   */
   readonly deliver?: () => Promise<Delivered>;
 };
 
 /**
- * Runs a consolidation with incident reporting: a failure opens an incident, and a success resolves it and
- * sends pending feedback. ServiceNow and Kafka errors become notices and never fail the run.
+ * Runs a consolidation with incident reporting: a failure opens a ServiceNow incident, and a success resolves
+ * it and sends the queued Kafka messages that announce commits. ServiceNow and Kafka errors become notices
+ * and never fail the run.
  * @throws any error of `consolidate`
  */
 export const consolidateUnattended = async (

@@ -15,7 +15,10 @@ let database: TestDatabase;
 let base: OpenedDatabase;
 let app: App;
 
-/** Parses a test token: a scope, followed by the clients that it represents. */
+/**
+ * Parses a test token: a scope, followed by the CPFs or CNPJs of the bank's clients that the caller
+ * represents.
+ */
 const principal = (authorization = '') => {
   const [, scope = '', ...clients] = authorization.split(' ');
   return {

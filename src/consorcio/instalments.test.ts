@@ -38,7 +38,8 @@ describe('instalments', () => {
         const debt = newDebt(contract);
         const priceIn = (month: number) => yearly[Math.floor((month - 1) / 12)] ?? 1n;
         const all = [...instalmentsOf(debt, contract, priceIn)];
-        // The final rounding can leave half a cent in each component.
+        // Rounding the last instalment can leave half a cent owed in each of the common fund, administration
+        // fee and reserve fund.
         expect(costOf(debtAfter(debt.owed, all), priceIn(contract.prazo))).toBeLessThanOrEqual(2n);
         const parts = all.flatMap(({ fundoComum, taxaAdministracao, fundoReserva, seguro }) => [
           fundoComum,
@@ -52,7 +53,8 @@ describe('instalments', () => {
   });
 
   it('instalments are equal except for the last, which absorbs the rounding', () => {
-    // 50,000.00 in 60 months at 15 %: 833.33 + 125.00, and 20 cents are left over.
+    // A credit of 50,000.00 over 60 months with a 15 % fee costs 833.33 + 125.00 of fee a month. Rounding
+    // leaves 20 cents for the last instalment.
     const all = [...instalmentsOf(newDebt({ ...plan, fundoReserva: 0n }), uninsured, () => 5_000_000n)];
     expect(new Set(all.slice(0, -1).map(({ total }) => total))).toEqual(new Set([95_833n]));
     expect(all.at(-1)?.total).toBe(95_853n);
@@ -69,7 +71,8 @@ describe('instalments', () => {
       [...instalmentsOf(newDebt(plan), { seguroMensal: 38_500n, seguroSobre }, () => 3_000_000n)].map(
         ({ seguro }) => seguro,
       );
-    // 0.0385 % of 35,100.00 and of 30,000.00.
+    // The monthly insurance premium is 0.0385 % of the outstanding balance (35,100.00 at first), or of the
+    // credit (30,000.00).
     expect([insured('saldo')[0], insured('saldo')[59], insured('credito')[59]]).toEqual([
       1_351n,
       23n,
@@ -85,8 +88,8 @@ describe('a bid', () => {
   it('a bid of 30 % of the price shortens the term: it pays off the last 15 instalments in full and part of the one before them', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'last' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
-    // Each instalment is 1,170.00. After one instalment and the bid, 70,200.00 − 1,170.00 − 18,000.00 =
-    // 51,030.00 is left.
+    // The debt, with fees, is 70,200.00, in instalments of 1,170.00. After one instalment and the bid of
+    // 18,000.00, 51,030.00 is left.
     expect([left.length, left[0]?.total, left.at(-1)?.total]).toEqual([44, 117_000n, 72_000n]);
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });
@@ -118,7 +121,8 @@ describe('a bid', () => {
           const left = after ? [...instalmentsOf(after, uninsured, () => price)] : [];
           expect(left.length).toBeLessThanOrEqual(contract.prazo - paid.length);
           const rest = left.reduce((sum, { total }) => sum + total, 0n) - (owed > bid ? owed - bid : 0n);
-          // Each of the three components is rounded separately.
+          // The total may be a cent off, because the common fund, administration fee and reserve fund are
+          // each rounded separately.
           expect(rest >= -1n && rest <= 1n).toBe(true);
         },
       ),

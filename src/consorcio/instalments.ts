@@ -29,8 +29,8 @@ const shareOf = (percentage: bigint): bigint => (fullShare * percentage) / 1_000
 export const percentageOf = (share: bigint): bigint => dividedRound(share * 1_000_000n, fullShare);
 
 /**
- * A contract's instalment terms. Rates are in ten-thousandths of a percent of the price; `seguroMensal` is in
- * millionths of a percent.
+ * A consórcio contract's instalment terms. The administration fee and reserve fund are in ten-thousandths of
+ * a percent of the asset's price; the monthly insurance rate (`seguroMensal`) is in millionths of a percent.
  */
 export type Terms = {
   /** Number of monthly instalments. */
@@ -43,8 +43,8 @@ export type Terms = {
 };
 
 /**
- * A debt, in fixed-point fractions of the asset's price (see `fullShare`). A regular instalment is
- * `regular.of` divided by `regular.months`.
+ * A member's debt, in fixed-point fractions of the asset's price (see `fullShare`). Each instalment but the
+ * last is the amount `regular.of` divided by the month count `regular.months`.
  */
 export type Debt = {
   readonly owed: Parts;

@@ -31,7 +31,8 @@ describe('plans', () => {
     expect(groups({ segmento: 'IMOVEL', credito: 25_000_000n })).toEqual(['I2', 'I3', 'I4']);
   });
   it('lists plans within an instalment budget, largest credit first', () => {
-    // 300,000.00 × 120 % / 200 = 1,800.00
+    // Plan I2's instalment equals the budget: a credit of 300,000.00 plus the 20 % fee, over 200 months, is
+    // 1,800.00.
     expect(groups({ segmento: 'imóvel', parcela: 180_000n })).toEqual(['I2', 'I1']);
     expect(groups({ segmento: 'imóvel', parcela: 100n })).toEqual([]);
   });
@@ -48,7 +49,7 @@ describe('the yearly change of an index', () => {
       variacao: at < count - 12 ? 900_000n : 10_000n,
     }));
   it("a price index's yearly change compounds its last twelve monthly changes, and is zero if fewer than twelve are known", () => {
-    expect(yearlyChange(months(30), 'IPCA')).toBe(126_825n); // 1.01 ^ 12 = 1.126825…
+    expect(yearlyChange(months(30), 'IPCA')).toBe(126_825n); // Twelve monthly changes of 1 % compound to 12.6825 %: 1.01 ^ 12 = 1.126825…
     expect(yearlyChange(months(11), 'IPCA')).toBe(0n);
     expect(yearlyChange(months(30), 'INCC')).toBe(0n);
   });

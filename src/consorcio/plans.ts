@@ -13,7 +13,7 @@ export type Plan = Terms & {
    * (`prazo`).
    */
   readonly realizadas: number;
-  /** Number of available quotas. */
+  /** Number of the group's quotas that are still for sale. */
   readonly vagas: number;
   /** The inflation index by which the asset's price is adjusted. */
   readonly indice: string;
@@ -25,7 +25,7 @@ export type PlanCriteria = {
   readonly segmento?: string | undefined;
   readonly credito?: bigint | undefined;
   readonly parcela?: bigint | undefined;
-  /** Maximum term in months. */
+  /** Maximum number of monthly instalments that the plan may have. */
   readonly prazo?: number | undefined;
 };
 
@@ -67,14 +67,14 @@ export const plansFor = (
     );
 
 /**
- * An index's change in one month. `variacao` is in millionths (`0.004100` is `4100n`), and `mes` is like
- * `2026-01`.
+ * A price index's change in one month. The change (`variacao`) is in millionths (`0.004100` is `4100n`), and
+ * the month (`mes`) is like `2026-01`.
  */
 export type IndexMonth = { readonly indice: string; readonly mes: string; readonly variacao: bigint };
 
 /**
- * Returns an index's change over its last twelve known months, in ten-thousandths of a percent, or 0 if it
- * has fewer.
+ * Returns a price index's compounded change over its last twelve known months, in ten-thousandths of a
+ * percent, or 0 if fewer are known.
  */
 export const yearlyChange = (months: readonly IndexMonth[], indice: string): bigint => {
   const last = months

@@ -3,7 +3,10 @@ import { maskCpf } from '../shared/mask.ts';
 import { fullShare, percentageOf } from './instalments.ts';
 import { percent, reais } from './simulate.ts';
 
-/** An instalment as it was booked. Amounts in cents; `valor` is without the insurance. */
+/**
+ * An instalment as recorded in the consórcio database. Amounts are in cents; `valor` is the instalment's
+ * amount without the insurance premium.
+ */
 type BookedInstalment = {
   readonly numero: number;
   readonly vencimento: string;
@@ -20,9 +23,9 @@ type BookedInstalment = {
 export type Quota = {
   readonly grupo: string;
   readonly numero: number;
-  /** Number of previous holders. */
+  /** Number of members who held this quota before the current one. */
   readonly versao: number;
-  /** Price on the day of the sale, in cents. */
+  /** The asset's price on the day the quota was sold, in cents. */
   readonly credito: bigint;
   readonly taxaAdministracao: bigint;
   readonly fundoReserva: bigint;

@@ -18,7 +18,7 @@ import type { Plan } from './plans.ts';
 export type Bid = {
   readonly recursosProprios: bigint;
   readonly embutido: bigint;
-  /** The month of the assembly at which the bid wins. That month's instalment is paid as usual. */
+  /** The month of the group's assembly at which the bid wins. That month's instalment is paid as usual. */
   readonly mes: number;
 };
 
@@ -51,7 +51,10 @@ export const planView = ({ plan, parcela }: { plan: Plan; parcela: bigint }) => 
   vagas: plan.vagas,
 });
 
-/** What is left to pay after a bid. */
+/**
+ * Formats the instalments left after a winning bid: how many it paid off, how many remain, and the amounts of
+ * the next and the last.
+ */
 const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
   const left = debt ? [...instalmentsOf(debt, plan, () => plan.credito)] : [];
   return {
@@ -65,7 +68,8 @@ const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
 const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
   const [paid, price] = [all.slice(0, mes), plan.credito];
   const amount = (percentage: bigint): bigint => dividedRound(percentage * price, 1_000_000n);
-  // The bid is capped at the outstanding balance. Any excess comes off the member's own funds first.
+  // The bid is capped at the outstanding balance. Any excess reduces the portion paid from the member's own
+  // funds first, and then the portion deducted from the credit.
   const owed = costOf(debtAfter(debt.owed, paid), price);
   const embutido = minOf(amount(bid.embutido), owed);
   const proprio = minOf(amount(bid.recursosProprios), owed - embutido);
@@ -107,8 +111,9 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
 };
 
 /**
- * Simulates a plan's cost for a new member. Amounts are at the current price, except in `reajuste`, which
- * projects them with the yearly change `anual` (in ten-thousandths of a percent).
+ * Simulates a plan's cost for a new member. Amounts are at the asset's current price, except in the result's
+ * `reajuste` (price adjustment), which projects them with the yearly price change `anual` (in ten-thousandths
+ * of a percent).
  */
 export const simulate = (plan: Plan, { anual, lance }: { anual: bigint; lance?: Bid | undefined }) => {
   const debt = newDebt(plan);

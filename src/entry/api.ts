@@ -89,7 +89,8 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     await sessionRoutes({ ...sessions, authenticate })(app);
     const documentSigner = await watchDocumentSigner({
       ...parts,
-      // If PERSON_ID_KEY is unset, the secrets are kept in LASTRO_HOME, which all processes then share.
+      // With PERSON_ID_KEY, processes share the generated PDF signing certificate through the object store.
+      // Without it, secrets are kept in LASTRO_HOME, which all processes then share.
       shared: config.PERSON_ID_KEY ? { store: parts.store.store, secret: config.PERSON_ID_KEY } : undefined,
     });
     await orderRoutes({

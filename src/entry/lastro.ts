@@ -14,12 +14,12 @@ const setUpCompileCache = (home: string): void => {
   if (!existsSync(home)) return;
   const folder = join(home, 'cache', 'node');
   enableCompileCache(folder);
-  // Worker threads find the cache through this variable.
+  // Worker threads find Node's compile cache through this variable.
   process.env.NODE_COMPILE_CACHE ??= folder;
 };
 
 setUpCompileCache(findHome(process.env));
-// Imported only now, because static imports are compiled before the cache is enabled.
+// Imported only now, because static imports would be compiled before Node's compile cache is enabled.
 const { runCommandLine } = await import('./command-line.ts');
 const args = process.argv.slice(2);
 process.exitCode =

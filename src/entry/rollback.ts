@@ -11,8 +11,8 @@ const openOrders = `SELECT envelope_id AS name FROM envelopes e
   WHERE status_envelope = 'concluido' AND desfecho_assinatura IS NULL`;
 
 /**
- * The restrictions in the database that release 0.3.0 would ignore. Each query returns the names of the
- * records that still have that restriction.
+ * The stored restrictions, such as a mandate's revocation date, that Lastro 0.3.0 would ignore after a
+ * downgrade. Each query returns the names of the records that still have that restriction.
  */
 const restrictions = [
   {
@@ -70,8 +70,9 @@ const describeExposedTables = async (config: Config, pool: Pool): Promise<string
 };
 
 /**
- * Lets release 0.3.0 start on the database again.
- * @throws ExpectedError that lists the stored restrictions that it would ignore
+ * Prepares the database for a downgrade, so that Lastro 0.3.0 can start on it again.
+ * @throws ExpectedError that lists the stored restrictions, such as a mandate's revocation date, that 0.3.0
+ * would ignore
  */
 export const prepareRollback = async (config: Config, pool: Pool): Promise<void> => {
   const found = await describeExposedTables(config, pool);

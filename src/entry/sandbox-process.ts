@@ -45,7 +45,8 @@ export const startSandboxProcess = async ({
     child.once('close', () => resolve(words.join('\n')));
     child.once('error', (error) => resolve(error.message));
   });
-  // Under `node --watch` a child also reports the files that it loads, on the same channel.
+  // Wait for the message with the sandbox's addresses and ignore others: under `node --watch`, the child also
+  // reports the files that it loads on the same IPC channel.
   const ready = new Promise<SandboxAddresses>((resolve) => {
     child.on('message', (message) => {
       if (isAddresses(message)) resolve(message);

@@ -186,8 +186,8 @@ export const openParts = async (
     senders,
   });
   opening.defer(alerts.close);
-  // Evaluate alerts on each breaker change, so that on-call staff learn of an outage or recovery within
-  // seconds.
+  // Evaluate alerts whenever a partner's circuit breaker changes state, so that on-call staff learn of an
+  // outage or recovery within seconds.
   listeners.push(alerts.look);
   const keys = await installationKeys(config, db);
   const opened = opening.move();

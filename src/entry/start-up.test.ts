@@ -9,7 +9,7 @@ const recorder = `
   import { registerHooks } from 'node:module';
   registerHooks({ load: (url, context, next) => (writeSync(3, url + '\\n'), next(url, context)) });`;
 
-/** Runs a command, and returns the number of Lastro's modules and the libraries that it loaded. */
+/** Runs a command, and returns how many of Lastro's own modules it loaded, and which libraries. */
 const loadedBy = (args: string[]) => {
   const { output } = spawnSync(
     process.execPath,

@@ -47,8 +47,8 @@ export const startWorker = async (
 ): Promise<RunningWorker> => {
   const { config, db, jobs, partners, clock, log, keys, store, senders } = parts;
   const sqs = openSqs({ region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL, store: store.store });
-  // The worker has its own decision threads, so that it and an API in the same process cannot starve each
-  // other.
+  // The worker has its own threads for quorum decisions, so that it and an API in the same process cannot
+  // starve each other.
   const decisions = openDecisions();
   const desk = {
     db,

@@ -10,9 +10,9 @@ type Counted = { consultas: number; duracao_ms: number; custo: number | null };
 const storeEveryMs = 5_000;
 
 /**
- * Counts partner calls by day, flow, area, outcome and duration, and flushes the counts to the database every
- * five seconds. A row per call would double the writes of the orders. A killed process loses its unflushed
- * counts.
+ * Counts calls to partner systems by day, flow (order request, assembly, simulation or notification), bank
+ * area, outcome and duration, and flushes the counts to the database every five seconds. A row per call would
+ * double the database writes for each order. A killed process loses its unflushed counts.
  * @param prices price per call in reais, by partner
  */
 export const openCallCounter = ({

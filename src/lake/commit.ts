@@ -36,13 +36,14 @@ export type CommitRequest = {
   readonly id?: string;
   /** Recorded in each snapshot's summary as `lastro.run`. */
   readonly runId?: string;
-  /** Commits to this branch instead of the tables themselves. */
+  /** Commits to the Iceberg branch of this name in each table, instead of to the main branch. */
   readonly branch?: string;
 };
 
 /**
- * One change of one table. If `table` is a loaded table, it is the state that the new files were computed from, and the
- * commit fails with `TableConflictError` when another writer has changed the replaced files since.
+ * One change of one table. If `table` is a `Table` object rather than a name, it is the state that the new
+ * files were computed from, and the commit fails with `TableConflictError` when another writer has changed
+ * the replaced files since.
  */
 export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
   /** Overrides the commit's id. Two changes of one table in one commit need different ids. */
@@ -54,7 +55,9 @@ export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
   readonly groups?: ChangedGroups;
   /** Changes the columns in the same transaction. New files must be written for `withSchemaChanges(table, schema)`. */
   readonly schema?: readonly SchemaChange[] | undefined;
-  /** Table properties that describe the new rows, and so must change together with them. */
+  /**
+   * Iceberg table properties to set in the same commit, because their values describe the rows being written.
+   */
   readonly properties?: Readonly<Record<string, string>> | undefined;
 } & (
     | { readonly table: Table | string; readonly append: readonly DataFile[] }

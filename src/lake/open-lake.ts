@@ -24,11 +24,14 @@ export type ConfiguredLake = {
    */
   readonly publish: () => Promise<{ published: string[]; removed: string[] }>;
   /**
-   * Publishes only the tables changed through this lake. A failure is only a warning, since the commits have
-   * already succeeded.
+   * Updates the Glue entries and Hive manifests of only the tables changed through this `Lake` object. A
+   * failure is only a warning, since the commits have already succeeded.
    */
   readonly publishChanged: () => Promise<void>;
-  /** Publishes the changed tables and releases all resources. */
+  /**
+   * Updates the Glue entries and Hive manifests of the changed tables, for other engines, and releases all
+   * resources.
+   */
   readonly close: () => Promise<void>;
 };
 
@@ -48,7 +51,10 @@ export const openConfiguredLake = async ({
 }: {
   config: Config;
   pool: Pool;
-  /** Default: the database's clock, because deleting files by age is irreversible. */
+  /**
+   * The source of the current time. Default: the database's clock, because a wrong host clock could delete
+   * files too early, which is irreversible.
+   */
   clock?: () => Date;
 }): Promise<ConfiguredLake> => {
   const { store: present, close } = await openConfiguredStore(config);
@@ -86,7 +92,8 @@ export const openConfiguredLake = async ({
   return {
     lake,
     publish: async () => {
-      // A failure to publish the Glue entries must not stop the Hive manifests, or the reverse.
+      // Glue entries and Hive manifests are published independently, so that a failure of one does not stop
+      // the other.
       const [mirrorResult, hiveResult] = await Promise.allSettled([
         mirror?.publishAll(lake.warehouse),
         listTables(lake).then(publishHive),

@@ -32,8 +32,9 @@ export type Claim = Pick<TableDefinition, 'readers'> & {
 };
 
 /**
- * Returns the table, and creates it if it does not exist. With `definition.owner`, the table must belong to that owner,
- * and its readers are updated to `definition.readers`. The columns of an existing table are not changed.
+ * Returns the table, and creates it if it does not exist. With `definition.owner`, the table must belong to
+ * that owner (a pipeline or load, for example), and who may read it is updated to `definition.readers`. The
+ * columns of an existing table are not changed.
  * @throws TableOwnerError the name is reserved, or the table belongs to another owner
  */
 export const ensureTable = async (
@@ -62,9 +63,9 @@ const create = async (lake: Lake, name: string, definition: TableDefinition): Pr
 };
 
 /**
- * Checks that an existing table belongs to the writer, and records its owner and readers if they have
- * changed. A table created before Lastro recorded readers keeps its current access until its definition
- * declares readers.
+ * Checks that an existing table belongs to the pipeline or load that writes it, and records its owner and who
+ * may read it if they have changed. A table created before Lastro recorded read access keeps its current
+ * access until its definition declares `readers`.
  * @throws TableOwnerError
  */
 export const claimTable = async (
@@ -89,8 +90,8 @@ export const claimTable = async (
 };
 
 /**
- * Records the personal columns that a table's definition declares, in place of the earlier ones. Call it before the
- * table gets rows.
+ * Records the personal columns that a table's definition declares, replacing any earlier declaration. Call it
+ * before the table gets rows.
  */
 export const declarePersonal = async (lake: Lake, table: Table, personal: Personal = {}): Promise<Table> => {
   const name = formatTableName(table.name);
@@ -114,8 +115,8 @@ const hasRequiredColumns = (table: Table, { columns }: TableDefinition): boolean
 
 /**
  * Returns the name of the pipeline that writes a table, or undefined. A gold table may move between
- * pipelines, so for it the result is the literal placeholder `NAME`. Bronze tables, change tables and tables
- * of early releases record no owner, and are recognised by their columns.
+ * pipelines, so for it the result is the literal text `NAME`, a placeholder. Bronze tables, change tables and
+ * tables of early releases record no owner, and are recognised by their columns.
  */
 export const owningPipeline = ({ name, metadata }: Table): string | undefined => {
   const owner = metadata.properties[ownerProperty];

@@ -43,7 +43,7 @@ export const describeTable = async (lake: Lake, table: Table) => {
       required,
       about: doc,
     })),
-    // Formatted as `dia`, `month(dia)` or `bucket[16](ordem_id)`.
+    // The partition fields, formatted like `dia`, `month(dia)` or `bucket[16](ordem_id)`.
     partitionBy: defaultSpec(metadata).fields.map((field) => transformed(metadata, field)),
     sortBy: defaultSortOrder(metadata).fields.map(
       (field) => `${transformed(metadata, field)} ${field.direction} ${field['null-order']}`,

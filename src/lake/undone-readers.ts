@@ -59,7 +59,7 @@ const nullIfMissing = (error: unknown): null => {
   throw error;
 };
 
-/** Returns the intersection of two sets of readers. */
+/** Returns the read permission that admits only those whom both given permissions admit. */
 const commonReaders = (one: Readers, other: Readers): Readers => {
   if (one === 'lake' || other === 'admin') return other;
   if (other === 'lake' || one === 'admin') return one;
@@ -70,8 +70,9 @@ const commonReaders = (one: Readers, other: Readers): Readers => {
 const strictness = { clear: 0, masked: 1, hidden: 2 };
 
 /**
- * Returns the table properties that re-apply the column masks of the discarded metadata `later`, and that end
- * a declassification if `later` had ended it.
+ * Returns the table properties that re-apply the protections in `later`, the table metadata that a restore
+ * discarded: its column masks, and its removal of a declassification (an exemption from the source tables'
+ * masks and row filters).
  */
 const missingProtection = (
   { properties }: TableMetadata,
@@ -91,7 +92,10 @@ const missingProtection = (
   };
 };
 
-/** Returns a table's metadata as of the restore, before any process restricted its readers. */
+/**
+ * Returns a table's metadata as it was at the time of the restore, before any process narrowed its read
+ * permissions.
+ */
 const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date): Promise<TableMetadata> => {
   const restored = metadata['metadata-log']?.findLast((each) => each['timestamp-ms'] <= +at);
   return restored && metadata['last-updated-ms'] > +at
@@ -100,10 +104,11 @@ const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date):
 };
 
 /**
- * After a database restore: revokes the read access to each table that had been revoked since the restore
- * point. Readers are stored in the table's metadata, and the discarded metadata files are still in the object
- * store, so this needs no journal entry. @param undeclared who reads a table that declares no readers @param
- * except a table to leave as it is
+ * After a database restore: revokes again any read access to tables that had been revoked since the restore
+ * point. Read permissions are stored in each table's metadata, and the discarded metadata files are still in
+ * the object store, so this needs no journal entry.
+ * @param undeclared who may read a table that declares no read permissions
+ * @param except a table to leave as it is
  */
 export const narrowUndoneReaders = async (
   lake: Lake,
@@ -118,7 +123,8 @@ export const narrowUndoneReaders = async (
   const undone: Undone[] = [];
   for (const name of (await listTables(lake)).map(formatTableName)) {
     if (name === except) continue;
-    // Nobody can read a table whose metadata is gone. Reconciliation reports it.
+    // Skip a table whose metadata file is missing: nobody can read it, and the reconciliation after a restore
+    // reports it.
     const table = await findTable(lake, name).catch(nullIfMissing);
     const later = table && (await findAbandoned(lake, table, period));
     if (!table || later?.metadata['table-uuid'] !== table.metadata['table-uuid']) continue;

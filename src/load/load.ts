@@ -249,8 +249,8 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
 };
 
 /**
- * Finishes a load whose files were all loaded before. It writes no rows, but still sets the table's readers
- * and personal-data columns.
+ * Finishes a load whose files were all loaded before. It writes no rows, but still sets the table's read
+ * permissions and personal-data columns.
  */
 const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
   const { deps, request, notices } = work;
@@ -265,10 +265,10 @@ const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Pr
 };
 
 /**
- * Loads files, or a PostgreSQL table or query, into a lake table, which is created if it does not exist. The rows, the
- * quarantined rows, the list of loaded files, the ledger and the end of the run are one commit: a load that fails or
- * is killed changes no rows, adds no readers and can be run again.
- * @throws ExpectedError if an input cannot be read or is ambiguous, or if too many rows do not fit
+ * Loads files, or a PostgreSQL table or query, into a lake table, which is created if it does not exist. The
+ * rows, the quarantined rows, the list of loaded files, the ledger and the end of the run are one commit: a
+ * load that fails or is killed changes no rows, grants no read access and can be run again.
+ * @throws ExpectedError if an input cannot be read or is ambiguous, or if too many rows are rejected
  * @throws LeaseHeldError if another load holds the table
  */
 export const load = async (deps: LoadDeps, request: LoadRequest): Promise<LoadSummary> => {

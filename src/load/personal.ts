@@ -137,7 +137,10 @@ export const noteUndeclared = async (
     );
 };
 
-/** Runs `noteUndeclared` on the smallest of the data files that a load wrote. */
+/**
+ * Warns about columns that contain CPFs but are not declared personal. Samples only the smallest data file
+ * that the load wrote.
+ */
 export const noteUndeclaredIn = async (
   work: Work,
   files: readonly DataFile[],

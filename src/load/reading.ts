@@ -194,7 +194,10 @@ export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: str
     name,
   );
 
-/** Reads a file into the table's columns. @throws FileError */
+/**
+ * Opens one input file as SQL relations of its valid and rejected rows, converted to the table's columns.
+ * @throws FileError
+ */
 export const readPart = (
   work: Work,
   reading: Reading,

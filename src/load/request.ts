@@ -33,24 +33,27 @@ export type LoadRequest = {
   readonly origin?: boolean;
   /** Add columns from the file's name, by a pattern such as `pos_{dia:yyyyMMdd}.csv`. */
   readonly fromName?: string;
-  /** Add columns with these values. */
+  /** Extra columns that have the same value in every loaded row, by column name. */
   readonly constants?: Readonly<Record<string, string>>;
   /**
    * Accept a file that has new columns and lacks existing ones, and widen the column types of a table that
    * has no stored recipe.
    */
   readonly evolve?: boolean;
-  /** Load files that were loaded before, and let `replace` empty the table. */
+  /** Load files even if they were loaded before, and allow a `replace` load that leaves the table empty. */
   readonly force?: boolean;
-  /** Fail if more rows than this do not fit. Default: half of a file's rows. */
+  /** Fail the load if more rows than this would be quarantined. Default: half of a file's rows. */
   readonly maxQuarantined?: number;
-  /** Load the rows of a file whose total disagrees with them. */
+  /** Load a file even if its totals line disagrees with its rows. */
   readonly ignoreTotals?: boolean;
   readonly readers?: TableDefinition['readers'];
   /** Personal columns to add to those that the table already declares. */
   readonly personal?: Readonly<Record<string, Partial<PersonalColumn>>> | undefined;
   readonly reader?: InspectOptions;
-  /** What `lastro runs retry` runs; absent if the load cannot be repeated. */
+  /**
+   * The `lastro load` arguments with which `lastro runs retry` repeats this load; absent if it cannot be
+   * repeated.
+   */
   readonly retryArguments?: readonly string[];
   readonly signal?: AbortSignal;
 };

@@ -31,7 +31,7 @@ export type FileSummary = {
   readonly name: string;
   readonly rows: number;
   readonly quarantined: number;
-  /** The first five rows that did not fit. */
+  /** The file's first five quarantined rows. */
   readonly rejects: readonly Reject[];
   /** How the file was read, unless it declares its types. */
   readonly assumptions: ReportedAssumptions | null;

@@ -10,7 +10,7 @@ export type Work = {
   readonly target: Target;
   readonly session: DuckSession;
   readonly signal: AbortSignal;
-  /** Null in a dry run. */
+  /** The load's run id; null in a dry run. */
   readonly runId: string | null;
   readonly notices: string[];
   /** The format in which this load writes CPFs or CNPJs, by key column. */

@@ -55,7 +55,10 @@ export type ApplyResult<Preview> =
 const maxErrors = 10_000;
 const maxWarnings = 100;
 
-/** Stores the entries of a file, all or none. An entry replaces the record with its key; other records stay. */
+/**
+ * Stores the records of a mandates file, all or none. Each replaces the stored record with the same key;
+ * other stored records stay.
+ */
 export const applyEntries = async <Preview>(
   { db, store, clock }: ApplyDeps,
   entries: AsyncIterable<RawEntry | FileIssue> | Iterable<RawEntry | FileIssue>,
@@ -166,7 +169,7 @@ const readDocument = async (
   }
 };
 
-/** Replaces each path of a document in the entry by the hash of the file. */
+/** Replaces each supporting document's file path in the incoming record with the hash of that file. */
 const resolveDocuments = async (
   { value, line }: RawEntry,
   folder: string,

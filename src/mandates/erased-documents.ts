@@ -19,8 +19,8 @@ export const documentsOfEntries = (versions: readonly CompanyVersion[], cpf: str
 };
 
 /**
- * Whether a document is also cited outside the person's entries: elsewhere in a version, in a pending change
- * or in a review.
+ * Whether a document is still cited once the person is erased: in a version of the company's record, in a
+ * pending change or in a review.
  * @param withoutPerson returns a version's content as it will be after the erasure
  */
 export const isCitedByOthers = async (

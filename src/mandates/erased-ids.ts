@@ -3,7 +3,7 @@ import { cpfPattern } from '../shared/cpf-mentions.ts';
 import { wordsOf } from './erased-texts.ts';
 import type { Company } from './model/schema.ts';
 
-/** The replacement of each instrument id that names a person. */
+/** Maps each instrument id that contains an erased person's name or CPF to its random replacement. */
 export type ErasedIds = ReadonlyMap<string, string>;
 
 const particles = new Set(['das', 'dos']);

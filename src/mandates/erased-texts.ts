@@ -11,7 +11,7 @@ export const wordsOf = (text: string): string =>
     .replace(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()} `;
 
-/** Whether a text names one person. */
+/** A predicate that tells whether a text mentions the person who is being erased. */
 export type NamesPerson = (text: string) => boolean;
 
 /**

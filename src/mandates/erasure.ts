@@ -27,8 +27,8 @@ export type MandateErasure = {
    */
   kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold' }[];
   /**
-   * Outcome for the person's own documents and those cited by their entries. A document that is also cited
-   * elsewhere is kept.
+   * How many documents the erasure removed, and which it kept. It covers the person's own documents and those
+   * cited where they are listed as a representative. A document that is also cited elsewhere is kept.
    */
   documents: { removed: number; kept: CitedDocument[] };
 };
@@ -50,7 +50,10 @@ const erasedName = 'Pessoa apagada';
 /** Whether a response built from a past mandate version contains the placeholder name of an erased person. */
 export const namesErasedPerson = ({ raw }: { raw: string }): boolean => raw.includes(`"${erasedName}"`);
 
-/** Reduces the powers of attorney that only this person holds to their kind and dates. */
+/**
+ * Removes the title, registry reference and document from the powers of attorney that were granted only to
+ * this person.
+ */
 const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
   const personal = personalInstruments(company, cpf);
   const instruments = company.instruments?.map((instrument) => {
@@ -60,7 +63,10 @@ const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
   return personal.length > 0 ? { ...company, instruments } : company;
 };
 
-/** The content with the person's entries reduced to a role and a term, and a placeholder for the CPF everywhere. */
+/**
+ * Redacts a person from a record's JSON. Their entries as a representative lose the identifying details but
+ * keep the role, dates and signing limits, and a placeholder replaces their CPF everywhere.
+ */
 const redacted = (text: string, cpf: string, placeholder: string): string =>
   JSON.stringify(
     JSON.parse(text, (_, value) => {
@@ -103,7 +109,7 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
     }),
   );
 
-/** Returns the company without the person, or the reason why the person must be kept. */
+/** Returns the company's record with the person erased, or the reason why they cannot be erased from it. */
 const withoutPerson = (
   company: Company,
   cpf: string,
@@ -129,7 +135,10 @@ const withoutPerson = (
   return isNamed ? 'named_by_others' : JSON.parse(withoutIds(json, ids));
 };
 
-/** The versions that have the person as an entry, or in a text. A full scan: past versions are not indexed by person. */
+/**
+ * Returns the record versions that list the person or mention them in free text. This is a full scan, because
+ * past versions are not indexed by person.
+ */
 const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
   const { rows } = await tx.query<Version>(
     `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual
@@ -155,8 +164,9 @@ const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
 };
 
 /**
- * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, their ended terms, and
- * their name in past versions. Idempotent, and writes only to the database; the retention job deletes the objects.
+ * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, their ended terms
+ * of office, and their name in past versions. Idempotent, and writes only to the database; the retention job
+ * deletes the files from the object store.
  */
 export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Promise<MandateErasure> =>
   transaction(db, async (tx) => {
@@ -236,7 +246,8 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
     const isCited = await isCitedByOthers(tx, document, (content) => redacted(content, cpf, 'apagada'));
     (isCited ? kept : unused).push(document);
   }
-  // The output must not repeat the CPF.
+  // A person's own documents have their CPF in `company`. Replace it, because the erasure's result must not
+  // contain the CPF.
   const listed = kept.map((each) => (each.company === cpf ? { ...each, company: 'the person' } : each));
   return { unused, cited: kept, documents: { removed: unused.length, kept: listed } };
 };

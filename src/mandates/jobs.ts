@@ -21,7 +21,10 @@ export const mandateRetentionQueue: Queue<object> = {
   expireInSeconds: 3_000,
 };
 
-/** Queue of the job that updates the work list and plans its weekly mail. It runs again each minute. */
+/**
+ * Queue of the job that updates the work list (what is about to lapse in all companies' mandates) and
+ * schedules its weekly e-mail. It runs again each minute.
+ */
 export const workListQueue: Queue<object> = {
   ...mandateRetentionQueue,
   name: 'mandate-work-list',
@@ -29,8 +32,8 @@ export const workListQueue: Queue<object> = {
 };
 
 /**
- * Time budget for analyses in one work list job. It leaves the last company's analysis time to finish before
- * the next minute's job.
+ * Time budget for analysing mandates in one run of the work list job. It is short enough that the last
+ * analysis started can finish before the next minute's run.
  */
 const analysisMs = 35_000;
 
@@ -107,8 +110,8 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
         await store.remove(objectKey(sha256));
         removed += 1;
       }
-      // Unlink removed files from their people. Also unlink a contract that other orders still use: it is a
-      // template, with no personal data.
+      // Delete the rows that record which person a removed file belonged to. Do the same for a contract file
+      // that other orders still use: it is a template, with no personal data.
       await tx.query(
         'DELETE FROM released_files WHERE sha256 = ANY ($1) AND (is_contract OR sha256 <> ALL ($2))',
         [rows.map(({ sha256 }) => sha256), rows.filter(({ isUsed }) => isUsed).map(({ sha256 }) => sha256)],
@@ -119,7 +122,10 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
   }
 };
 
-/** Runs the retention of mandates every hour, and updates the work list every minute. */
+/**
+ * Starts the jobs that delete mandate data past its retention period (hourly) and update the work list of
+ * what is about to lapse (every minute).
+ */
 export const workOnMandates = async (
   deps: RetentionDeps & { jobs: Jobs; log: Log; publicUrl: string },
 ): Promise<void> => {

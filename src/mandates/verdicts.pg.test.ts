@@ -193,8 +193,8 @@ describe('the settings of a bank department (area)', () => {
   });
 
   it('sends an order to review, and names the guarantorPower setting, if that setting is not a power in the reference data', async () => {
-    // Store the department's settings directly, because power keys are not validated when a partner system
-    // defines them.
+    // Stores the area's settings directly, bypassing validation. An unknown power can really occur there,
+    // because power keys are not validated when a partner system defines them.
     const entry = { kind: 'areas' as const, content: { ...area, guarantorPower: 'avalizar' } };
     const change = {
       id: 'chg_1',

@@ -15,7 +15,8 @@ it('either rejects a random schema in assess, or migrates and certifies it', asy
     }
   expect(failures).toEqual([]);
   process.stderr.write(`${proven} of ${seeds.length} schemas were proven, the others refused\n`);
-  // An assessment that refused everything would satisfy the property too.
+  // Most schemas must migrate successfully, because an assessment that refused every schema would pass the
+  // check above too.
   expect(proven).toBeGreaterThan(0.7 * seeds.length);
   expect(proven).toBeLessThan(seeds.length);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migration-properties.ts';
 
-// properties.crash.test.ts runs many more seeds.
+// Runs one random seed per property; properties.crash.test.ts runs many more.
 
 it.each([1])(
   'migrates a randomly generated SQL Server schema, and certifies that source and target are equal (seed %i)',

@@ -137,7 +137,7 @@ describe.skipIf(!address)(
       'migrates and certifies the tables of the sample database that the T-SQL script %s creates',
       async (path) => {
         const opened = await openBase(batchesOf(await readFile(path, 'utf8')));
-        // Views are skipped, since their drafts may need manual work.
+        // Views are skipped, since their generated PostgreSQL translations may need manual work.
         const { tables } = await move(opened, (plan) => {
           plan.views = [];
         });

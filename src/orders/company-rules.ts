@@ -46,7 +46,8 @@ export const companyRules = async (
     found.operators,
     facts.contacts,
   );
-  // Drop `openAmount`: no order is being decided here, and the caller supplies the amount.
+  // Drop the flag for an unspecified amount (`openAmount`): no order is being decided here, and the caller
+  // supplies the amount.
   const { openAmount: _open, ...act } = input.act;
   return {
     document: company,

@@ -22,10 +22,13 @@ export type OrdersDeps = {
   callbackProblem?: (url: string) => string | undefined;
 };
 
-/** Adds the engine, which decides orders and explains decisions. */
+/** The dependencies of orders, plus the quorum engine, which decides orders and explains decisions. */
 export type DecidingDeps = OrdersDeps & { decisions: Pick<Decisions, 'decide' | 'explain'> };
 
-/** Adds the certificate signing keys, which are needed to re-decide a stored order. */
+/**
+ * The dependencies for deciding orders, plus the certificate signing keys, which are needed to re-decide a
+ * stored order.
+ */
 export type CertifyingDeps = DecidingDeps & { keys: SigningKeys };
 
 /** The fields of an archived order that the API uses. */

@@ -8,7 +8,10 @@ import { recordAudit } from '../platform/security/audit.ts';
 import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';
 import { cpfPattern } from '../shared/cpf-mentions.ts';
 
-/** An order that mentions a person. `kept` is null if it can be erased now. */
+/**
+ * An order that mentions a person. `kept` says why and until when it must be retained, or is null if it can
+ * be erased now.
+ */
 export type PersonsOrder = {
   orderId: string;
   areaId: string;
@@ -93,8 +96,8 @@ export const filesOfPerson = async (
 };
 
 /**
- * Records that these orders' files concern the given person. Deleting an order records this only for the
- * order's participants and signers.
+ * Records that these orders' files concern the person being erased. Deleting an order links its files only to
+ * its participants and signers, not to other people whom it mentions.
  */
 export const rememberFiles = async (
   db: Pool,

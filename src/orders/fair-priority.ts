@@ -1,4 +1,4 @@
-/** Number of an area's recent orders that lowers its priority by one step. */
+/** An area's priority in the job queue drops by one for each this many orders that it placed recently. */
 const ordersPerStep = 100;
 
 /**

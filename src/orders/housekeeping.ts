@@ -139,9 +139,9 @@ const expiredKeysSql = `
     SELECT ctid FROM chaves_idempotencia WHERE expira_em < $1 LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
 
 /**
- * Deletes expired orders with their parties, people and evidence. The period is the one that the area had
- * when the order was placed: evidence retention for decided orders, and draft retention for cancelled or
- * abandoned ones. Areas under a legal hold are skipped.
+ * Deletes orders past their retention period, with their parties, people and evidence. The period is the one
+ * that the area had when the order was placed: evidence retention for decided orders, and draft retention for
+ * cancelled or abandoned ones. Areas under a legal hold are skipped.
  */
 const expiredOrdersSql = `
   DELETE FROM envelopes WHERE envelope_id = ANY (ARRAY(

@@ -8,7 +8,7 @@ export type WaitReason = (typeof waitReasons)[number];
 
 /** Why an order failed. */
 export const failureReasons = [
-  // These follow from the engine's output (`failureReasonOf`).
+  // These failure reasons are derived from the quorum engine's output (`failureReasonOf`).
   'no_representatives',
   'all_reserved',
   'no_channel_access',
@@ -17,7 +17,7 @@ export const failureReasons = [
   'no_rule',
   // The signers chosen in the order do not form a valid combination.
   'signers_not_enough',
-  // These apply to natural persons who sign for themselves (`personFailure`).
+  // These failure reasons apply to natural persons who sign for themselves (`personFailure`).
   'person_unknown',
   'person_deceased',
   'person_incapable',
@@ -54,9 +54,12 @@ export type OrderTerms = Pick<
   requiresRegistry: boolean;
   /** The kind of guarantee that the guarantors give. */
   guarantee: Guarantee;
-  /** The power that a guarantor company needs; absent: the default. */
+  /** The power that a guarantor company needs. If absent, `defaultGuarantorPower` applies. */
   guarantorPower?: string;
-  /** Set if the guarantor power is not among the valid power keys. */
+  /**
+   * Set if the power that guarantor companies need (`guarantorPower`) is not in the bank's reference list of
+   * powers.
+   */
   lacksGuarantorPower?: true;
   /** Set if the order's power is declared to always involve an amount. */
   hasAmount?: true;
@@ -122,7 +125,7 @@ export type OpenOrder = {
   request: OrderRequest;
   terms: OrderTerms;
   createdAt: Date;
-  /** The subject of the token that placed it. */
+  /** The user or client that placed the order: the subject claim of its access token. */
   createdBy: string;
   decideBy: Date;
   attempts: number;

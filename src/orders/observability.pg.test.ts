@@ -118,7 +118,8 @@ describe('the logs', () => {
       ...declared,
     ].filter((secret) => typeof secret === 'string');
     expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
-    // Also check by pattern, for people who are not in the list above.
+    // Also search for anything shaped like a CPF or an e-mail address, to cover people who are not in the
+    // list above.
     expect(text.match(/(?<![\w.-])\d{11}(?![\w.-])/g) ?? []).toEqual([]);
     expect((text.match(/[\w.+-]+@[\w-]+\.\w+/g) ?? []).filter((found) => !found.includes('***'))).toEqual([]);
   });

@@ -51,7 +51,7 @@ describe('a monthly limit', () => {
     ]);
     const next = await desk.decide(worth(100_000));
     expect(next.verdict).toBe('quorum');
-    // Repeating the report must not release the usage of later orders.
+    // Reporting the order as not signed again must not release the limit that later orders have used.
     await say(orderKey);
     expect(await used()).toBe(100_000);
     expect((await say((await desk.decide(worth(1))).orderKey)).status).toBe(409);

@@ -21,8 +21,8 @@ const unwrapped = (key: string): string | undefined => {
 };
 
 /**
- * Returns the CPFs or CNPJs that an event key may refer to. An unreadable key could refer to anyone, so it
- * expires all responses.
+ * Returns the CPFs or CNPJs that a change event's key may refer to. An unreadable key could refer to anyone,
+ * so it expires all of the partner's earlier responses.
  */
 const documentsOf = (key: string | null): string[] => {
   const text = key === null ? undefined : unwrapped(key);

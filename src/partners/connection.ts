@@ -8,7 +8,10 @@ import { type Exchange, exchangeOnce, type Reply } from './exchange.ts';
 /** The connection of each partner that has one. */
 export type PartnerConnections = { readonly [Name in PartnerName]?: PartnerConnection };
 
-/** A partner's own entry in the connections file, else the file's `default`, else the PARTNERS_ settings. */
+/**
+ * Returns each partner's connection: its own entry in the connections file, else the file's `default` entry,
+ * else one built from the `PARTNERS_*` settings.
+ */
 export const partnerConnections = (
   config: Pick<Config, 'LASTRO_CONNECTIONS' | 'PARTNERS_URL' | 'PARTNERS_SECOND_URL' | 'PARTNERS_TOKEN'>,
 ): PartnerConnections => {

@@ -6,7 +6,10 @@ import type { Partners } from './operations.ts';
 
 type ContractVersion = NonNullable<Config['PARTNERS_CONTRACT']>;
 
-/** The version of the partner contract in use. Its default depends on the release that created the database. */
+/**
+ * Returns the version of the partner API contract in use. Its default depends on the release that created the
+ * database.
+ */
 export const contractVersion = async (config: Config, db: Db): Promise<ContractVersion> =>
   config.PARTNERS_CONTRACT ?? ((await wasConverted(db)) ? '1' : '2');
 

@@ -101,13 +101,16 @@ const powersWithAmount = new Set([
 export const hasAmount = (power: { key: string; hasAmount?: boolean | undefined }): boolean =>
   power.hasAmount === true || powersWithAmount.has(power.key);
 
-/** How a stored mandate's rules restrict one another, by the ids of rules and groups. */
+/**
+ * Which rules of a stored mandate override others, and which rules apply to the groups that delegated their
+ * power. Rules and groups are given by id.
+ */
 export type Precedence = {
   /** Ids of free-text clauses that replace the other permitting rules for the acts that they cover. */
   clauses: string[];
   /**
-   * For each group whose members have sub-delegates, the rules under which the group may sign. `limitedGroup`
-   * is the id of a copy of the group that carries the rule's limits.
+   * For each group whose members have delegated their power to others, the rules under which the group may
+   * sign. `limitedGroup` is the id of a copy of the group that carries the rule's limits.
    */
   delegators: { group: string; rule: string; limitedGroup?: string }[];
 };
@@ -119,7 +122,10 @@ export type Representative = {
    */
   document: string;
   name: string;
-  /** A company that signs through its own representatives, under the rules that are `for` it. */
+  /**
+   * Set if the representative is a company. It signs through its own representatives, under the rules whose
+   * `for` field names it.
+   */
   company?: true;
   /**
    * The instants at which a stored mandate revokes the representative's powers. They affect only the
@@ -133,7 +139,7 @@ export type Representative = {
   reservations: Reservation[];
 };
 
-/** The CPF or CNPJ in a representative's `document`. */
+/** Returns a representative's plain CPF or CNPJ, without the `#` suffix that a company listed twice has. */
 export const withoutAlias = (document: string): string => document.slice(0, 14);
 
 /**
@@ -149,30 +155,38 @@ export type CompanyPowers = {
   representatives: Representative[];
   groups: Group[];
   rules: Rule[];
-  /** Sources that the partner itself could not reach: for the engine's `unavailable`. */
+  /** Data sources that the partner itself could not reach. Passed to the quorum engine as `unavailable`. */
   unavailable: Source[];
   /** Display names of groups, by id. */
   groupNames?: Record<string, string>;
   /** Conditions that the rules name in `needs` and `unless`, such as a board's approval. */
   facts?: Fact[];
   /**
-   * Recorded approvals. For the orders that an approval covers, it supplies the value of a fact that is
-   * otherwise unknown.
+   * Recorded approvals. For the orders that it covers, an approval states whether a rule's condition (see
+   * `facts`) is met, if that is otherwise unknown.
    */
   approvals?: Approval[];
   /** Set if the system that was queried has no record of the company. */
   isUnknown?: true;
-  /** Stored mandates only: the CNPJ of the company whose record has each group, by the group's id. */
+  /**
+   * Maps each signing group's id to the CNPJ of the company whose mandate defines the group. Set only by
+   * stored mandates.
+   */
   grantors?: Record<string, string>;
-  /** How the rules restrict one another. Set only by stored mandates. */
+  /**
+   * Which signing rules override others, and which apply to the groups that delegated their power. Set only
+   * by stored mandates.
+   */
   precedence?: Precedence;
 };
 
-/** The orders that an approval covers. A null member does not restrict. */
+/** The scope of an approval: the orders that it covers. A null field imposes no restriction. */
 export type ApprovalTerms = {
   id: string;
   powers: string[] | null;
-  /** The ceiling per order, inclusive. An order with an open amount exceeds it. */
+  /**
+   * The maximum amount per order, inclusive. An order whose amount is unspecified (`openAmount`) exceeds it.
+   */
   maxCents: number | null;
   contractId: string | null;
   areaId: string | null;
@@ -183,7 +197,10 @@ export type ApprovalTerms = {
   document: { sha256: string; name: string | null } | null;
 };
 
-/** An approval on record: a fact that holds or is refused, or a reviewer's answer that was kept for later orders. */
+/**
+ * A recorded approval: either a condition of a signing rule (`fact`, such as a board's consent) that was
+ * granted or refused, or a reviewer's answer that was kept for later orders.
+ */
 export type Approval = ApprovalTerms &
   (
     | { fact: string; holds: boolean }

@@ -89,7 +89,10 @@ const readJson = (
 export const codeOf = (json: unknown): unknown =>
   typeof json === 'object' && json !== null && 'codigo' in json ? json.codigo : undefined;
 
-/** Statuses that are always failures, even if an adapter allows them. */
+/**
+ * HTTP statuses that are always failures, even if a partner's adapter lists them among those that it handles
+ * itself.
+ */
 const neverAnswers = [401, 407, 408];
 
 /**

@@ -30,9 +30,9 @@ export type Partners = {
   /** Returns people's contact details, in any order. Unknown people are omitted. */
   people(documents: readonly string[], call: Call): Promise<PartnerResult<PersonContact[]>>;
   /**
-   * Returns the civil records of people who sign on their own behalf, and of their spouses and legal
-   * assistants, in any order. Unknown people are omitted. Never cached, because the quorum decision depends
-   * on these records.
+   * Returns the civil records (birth date, legal capacity, marital status) of people who sign on their own
+   * behalf, of their spouses, and of those who must co-sign for a person of limited capacity, in any order.
+   * Unknown people are omitted. Never cached, because the quorum decision depends on these records.
    */
   civilRecords(documents: readonly string[], call: Call): Promise<PartnerResult<CivilRecord[]>>;
   /**

@@ -59,8 +59,8 @@ export const areaSchema = z
     costCentre: area.centro_custo,
     active: area.ativa,
     /**
-     * The product sent as `act.product` in quorum requests, or null if the bank department (area) has no
-     * specific product.
+     * The banking product of this department (area), sent as `act.product` in quorum requests because a
+     * signing rule may be limited to certain products. Null if the department has no specific product.
      */
     product: area.produto,
     platforms: area.plataformas,

@@ -95,8 +95,8 @@ export type PartnersDeps = {
    */
   readonly onCall?: (call: FinishedCall) => void;
   /**
-   * Returns the time of a partner's latest change event for any of these CPFs or CNPJs. Absent if partners
-   * send no events.
+   * Returns when a partner last announced a change to the data of any of these CPFs or CNPJs, which expires
+   * older cached responses. Absent if partners send no change events.
    */
   readonly changedAt?:
     | ((partner: PartnerName, documents: readonly string[]) => Promise<Date | null>)
@@ -106,7 +106,7 @@ export type PartnersDeps = {
 };
 
 export type OpenPartners = Partners & {
-  /** Each breaker's state in this process. */
+  /** Returns the state of each partner's circuit breaker in this process. */
   states(): Readonly<Record<PartnerName, BreakerState>>;
   /** Closes connections, timers and caches. In-flight calls fail. */
   close(): Promise<void>;
@@ -216,7 +216,10 @@ const openPartner = (deps: PartnersDeps, metrics: PartnerMetrics, partner: Partn
   };
 };
 
-/** Each operation in the built-in protocol, for partners without an adapter. */
+/**
+ * The default implementation of each partner operation, in Lastro's built-in protocol. It is used unless an
+ * adapter is configured for the operation.
+ */
 const builtIn: {
   [Name in Operation]: (
     channel: Channel,
@@ -235,7 +238,7 @@ const builtIn: {
   arrivals: (channel, { ids }, call) => fetchArrivals(channel, ids, call),
 };
 
-/** Builds a record with one value per partner. */
+/** Builds an object keyed by partner name, calling `make` for each partner. */
 const forEachPartner = <T>(make: (partner: PartnerName) => T): Record<PartnerName, T> =>
   Object.fromEntries(partnerNames.map((partner) => [partner, make(partner)])) as Record<PartnerName, T>;
 

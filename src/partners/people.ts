@@ -85,8 +85,8 @@ const birthday = (born: string, age: number): string => {
 
 const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
   const { cpf, data_nascimento: born, estado_civil: status, regime_bens: regime } = given;
-  // If a record lists the person as their own legal assistant or spouse, treat the assistants or the spouse
-  // as unknown.
+  // If a civil record lists the person as their own spouse or assistant (who co-signs for someone of limited
+  // legal capacity), treat the spouse or the assistants as unknown.
   const assistants = given.assistentes?.includes(cpf) ? null : given.assistentes;
   const spouse = given.conjuge === cpf ? null : given.conjuge;
   return {
@@ -106,8 +106,9 @@ const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
 };
 
 /**
- * Fetches the civil records of people who sign on their own behalf, and of the spouses and legal assistants
- * who may have to co-sign (`vinculos`).
+ * Fetches the civil records (birth date, legal capacity, marital status) of people who sign on their own
+ * behalf, and of those who may have to co-sign (`vinculos`): spouses, and the assistants of people with
+ * limited capacity.
  */
 export const fetchCivilRecords = (
   channel: Channel,

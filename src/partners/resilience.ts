@@ -64,7 +64,8 @@ export type GuardDeps = {
 // retried: that would triple a slow partner's load, and the job is retried anyway.
 const worthRetrying = new Set<UnavailableReason>(['connection', 'server_error', 'malformed']);
 
-// `rejected` does not count towards the breaker: the partner is healthy, and the request was wrong.
+// A 4xx failure of kind `rejected` does not count towards opening the circuit breaker: the partner is
+// healthy, and the request was wrong.
 const countsAgainstPartner = new Set<UnavailableReason>([
   'timeout',
   'connection',
@@ -102,7 +103,8 @@ const openBreaker = (breakAfter: number, halfOpenAfterMs: number) => {
  * unchanged.
  */
 const limited = (partner: PartnerName, timeoutMs: number) => {
-  // Use the aggressive strategy, so that an attempt that ignores its signal cannot delay the order.
+  // Cockatiel's aggressive timeout rejects without waiting for the attempt to stop, so an attempt that
+  // ignores its abort signal cannot delay the order.
   const limit = timeout(timeoutMs, { strategy: TimeoutStrategy.Aggressive, abortOnReturn: false });
   return async <T>(attempt: Attempt<T>, caller?: AbortSignal): Promise<T> => {
     try {

@@ -21,7 +21,9 @@ export type CacheRule = {
   readonly keeps?: (value: unknown) => boolean;
 };
 
-/** Returns the time of the latest event that invalidated a response, or null. */
+/**
+ * Returns when the partner last announced a change to the data of a cached response, or null if it has not.
+ */
 export type ChangedAt = () => Promise<Date | null>;
 
 /** A cache of partner responses. */

@@ -18,7 +18,10 @@ const pageOf = (request: IncomingMessage): { day: string; page: number } => {
 const bronze = (pipeline: Pipeline) =>
   api.fixture.rows(`bronze.${pipeline.name}`, 'pagina, status, recusada');
 
-/** Serves three rows on two pages, except that `fault` handles the requests selected by `nth`. */
+/**
+ * Serves three rows on two pages. A request for whose number (from 1) `nth` returns true is answered by
+ * `fault` instead.
+ */
 const failing = (nth: (call: number) => boolean, fault: Handler): Handler => {
   let call = 0;
   return (request, response) => {

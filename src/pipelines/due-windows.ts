@@ -28,7 +28,7 @@ export type DueWindow = Window & { readonly cadence: CadenceName; readonly reaso
 
 export type DueOptions = {
   readonly now: Date;
-  /** Restricts the result to this cadence. */
+  /** Returns only the windows of this cadence: minutely, hourly, daily or full snapshots. */
   readonly cadence?: CadenceName | undefined;
   /** Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. */
   readonly refill?: boolean | undefined;
@@ -39,7 +39,7 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
   const due: DueWindow[] = [];
   for (const { name } of cadencesOf(pipeline)) {
     if (options.cadence !== undefined && options.cadence !== name) continue;
-    // Do not query completed windows, since a minutely cadence has half a million per year.
+    // Do not query completed windows, since a pipeline with one-minute windows has half a million per year.
     const open = {
       pipeline: pipeline.name,
       source: name,
@@ -62,7 +62,8 @@ const reasonOf = (interval: Interval, { now, refill }: DueOptions): DueReason | 
   if (state === 'planned') return 'planned';
   if (state !== 'hole') return 'retry';
   if (refill === true) return 'hole';
-  // Only a failure uses up all attempts; an operator's skip or a rollback does not.
+  // An abandoned window is retried automatically only if it failed, which is the case if it used up all its
+  // attempts. An operator's skip or a rollback leaves attempts unused.
   const failed = attempts >= maxAttempts;
   return failed && now.getTime() - (finishedAt?.getTime() ?? 0) >= holeRetryMs ? 'hole' : undefined;
 };
@@ -98,9 +99,9 @@ const windowsIn = ({ from, to }: Window, pipeline: Pipeline, cadence: Cadence): 
 export type BackfillRange = Window & { readonly cadence: CadenceName };
 
 /**
- * Returns the windows that backfill a range. Missing and abandoned windows are tracked in the interval ledger
- * as usual; completed parts are reloaded with the reason `again`. For a full snapshot pipeline, returns one
- * window per hour or day.
+ * Returns the windows that backfill a time range. Missing and abandoned windows are tracked in the ledger as
+ * usual; parts that are already loaded are returned as reloads (reason `again`). For a full snapshot
+ * pipeline, returns one window per hour or day.
  */
 export const backfillWindows = async (
   db: Db,

@@ -126,9 +126,9 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
 };
 
 /**
- * Queues a run for every pipeline cadence that has due windows at its last scheduled time. `checkedAt`
- * records the scheduled times that this process has already checked. Runs of one pipeline are serialised, so
- * a duplicate run finds nothing to do.
+ * Queues a run for each of a pipeline's cadences (such as hourly or daily) that had due windows at its last
+ * scheduled time. `checkedAt` records the scheduled times that this process has already checked. Runs of one
+ * pipeline are serialised, so a duplicate run finds nothing to do.
  */
 export const startDue = async (
   {
@@ -155,8 +155,8 @@ export const startDue = async (
 };
 
 /**
- * For each pipeline: when its last gold refresh was queued (`at`), and the versions of its gold tables'
- * staleness markers at that time (`marks`).
+ * For each pipeline: when its last gold refresh was queued (`at`), and the version numbers with which its
+ * gold tables were marked stale at that time (`marks`).
  */
 type Queued = Map<string, { readonly marks: string; readonly at: number }>;
 

@@ -42,7 +42,7 @@ const newPipeline = (): Pipeline => {
   });
 };
 
-/** Changes the pipeline's model: one row gets another value, and a column is added. */
+/** Changes the SQL of the pipeline's silver table: one row gets another value, and a column is added. */
 const changed = (pipeline: Pipeline, contract: Pipeline['silver']['contract'] = {}): Pipeline =>
   definePipeline({
     ...pipeline,

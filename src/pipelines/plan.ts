@@ -29,10 +29,11 @@ import type { PipelineDeps } from './types.ts';
 export type PipelinePlan = Awaited<ReturnType<typeof planPipeline>>;
 
 /**
- * Previews a run: its windows, calls and cost. If a model changed, also the rows that it would add, change
- * and remove, computed on scratch branches that are dropped afterwards.
- * @throws PipelineError if a run would fail because the changed model does not fit the responses in bronze or
- * the tables
+ * Previews a run: its windows, API calls and their cost. If the definition of a silver or gold table changed,
+ * also the rows that it would add, change and remove, computed on scratch branches that are dropped
+ * afterwards.
+ * @throws PipelineError if a run would fail because the changed definition does not fit the responses in
+ * bronze or the tables
  * @throws ExpectedError if a gold model would fail
  */
 export const planPipeline = (
@@ -46,7 +47,7 @@ export const planPipeline = (
       cadence: window.cadence,
       ...isoWindow(window),
       reason: window.reason,
-      // A lower bound, since each request has at least one page.
+      // A lower bound on the window's API calls, since each request has at least one page.
       calls: requestsOf(pipeline, window.cadence, window).length,
     }));
     const calls = windows.reduce((sum, window) => sum + window.calls, 0);
@@ -67,10 +68,11 @@ export const planPipeline = (
       pipeline: pipeline.name,
       windows,
       calls,
-      // Estimated from the page counts of earlier runs.
+      // The number of pages that the run would fetch, estimated from the pages per request of earlier runs.
       expectedPages,
       cost: expectedPages * (pipeline.costPerCall ?? 0),
-      // If the silver model changed: the windows that are rebuilt from bronze, without calling the source.
+      // If the silver table's definition changed: the windows that are rebuilt from bronze, without calling
+      // the source.
       rebuild: (sets ?? []).map((set) => ({ cadence: set.source, ...isoWindow(set) })),
       // Gold tables whose SQL changed.
       goldChanged,
@@ -131,7 +133,7 @@ const modelChanges = async (
   session: DuckSession,
   pipeline: Pipeline,
   graph: readonly GoldNode[],
-  /** `sets`: the capture sets to rebuild silver from, if its model changed. */
+  /** `sets`: the extractions in bronze (capture sets) to rebuild silver from, if its definition changed. */
   { sets, goldChanged }: { sets: readonly CaptureSet[] | undefined; goldChanged: readonly string[] },
 ): Promise<{ table: string; difference: Difference }[]> => {
   if (!sets && goldChanged.length === 0) return [];

@@ -130,8 +130,8 @@ const restoreTables = async (
 };
 
 /**
- * Whether a column's type has ever changed. Only a rebuild restores the earlier types if a column was
- * widened, or if the table had no snapshot at the rollback's target.
+ * Whether any column of the table has ever changed type. A rollback then needs a rebuild to restore the
+ * earlier types, if a column was widened or if the table had no snapshot at the run that is restored.
  */
 const hadOtherTypes = ({ metadata }: Table): boolean =>
   currentSchema(metadata).fields.some(({ name, type }) =>

@@ -33,7 +33,7 @@ export type RunOptions = {
   readonly windows?: readonly DueWindow[] | undefined;
   /** `silver` stops after silver; `gold` only refreshes stale gold tables. Default: all layers. */
   readonly layer?: 'silver' | 'gold' | undefined;
-  /** Rebuilds silver and the pipeline's models even if nothing changed. */
+  /** Rebuilds silver and the pipeline's gold tables even if nothing changed. */
   readonly rebuild?: boolean | undefined;
   readonly signal: AbortSignal;
 };
@@ -95,8 +95,8 @@ export const runPipeline = (
   });
 
 /**
- * Records the pipeline's ownership and its `readers` on its silver and gold tables, so that a change of
- * `readers` takes effect with the next run even if no window is due.
+ * Records on the pipeline's silver and gold tables who owns them and who may read them (`readers`), so that a
+ * change of access takes effect with the next run even if no window is due.
  * @throws TableOwnerError
  */
 const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {
@@ -194,8 +194,8 @@ const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<Wi
 };
 
 /**
- * Merges the deferred windows after the failure of the later window that should have merged them. If that
- * window failed in the merge itself, the deferred windows are marked as failed too.
+ * Merges into silver the windows that were left in bronze for a later window to merge, after that later
+ * window failed. If it failed in the merge itself, these windows are marked as failed too.
  */
 const mergeDeferred = async (
   run: LeasedPipeline,
@@ -220,8 +220,8 @@ const mergeDeferred = async (
 };
 
 /**
- * Merges captures that an earlier run left unmerged, or rebuilds silver after a model change. It does not
- * call the source.
+ * Merges the responses that an earlier run left in bronze into silver, or rebuilds silver after its
+ * definition changed. It does not call the source.
  */
 export const rebuildSilver = (held: LeasedPipeline, rebuild: boolean): Promise<WindowOutcome> => {
   const { deps, pipeline, session } = held;
@@ -250,8 +250,8 @@ const loadWindow = async (
   const { name, source } = pipeline;
   const { cadence, from, to } = due;
   const window = { from, to };
-  // A manual reload records no input for restarting the run, since a scheduled run would not load that
-  // window.
+  // A run stores the arguments with which it can be restarted. A manual reload of a completed window stores
+  // none, since a scheduled run would not load that window.
   const input = due.reason === 'again' ? undefined : { pipeline: name, cadence };
   let runId = '';
   let interval: string | undefined;

@@ -88,8 +88,9 @@ export const doneRuns = async (db: Db, pipeline: string): Promise<DoneRun[]> => 
 };
 
 /**
- * The state of the last silver build: its code hash, and the fetch times of the newest merged response and of
- * the last change.
+ * The state of the last silver build. `codeHash` is the hash of the silver definition used, `seenTo` the
+ * fetch time of the newest merged response, and `changedTo` the value of `seenTo` at the last merge that
+ * changed rows.
  */
 export type SilverState = {
   readonly codeHash: string;
@@ -106,7 +107,10 @@ export const readSilverState = async (db: Db, pipeline: string): Promise<SilverS
   return row && { codeHash: row.code_hash, seenTo: row.seen_to, changedTo: row.changed_to };
 };
 
-/** Whether the silver model has changed since the last build, in which case the next run rebuilds silver. */
+/**
+ * Whether the silver table's definition has changed since the last build, in which case the next run rebuilds
+ * silver.
+ */
 export const isModelChanged = async (db: Db, pipeline: Pipeline): Promise<boolean> => {
   const state = await readSilverState(db, pipeline.name);
   return state !== undefined && state.codeHash !== silverHash(pipeline);

@@ -11,7 +11,7 @@ export type PipelineDeps = {
   readonly lake: Lake;
   readonly files: FileCache;
   readonly clock: () => Date;
-  /** Base addresses and secrets are looked up here, by name. */
+  /** The environment variables in which pipelines look up their sources' base URLs and secrets. */
   readonly env: NodeJS.ProcessEnv;
   readonly send: Transport;
   readonly engine: () => Promise<LakeEngine>;

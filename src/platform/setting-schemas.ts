@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 
-/** One environment variable. The value of a `secret` is never printed. */
+/** The definition of one environment variable. If `secret` is set, its value is never printed. */
 export type Setting = { about: string; schema: z.ZodType; secret?: boolean };
 
 /** Related settings: one section of `docs/reference/configuration.md`. */
@@ -19,7 +19,10 @@ export const url = (...schemes: string[]) =>
 export const topic = z.string().regex(/^[\w.-]+$/, 'expected the name of a topic');
 export const hexKey = z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hexadecimal digits');
 
-/** An address, a network (`10.0.0.0/8`), or one of the names that Fastify has for networks. */
+/**
+ * Whether a text is an IP address, a CIDR range (`10.0.0.0/8`), or one of Fastify's named ranges, such as
+ * `loopback`.
+ */
 export const isNetwork = (text: string): boolean => {
   const [address = '', bits, ...more] = text.split('/');
   const version = isIP(address);

@@ -30,7 +30,10 @@ export const parseYaml = (text: string): unknown => {
   }
 };
 
-/** In `{ token:abc }` and `{ token: ab,c }`, YAML reads all or part of the value as a key without a value. */
+/**
+ * Describes a validation error without quoting a value that may be a secret. In `{ token:abc }` and `{ token:
+ * ab,c }`, YAML reads all or part of the value as a key, so such keys are not printed in full.
+ */
 const describeIssue = (issue: z.core.$ZodIssue, content: unknown): string => {
   let node = content;
   const path = issue.path.map((key) => {

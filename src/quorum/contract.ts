@@ -101,7 +101,7 @@ const newInputSchema = (version: 1 | 2) => {
       excludesRequester: z.boolean().optional(),
       /** Whether mandatory people also count towards `requires`, as they always do in version 1. */
       mandatoryCounts: second(z.boolean()),
-      /** Facts that must hold. */
+      /** Ids of the facts, established by documents, that must hold for this alternative to be satisfied. */
       needs: facts,
     })
     .refine(
@@ -139,8 +139,8 @@ const newInputSchema = (version: 1 | 2) => {
       person: id,
       ...validity,
       /**
-       * Extends the membership past the end of its term, until the extension's `to`: `in_force` if the term
-       * continues by law, `unconfirmed` if it may have been renewed.
+       * Extends the membership past its end date, until the extension's `to`: `in_force` if the term of
+       * office continues by law, `unconfirmed` if it may have been renewed.
        */
       extension: second(
         z.strictObject({ status: z.enum(['in_force', 'unconfirmed']), to: instant.nullable().optional() }),
@@ -229,7 +229,10 @@ const newInputSchema = (version: 1 | 2) => {
             id,
             holds: z.boolean().nullable(),
             text: z.string().optional(),
-            /** When the document expires. From then on, `holds` counts as null. */
+            /**
+             * When the document that establishes the fact expires. From then on, the fact counts as not on
+             * record (`holds` is null).
+             */
             to: validity.to,
           }),
         )
@@ -325,7 +328,7 @@ export const quorumOutputSchema = z
         missing: z.array(z.object({ group: anyId, have: z.int(), need: z.int() })),
         causes: z.array(
           z.enum([
-            // The first two causes occur only in version 2.
+            // `fact_missing` and `fact_refused` occur only in version 2.
             'fact_missing',
             'fact_refused',
             'mandatory_unavailable',
@@ -362,7 +365,10 @@ export const quorumOutputSchema = z
             }),
           ]),
         ),
-        /** Facts that must also be documented, besides the changes listed in `repairs`. */
+        /**
+         * Ids of the facts for which a document must also be recorded to reach a quorum, besides the fixes to
+         * people and memberships in `repairs`.
+         */
         facts: inVersion2(people),
         coalition: people,
       }),

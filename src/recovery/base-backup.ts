@@ -206,8 +206,8 @@ const filesOf = (wire: Wire): Readable => {
     highWaterMark: maxWaiting,
     read: () => void wire.stream.resume(),
   });
-  // Readers still get the error. This listener prevents a crash if the connection ends while nothing is
-  // reading.
+  // Code that reads the stream still gets the error. This listener prevents a crash if the connection ends
+  // while nothing is reading.
   files.on('error', () => {});
   let archives = 0;
   wire.on('copyData', ({ chunk }) => {

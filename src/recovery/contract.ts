@@ -19,7 +19,10 @@ export type ReconcileRequest = {
   readonly clock?: () => Date;
 };
 
-/** The part of a reconciliation's result that all callers use. */
+/**
+ * The result of reconciling a restored database with the object store, reduced to the fields that all callers
+ * use.
+ */
 export type Reconciled = {
   /** False while the restored database is still marked as being behind the object store. */
   readonly finished: boolean;

@@ -103,7 +103,10 @@ const withCopy = async <Result>(
   return { backup: backup.id, ...(await work(copy, () => Math.round(performance.now() - started) / 1_000)) };
 };
 
-/** Margin after the start of the recovery window, since its oldest files can expire while the drill runs. */
+/**
+ * How long after the earliest restorable time the drill aims its restore, since the oldest backup files can
+ * expire while the drill runs.
+ */
 const windowMarginMs = 6 * 3_600_000;
 
 /**
@@ -117,8 +120,8 @@ const windowStart = async (
 ): Promise<Date | undefined> => {
   const chain = await findChain(target);
   const oldest = chain.backups.find((backup) => !segmentsAfter(chain, backup).missing);
-  // The recovery window cannot start before this installation began to keep one, since older releases deleted
-  // lakehouse files sooner.
+  // The period to which a restore is possible cannot start before this installation began to keep files for
+  // restores, since older releases deleted lakehouse files sooner.
   const { rows } = await pool.query<{ since: Date }>('SELECT created_at AS since FROM recovery_state');
   const start = Math.max(
     now.getTime() - keepDays * 86_400_000 + windowMarginMs,
@@ -139,7 +142,8 @@ const lostSince = async (copy: Pool, runId: string, at: Date): Promise<number> =
     [drillAction, runId],
   );
   if (rows[0]?.there) return 0;
-  // Nothing was replayed, so the copy is as old as its backup.
+  // If no commit was replayed, there is no replay time. The Unix epoch is used instead, which overstates the
+  // loss.
   const last = rows[0]?.last ?? new Date(0);
   return Math.max(0.001, (at.getTime() - last.getTime()) / 1_000);
 };

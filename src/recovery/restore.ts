@@ -22,7 +22,7 @@ import { checkSegmentHeader, DamagedWalError, openWalReader } from './wal/record
 import { historyName, type Replay, type Segment, segmentName } from './wal/segments.ts';
 
 export type RestoreRequest = RestoreTarget & {
-  /** Restore up to a missing or damaged segment, and give up what follows it. */
+  /** Restore as far as the first missing or damaged WAL segment, and accept the loss of what follows it. */
   readonly incomplete?: boolean | undefined;
   readonly notice?: ((line: string) => void) | undefined;
 };
@@ -117,7 +117,8 @@ const findLastRecord = async (
   pgWal: string,
 ): Promise<bigint | undefined> => {
   const { archive } = chain;
-  // One record can span several segments.
+  // One WAL record can span several segment files, so reading starts one segment earlier each time until a
+  // complete record is found.
   for (let first = replay.segments.length - 1; first >= 0; first--) {
     const reader = openWalReader(archive, branchLimit(chain, replay));
     for (const segment of replay.segments.slice(first))
@@ -139,7 +140,8 @@ const writeRecoverySettings = async (
     // Let `restore_command` fail: PostgreSQL then looks in pg_wal, which already has all the WAL.
     ['restore_command', 'false'],
     ['recovery_target_timeline', timeline],
-    // PostgreSQL reports "multiple recovery targets" if an empty target follows the one that is set.
+    // The unused recovery target is cleared first: PostgreSQL reports "multiple recovery targets" if an empty
+    // target follows the one that is set.
     ...(at ? [position, time] : [time, position]),
     ['recovery_target_inclusive', 'on'],
     ['recovery_target_action', 'promote'],

@@ -20,7 +20,7 @@ export type StreamWalDeps = {
   readonly notice: (line: string) => void;
   /** Called each time streaming starts. */
   readonly onStart?: (start: WalStart) => void | Promise<void>;
-  /** Shorter waits, for tests. */
+  /** Overrides the timeouts and the check interval, so that tests run faster. */
   readonly timing?: ReceiveWal['timing'] & { readonly checkIntervalMs?: number };
 };
 
@@ -49,7 +49,10 @@ export const streamWal = async (deps: StreamWalDeps): Promise<void> => {
   }
 };
 
-/** How often the store is checked for lost backups, and a failed base backup is retried. */
+/**
+ * How often the backup store is checked for backups that have disappeared, and a failed base backup is
+ * retried.
+ */
 const defaultCheckEveryMs = 30_000;
 
 const followServer = async (
@@ -69,7 +72,8 @@ const followServer = async (
       notice(`backups have disappeared from ${store.url}; earlier times may no longer be restorable`);
       await recordLoss(db);
     }
-    // Reconnecting stores the timeline's history file and the current segment again.
+    // Backups have disappeared, so abort the WAL stream: reconnecting stores the timeline's history file and
+    // the current segment again.
     if (!covered && restorable) return stream.abort();
     restorable = covered;
     if (covered && !(await isBackupDue(present.archive, config.BACKUP_KEEP_DAYS))) return;
@@ -121,7 +125,8 @@ const keepHomeFiles = async (
   while (!signal.aborted) {
     try {
       const files = await readHomeFiles(config.LASTRO_HOME);
-      // Also recheck periodically, since a base backup that was running during the change has the old files.
+      // Also recheck periodically, since a base backup that was running while the keys or secrets changed
+      // contains the old ones.
       if (files !== stored?.files || performance.now() - stored.at > defaultCheckEveryMs) {
         const newest = (await listBaseBackups(store, archive.system)).at(-1);
         if (newest) await updateHome(store, newest, files);

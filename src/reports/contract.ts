@@ -70,7 +70,7 @@ export type ProduceInput = {
 export type DocumentNumber = {
   readonly number: string;
   readonly code: string;
-  /** Public URL at which the code can be verified, without a token. */
+  /** Public URL at which the printed verification code can be checked, without a token. */
   readonly url: string;
 };
 
@@ -78,7 +78,7 @@ export type DocumentNumber = {
 export type Coverage = NonNullable<Answer['coverage']>;
 
 export type ProduceOptions = {
-  /** An existing private folder. The file gets its final name there only once it is complete. */
+  /** An existing private folder for the report file, which gets its final name only once it is complete. */
   readonly folder: string;
   /**
    * Prefix in the lake's object store, ending with `/`, for a remote query engine's temporary objects. The

@@ -242,7 +242,7 @@ const addActions = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void =>
     async (request, reply) => {
       const { reportId } = request.params;
       if (request.method === 'HEAD') {
-        // HEAD only checks access. No link is issued, so the report stays unread.
+        // HEAD only checks access. No download link is issued, so the report is not marked as read.
         await checkDownload(deps, callerOf(request), reportId);
         return reply.code(200).send(undefined as never);
       }

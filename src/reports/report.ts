@@ -91,8 +91,8 @@ export const isEnded = ({ status }: Pick<Report, 'status'>): boolean =>
 export const reportFolder = 'reports/';
 
 /**
- * Returns the store key of one execution's file. Each execution has its own, so two never write the same
- * object.
+ * Returns the object key of the file written by one execution (attempt) of a report. Each execution has its
+ * own key, so two never write the same object.
  */
 export const fileKey = (id: string, execution: number, format: ReportFormat): string =>
   `${reportFolder}${id}/${execution}.${format}`;
@@ -104,7 +104,7 @@ export const fileKey = (id: string, execution: number, format: ReportFormat): st
 export const scratchPrefix = (id: string, execution: number): string =>
   `${reportFolder}${id}/${execution}.meanwhile/`;
 
-/** Parses a store key into the report id and execution that wrote it. */
+/** Parses an object key into the report id and the number of the execution (attempt) that wrote it. */
 export const ownerOfKey = (key: string): { id: string; execution: number } | undefined => {
   const [, id, execution] =
     /^reports\/(rpt_[0-9A-Z]{26})\/(\d{1,15})\.(?:[a-z]+|meanwhile\/.+)$/.exec(key) ?? [];

@@ -8,8 +8,8 @@ export const cpfPattern = (cpf: string): string => {
   const groups = [cpf.slice(0, 3), cpf.slice(3, 6), cpf.slice(6, 9), cpf.slice(9)];
   const written = `(?:^|[^0-9])(?:000)?${groups.join('[ ./-]?')}(?:[^0-9]|$)`;
   const number = cpf.replace(/^0{1,3}/, '');
-  // Matches the CPF as a whole value without leading zeros. JSON may be indented, and a number may end in
-  // `.0`.
+  // Matches the CPF without its leading zeros, but only as an entire JSON value or CSV field. JSON may be
+  // indented, and a number may end in `.0`.
   const value = `(?:^|[\\t\\n":,;[]|(?:":?|[,[\\n]) +)${number}(?:\\.0+)?(?:$|[\\t\\r\\n",;]| *[}\\]])`;
   return number === cpf ? written : `${written}|${value}`;
 };

@@ -26,7 +26,8 @@ const units: Readonly<Record<string, string>> = { string: ' characters', array: 
 export const expectedBy = (issue: z.core.$ZodRawIssue): string => {
   switch (issue.code) {
     case 'invalid_type': {
-      // For a non-numeric value, an integer schema reports "number" as the expected type.
+      // For a non-numeric value, Zod's integer schema reports "number" as the expected type, so detect that
+      // schema by its format.
       const isWhole = issue.expected === 'number' && issue.inst && 'format' in issue.inst._zod.def;
       return nouns[isWhole ? 'int' : issue.expected] ?? issue.expected;
     }

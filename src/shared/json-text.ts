@@ -171,7 +171,8 @@ const readArray = (reader: Reader): unknown[] => {
     reader.at += 1;
     return [];
   }
-  // Most arrays in a large input are pairs, and an array that grows by `push` reserves memory for 17 items.
+  // Build arrays of one or two items as literals. Most arrays in a large input are pairs, and an array that
+  // grows by `push` reserves memory for 17 items.
   const first = readItem(reader, 0);
   if (endsArray(reader)) return [first];
   const second = readItem(reader, 1);
@@ -229,7 +230,10 @@ const sameString = ({ text, strings }: Reader, start: number, end: number): stri
   return read;
 };
 
-/** Finds the closing quote and leaves the escapes to `JSON.parse`, which refuses the bad ones. */
+/**
+ * Reads a JSON string that has escapes: finds the closing quote and leaves decoding to `JSON.parse`, which
+ * rejects invalid escapes.
+ */
 const readEscapedString = (reader: Reader): string => {
   const { text } = reader;
   const start = reader.at;

@@ -48,8 +48,8 @@ describe('masking of personal data', () => {
     const cpf = fc
       .tuple(nine, gap, fc.constantFrom('-', '/', ' '), fc.stringMatching(/^\d\d$/))
       .map(([digits, between, before, check]) =>
-        // If a space precedes the check digits, real CPFs separate the groups with spaces or dots, never
-        // hyphens or nothing.
+        // In real data, a CPF with a space before its check digits has spaces or dots between its digit
+        // groups, so generate only those.
         [
           digits.match(/.{3}/g)?.join(before === ' ' && !' .'.includes(between || '-') ? ' ' : between),
           check,
@@ -106,7 +106,8 @@ describe('masking of personal data', () => {
   it('masking runs in linear time on long input, such as a Base64url file', () => {
     const file = `${'aA0-_'.repeat(400_000)} maria@example.com`;
     expect(maskText(file)).toBe(`${'aA0-_'.repeat(400_000)} m***@example.com`);
-    // Rescanning from each character would take 2 * 10^12 steps, and the test would never finish.
+    // A regular expression that rescanned the input from each character would take 2 * 10^12 steps, and the
+    // test would never finish.
     for (const part of ['1', '529 ', '11 98765-', '+55', '(11) ', '"telefone', '"telefone":"1'])
       expect(maskJsonText(part.repeat(200_000)).length).toBeGreaterThan(0);
   });

@@ -53,8 +53,9 @@ const suspicious = new RegExp(digitPrefilter);
 export const maskPhoneFields = (json: string): string => json.replace(phoneFields, phoneField[1]);
 
 /**
- * Consumes each run of mailbox characters whole, with or without a domain. Requiring the domain would retry
- * from every character, and take minutes on a few hundred thousand of them (a Base64url file).
+ * Matches each whole run of characters that may precede an e-mail's `@`, with or without a domain after it.
+ * Requiring the domain would make the match restart at every character, and take minutes on a few hundred
+ * thousand of them (a Base64url file).
  */
 const mailboxes = /[\w.+-]+(@[\w-]+(?:\.[\w-]+)+)?/g;
 

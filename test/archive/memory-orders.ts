@@ -9,9 +9,12 @@ export type MemoryOrders = OrdersTable & {
 const same = (one: AttributeValue | undefined, other: AttributeValue | undefined): boolean =>
   one !== undefined && other !== undefined && canonicalItem({ v: one }) === canonicalItem({ v: other });
 
-/** Evaluates a condition from `unchangedCondition` as DynamoDB would. */
+/**
+ * Evaluates, as DynamoDB would, a condition expression that requires an order to be unchanged (see
+ * `unchangedCondition`).
+ */
 const holds = (item: Item = {}, { expression, names, values }: Condition): boolean => {
-  // An attribute may be called `constructor`.
+  // Read only own properties, because a DynamoDB attribute may be named `constructor`.
   const attribute = (name: string) => (Object.hasOwn(item, name) ? item[name] : undefined);
   return expression.split(' AND ').every((clause) => {
     const equal = /^(#\d+)=(:\d+)$/.exec(clause);

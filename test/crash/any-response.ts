@@ -13,11 +13,14 @@ export type AnyResponses = Pick<PipelineFixture, 'rows' | 'close'> & {
   /** Advances the clock by a day and runs the pipeline with this response. */
   readonly take: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
   /**
-   * Ingests `answer`, then checks that a valid response is still ingested a day later. Returns the outcome
-   * for `answer`.
+   * Runs the pipeline on the API response `answer`, then checks that a valid response is still ingested a day
+   * later. Returns the outcome of the first run's window.
    */
   readonly survives: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
-  /** Runs `survives` as a property test over arbitrary JSON. */
+  /**
+   * Checks, as a property test, that no arbitrary JSON response stops the pipeline from ingesting later valid
+   * ones.
+   */
   readonly surviveAll: (full: boolean, numRuns: number) => Promise<void>;
 };
 

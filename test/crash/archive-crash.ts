@@ -109,7 +109,7 @@ const attempt = async (
       failpoint: async (point) => {
         requireLife(doomed);
         await doomed.failpoint();
-        // Delay some verifications, so that other batches overtake them.
+        // Delay the verification of some archive batches, so that later batches overtake them.
         if (point === 'before-verify' && next() < 0.3) await setTimeout(next() * 40);
       },
     });
@@ -248,7 +248,7 @@ const requireInvariants = async (
     const id = textOf(item.ordem_id) ?? '';
     expect(table.items.has(id) || ids.has(id) || meddled.gone.has(id)).toBe(true);
   }
-  // No order that is due for archiving remains in DynamoDB, and no archive batch or tracked time interval is
+  // No order that is due for archiving remains in DynamoDB, and no archive batch or ledger window is
   // unfinished.
   const due = [...table.items.values()].filter(
     (item) => textOf(item.status_ordem) === 'concluida' && (textOf(item.data_atualizacao) ?? '') < '2025',
@@ -297,8 +297,9 @@ export const killedRun = async ({
 }): Promise<{ killed: boolean }> => {
   const database = await testDatabase();
   const initial = crashOrders(seed);
-  // Omit the secondary index for the `ahead-select` failpoint: it returns all of a bank department's orders
-  // at once, so the archiver would never read ahead.
+  // Omit DynamoDB's secondary index when testing the `ahead-select` failpoint. The index returns all of a
+  // bank department's orders at once, so the archiver would never read more orders while archiving earlier
+  // ones.
   const standIn = await startOrdersTable({ index: point !== 'ahead-select' });
   await standIn.load(initial);
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };

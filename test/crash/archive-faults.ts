@@ -16,8 +16,8 @@ export type Meddled = {
   /** Hashes of order versions that other writers overwrote. */
   readonly replaced: Set<string>;
   /**
-   * Hashes of versions whose delete succeeded but whose response was lost, so their content is unknown
-   * (docs/desk/archive.md).
+   * Hashes of order versions whose DynamoDB delete succeeded but whose response was lost, so the archiver
+   * never saw what it deleted (docs/desk/archive.md).
    */
   readonly unanswered: Set<string>;
 };
@@ -45,7 +45,7 @@ const meddle = (table: MemoryOrders, next: Random, { gone, replaced }: Meddled):
     table.set(
       changed({ data_atualizacao: { S: new Date().toISOString() }, status_ordem: { S: 'em_assinatura' } }),
     );
-  // Legacy services add attributes without updating the timestamp.
+  // Simulate a legacy service that adds an attribute to an order without changing its update time.
   else if (turn < 0.8) table.set(changed({ [`novo_${Math.floor(next() * 1e6)}`]: { BOOL: true } }));
   else if (turn < 0.9) {
     table.items.delete(id);
@@ -57,8 +57,8 @@ const meddle = (table: MemoryOrders, next: Random, { gone, replaced }: Meddled):
 };
 
 /**
- * Wraps a table so that calls randomly fail, lose their response or are throttled. `removing` checks each
- * order as it is deleted.
+ * Wraps a DynamoDB orders table so that calls randomly fail, lose their response or are throttled. The
+ * `removing` callback is called for each deleted order, so that the test can make assertions at that moment.
  */
 export const unreliable = (
   inner: MemoryOrders,

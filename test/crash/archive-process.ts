@@ -51,8 +51,8 @@ await archiveOrders(
     limits: { ...defaultLimits, chunkOrders: 4, batchOrders: 2 },
     removeDelayMs: 0,
     isLogCopied: async () => true,
-    // With a single DynamoDB scan segment, the archiver reads four orders ahead, which is needed to reach the
-    // `ahead-select` failpoint.
+    // With a single DynamoDB scan segment, the archiver reads the next four orders while it is still
+    // archiving the previous ones. Only then does it reach the `ahead-select` failpoint.
     segments: dieAt === 'ahead-select' ? 1 : 2,
     failpoint: async (point: Failpoint) => {
       if (dieAt === 'ahead-select' && point === 'before-verify') await setTimeout(200);

@@ -61,8 +61,8 @@ const worldOf = async (fixture: ConsolidateFixture): Promise<Record<string, stri
     rows.map((row) => JSON.stringify(columns.map((column) => String(row[column])))).sort();
   const place = ['object_key', 'position', 'topic', 'kafka_partition', 'kafka_offset'];
   return {
-    // Ignore the object key: which of two duplicates survives depends on batch boundaries, which a crash
-    // changes.
+    // Ignore the events' source file: which of two duplicate events survives depends on batch boundaries,
+    // which a crash changes.
     events: shown(await fixture.rows(), ['topic', 'kafka_partition', 'kafka_offset', 'document']),
     quarantine: shown(await fixture.rows(`${eventsTable}_quarantine`), [...place, 'reason', 'raw']),
     domain: shown(await fixture.rows('kconnect.by_topic'), ['topic', 'n']),
@@ -70,8 +70,8 @@ const worldOf = async (fixture: ConsolidateFixture): Promise<Record<string, stri
 };
 
 /**
- * Delivers the consolidation's pending Kafka feedback messages to a stub, and returns their ids in the order
- * sent.
+ * Delivers the consolidation's pending feedback (Kafka messages that announce its commits) to a stub, and
+ * returns the message ids in the order sent.
  */
 const deliverAll = async (pool: Pool): Promise<string[]> => {
   const sent: KafkaMessage[] = [];
@@ -92,13 +92,13 @@ const deliverAll = async (pool: Pool): Promise<string[]> => {
 type World = Record<string, string[]> & { readonly orphans: string[] };
 
 export type Crashed = {
-  /** The state after an undisturbed run. */
+  /** The table contents after a consolidation without crashes. */
   readonly calm: World;
-  /** The state after the crashes and a final complete run. */
+  /** The table contents after the crashes and a final complete consolidation. */
   readonly stormy: World;
   /**
-   * Ids of the Kafka feedback messages that were sent, and of those that the table commits should have
-   * produced.
+   * Ids of the feedback messages (Kafka announcements of table commits) that were sent, and of those that
+   * should have been.
    */
   readonly feedback: { readonly sent: string[]; readonly owed: string[] };
 };

@@ -66,7 +66,7 @@ const openWorld = async () => {
        * source database has been confirmed since.
        */
       isLive: false,
-      /** The rows that applications wrote to the target after the switch. */
+      /** The rows that applications wrote to this target database after the cutover. */
       written: [] as string[],
       /**
        * Queries for database objects that the migration did not create and must not drop. Each must keep
@@ -264,7 +264,8 @@ const checkRecovery = async (world: World, place: Place): Promise<void> => {
     await attempt(world, { ...place, target }, 0, giveUp);
     target.isLive = false;
   }
-  // Try twice, because the first cutover may fail on finding stray rows in the target database.
+  // Try twice, because the first cutover may fail on finding rows in the target database that the source does
+  // not have.
   expect((await cutover(world, place, {})) || (await cutover(world, place, {}))).toBe(true);
 };
 

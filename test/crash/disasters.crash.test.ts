@@ -9,7 +9,10 @@ import { placeSteadily } from './lost-machines.ts';
 
 const disasters = 20;
 
-/** Polls messages from a cursor continuously, across server failures, and collects their ids. */
+/**
+ * Polls `GET /v1/messages` with a cursor continuously, across database failures, and collects the message
+ * ids.
+ */
 const readSteadily = (desk: Desk): { seen: Set<string> } => {
   const seen = new Set<string>();
   let after = '';

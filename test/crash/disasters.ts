@@ -15,7 +15,7 @@ import { startTcpProxy } from '../services/tcp-proxy.ts';
 
 export type DoomedDesk = {
   readonly desk: Desk;
-  /** Waits until commits require a synchronous WAL copy. */
+  /** Waits until PostgreSQL acknowledges commits only after their WAL is in the backup store. */
   readonly untilCopied: () => Promise<void>;
   /** Kills the server and deletes its data directory. */
   readonly lose: () => Promise<void>;
@@ -51,7 +51,8 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   opened.defer(backup.stop);
   const proxy = await startTcpProxy(server.url);
   opened.defer(proxy.close);
-  // A generous timeout for busy machines, because this test needs the WAL copy to stay synchronous.
+  // A generous timeout for busy machines, because this test needs commits to keep waiting for the WAL
+  // receiver.
   const supervisor = superviseWal({ url: proxy.url, timeoutSeconds: 60, notice: () => {} });
   opened.defer(supervisor.close);
   const pool = openPool({ url: proxy.url });

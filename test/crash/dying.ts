@@ -31,7 +31,7 @@ export const expireLeases = async (admin: Pool): Promise<void> => {
 
 export type Doomed = {
   readonly pool: Pool;
-  /** The failpoint callback to pass to the run. */
+  /** The failpoint callback to pass to the code under test; it triggers the simulated kill. */
   readonly failpoint: () => Promise<void>;
   readonly hasDied: () => boolean;
   readonly close: () => Promise<void>;
@@ -56,7 +56,8 @@ export const doomedAt = (dieAt: number, { url, admin }: { url: string; admin: Po
         'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1',
         [name],
       );
-      // Not awaited, because the open transaction releases its client only after this throws.
+      // Closing the pool is not awaited, because the open transaction releases its connection only after this
+      // function throws.
       void pool.end();
       throw new Error('killed');
     },

@@ -72,10 +72,11 @@ it('decides every order exactly once after a worker is killed and the database h
   try {
     const expected = new Map<string, Ends>();
     await placeMany(desk, 6, expected);
-    // At this failpoint one order is committed, and the others are at arbitrary earlier stages.
+    // The worker is killed just after committing one order's decision, while the other orders are at
+    // arbitrary earlier stages.
     const worker = await startWorkerProcess(desk, { point: 'committed' });
     expect(await worker.ended).toBe('SIGKILL');
-    // Skip the ten seconds after which a worker without a heartbeat counts as dead.
+    // Backdate the heartbeats, to avoid waiting the ten seconds after which a silent worker counts as dead.
     await desk.db.query(
       "UPDATE pgboss.job SET heartbeat_on = now() - interval '1 day' WHERE state = 'active'",
     );
@@ -86,7 +87,8 @@ it('decides every order exactly once after a worker is killed and the database h
     await eventually('orders', async () => load.taken.length > 2 || undefined);
     proxy.lose();
     const lostAt = performance.now();
-    // Simulate the failover time: keep the database unreachable until the API reports it.
+    // Simulate the duration of a failover: keep the database unreachable until the API reports that it is not
+    // ready.
     await eventually(
       'not ready',
       async () => (await fetch(`${desk.url}/readyz`)).status === 503 || undefined,
@@ -97,7 +99,8 @@ it('decides every order exactly once after a worker is killed and the database h
     await load.stop();
     await untilFinalized(desk.db);
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
-    // Poll, because readiness is cached for a second and a check on a lost connection still fails.
+    // Poll `/readyz`, because its result is cached for a second and its database check may still use a broken
+    // connection.
     await eventually('ready', async () => (await fetch(`${desk.url}/readyz`)).status === 200 || undefined);
   } finally {
     await desk.close();

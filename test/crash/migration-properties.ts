@@ -92,7 +92,7 @@ const features: readonly Feature[] = [
   },
 ];
 
-/** Features that `assess` must refuse. */
+/** Schema features that the pre-migration assessment must refuse to migrate. */
 const obstacles: readonly Feature[] = [
   { column: '@ nvarchar(9) NULL', values: ["N'a\ue000'", 'NULL', 'NULL'] },
   { column: '@ int NULL, [@ ] int NULL' },
@@ -144,8 +144,8 @@ const randomSchema = (chance: Random): string => {
     batches.push(
       `CREATE TABLE ${table} (${[id, ...own.map(({ column }) => column)].join(', ')})`,
       `INSERT INTO ${table} (${given.map((each) => each.name)}) VALUES ${[0, 1, 2].map((row) => `(${given.map(({ values }) => values?.[row])})`)}`,
-      // Add NOCHECK constraints last: PostgreSQL, which backs the source, rejects any update of a row that
-      // violates a check.
+      // Add NOCHECK constraints last: the SQL Server stand-in runs on PostgreSQL, which rejects any update of
+      // a row that violates a check.
       ...own
         .toSorted(
           (one, other) => Number(one.after.includes('NOCHECK')) - Number(other.after.includes('NOCHECK')),
@@ -162,8 +162,8 @@ const randomSchema = (chance: Random): string => {
 };
 
 /**
- * Checks that, for a random schema, either `assess` refuses something or the migration finishes and
- * validates. Returns whether it validated.
+ * Checks that, for a random source schema, either the pre-migration assessment refuses part of it, or the
+ * migration finishes and passes validation. Returns whether it passed validation.
  */
 export const checkRandomSchema = async (seed: number): Promise<boolean> => {
   const chance = random(seed);

@@ -9,7 +9,10 @@ import { openMemoryStore } from '../services/memory-store.ts';
 import { type TestDatabase, testDatabase } from '../services/postgres.ts';
 import { doomedAt, expireLeases, type Random } from './dying.ts';
 
-/** A source database with a few primary-key ranges to copy, and a migration that can be killed. */
+/**
+ * A source database that is large enough to be copied in several primary-key ranges, and a migration that can
+ * be killed.
+ */
 export type CrashFixture = {
   /** Number of rows in `dbo.Cota`, the table that tests modify. */
   readonly rows: number;

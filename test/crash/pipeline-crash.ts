@@ -24,7 +24,10 @@ export const failpoints: readonly Failpoint[] = [
 /** The failpoints in planning a changed silver model, at which the plan's temporary table branches exist. */
 export const planFailpoints: readonly Failpoint[] = ['after-branch', 'after-scratch', 'before-drop'];
 
-/** The state that crashes must not affect: everything except ids and fetch times. */
+/**
+ * The pipeline's table contents and progress, which crashes must not affect. Generated ids and fetch times
+ * are left out.
+ */
 export type World = Record<string, unknown[]>;
 
 const worldOf = async (fixture: PipelineFixture, pool: Pool): Promise<World> => {
@@ -63,7 +66,10 @@ const withDeps = async <T>(
   }
 };
 
-/** The state after undisturbed runs. It is the same for every seed. */
+/**
+ * Returns the pipeline's table contents and progress after runs without crashes. They are the same for every
+ * seed.
+ */
 export const stateWithoutCrashes = (): Promise<World> =>
   withDeps(async (fixture, { pool }) => {
     for (const day of days) {

@@ -8,7 +8,7 @@ import { jsonResponse, type TestApi } from '../services/pipelines.ts';
 /** A day's value, which the API returns from time `at` on. */
 export type Publication = { readonly day: number; readonly value: string | null; readonly at: number };
 
-/** One recorded fetch: its time and the range of days that it covers. */
+/** One fetch from the simulated API: its time and the range of days that it covers. */
 export type Reading = {
   readonly at: number;
   readonly cadence: 'daily' | 'hourly' | 'full';
@@ -26,8 +26,8 @@ export const start = Date.parse('2024-01-01T00:00:00Z');
 const days = 5;
 
 /**
- * Generates histories in which values appear, change, are withdrawn and return. Some are invalid decimals and
- * go to quarantine.
+ * Generates histories of a daily series, in which a day's value may appear, change, disappear and return.
+ * Some values are invalid decimals and go to quarantine.
  */
 export const recordings = (maxReadings: number): fc.Arbitrary<Recording> =>
   fc.record({
@@ -50,7 +50,7 @@ export const recordings = (maxReadings: number): fc.Arbitrary<Recording> =>
     ),
   });
 
-/** Returns the API's value for each day at time `at`. */
+/** Returns the daily series that the simulated API serves at time `at`, as a map from day to value. */
 export const valuesAt = ({ publications }: Recording, at: number): Map<number, string> => {
   const values = new Map<number, string>();
   const known = publications.filter((each) => each.at <= at).toSorted((a, b) => a.at - b.at);
@@ -63,7 +63,10 @@ export const valuesAt = ({ publications }: Recording, at: number): Map<number, s
 
 const dayText = (day: number): string => new Date(start + day * dayMs).toISOString().slice(0, 10);
 
-/** Returns an API that responds with the recorded values as of `now()`. */
+/**
+ * Returns a simulated API that serves a daily series, with the values that `recording` has published by
+ * `now()`.
+ */
 export const recordedApi = (recording: Recording, now: () => number): TestApi => {
   return ({ url }) => {
     const { searchParams } = new URL(url);

@@ -60,8 +60,8 @@ const shuffled = (readings: readonly Reading[], seed: number): Reading[] =>
   readings.toSorted((a, b) => ((a.at * 7919 + seed) % 101) - ((b.at * 7919 + seed) % 101));
 
 /**
- * A fixed example with changed, withdrawn and non-numeric values, fetched three times. Seed 15 replays the
- * last fetch first.
+ * A fixed daily series in which values change, disappear or are not numeric, fetched three times. Shuffling
+ * with seed 15 replays the last fetch first.
  */
 const fixedExample: Recording = {
   publications: [

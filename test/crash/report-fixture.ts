@@ -83,7 +83,7 @@ export const openReportFixture = async () => {
 
 export type ReportFixture = Awaited<ReturnType<typeof openReportFixture>>;
 
-/** Every downloadable file is intact: its bytes match its row. */
+/** Asserts that every completed report's file has the SHA-256 hash recorded in the database. */
 export const expectIntact = async ({ deps, store }: Pick<ReportFixture, 'deps' | 'store'>): Promise<void> => {
   const { rows } = await deps.db.query<{ relatorio_id: string; objeto: string; hash_sha256: string }>(
     `SELECT relatorio_id, objeto, hash_sha256 FROM relatorios WHERE status_relatorio = 'concluido'`,

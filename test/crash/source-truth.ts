@@ -14,8 +14,8 @@ type Change = { readonly id: number; readonly v: number; readonly day: number; r
 
 const scenario = fc.record({
   /**
-   * The changes of each day. If the pipeline has no version column (`newest`), only a key's last change of
-   * the day is published.
+   * The simulated source's changes, by day. If the pipeline has no version column (`newest`), the source
+   * returns only each key's last change of the day.
    */
   feed: fc.array(
     fc.array(
@@ -39,8 +39,8 @@ const scenario = fc.record({
   lookback: fc.integer({ min: 0, max: 2 }),
   span: fc.integer({ min: 1, max: 3 }),
   /**
-   * The days to load, in random order, so some are skipped and some repeated. All days still due are loaded
-   * afterwards.
+   * The days to load, picked at random, so some are skipped and some repeated. The days that are still
+   * missing are loaded afterwards.
    */
   loads: fc.array(
     fc.record({

@@ -40,7 +40,10 @@ const readServices = (): Record<string, Service> => {
   return JSON.parse(text.replaceAll('$$', '$')).services;
 };
 
-/** Returns the function that rewrites a container's paths and addresses. */
+/**
+ * Returns a function that replaces a container's paths and network addresses in a text with their local
+ * equivalents.
+ */
 const translator = ({ volumes = [] }: Service): ((text: string) => string) => {
   const missing = volumes.find(({ source }) => !existsSync(source));
   if (missing) throw new Error(`bind source path does not exist: ${missing.source}`);

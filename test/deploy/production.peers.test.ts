@@ -51,7 +51,10 @@ const shell = async (script: string, cwd = join(scratch, 'srv')): Promise<string
   return stdout.replaceAll(join(scratch, 'srv/config'), '/etc/lastro');
 };
 
-/** Runs the `sh` blocks of a section of the guide, and expects the output that its `text` blocks show. */
+/**
+ * Runs the `sh` blocks of a section of docs/operations/production.md, and expects the output that its `text`
+ * blocks show.
+ */
 const follow = async (heading: string, cwd?: string): Promise<string> => {
   const guide = await readFile(join(checkout, 'docs/operations/production.md'), 'utf8');
   const section = guide.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';

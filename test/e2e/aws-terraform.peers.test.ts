@@ -24,8 +24,9 @@ import { type Moto, type RoleCredentials, startMoto } from '../services/moto.ts'
 import { type ServiceProcess, startService } from '../services/service-process.ts';
 import { openTofu, tofuMissing } from '../services/tofu.ts';
 
-// The Terraform module is applied to moto, and Lastro runs with the module's settings and roles while moto enforces
-// IAM. test/infra/moto/main.tf lists what is switched off, and which resources are widened for moto.
+// The Terraform module is applied to moto, an AWS emulator, and Lastro runs with the module's settings and
+// roles while moto enforces IAM. test/infra/moto/main.tf lists the features that are switched off, and the
+// IAM permissions that moto needs on broader resources.
 
 type Role = 'api' | 'worker' | 'command' | 'tester';
 type Outputs = {
@@ -65,7 +66,8 @@ const start = async (): Promise<void> => {
   moto = opened.use(await startMoto());
   const folder = await apply();
   for (const [role, arn] of Object.entries(outputs.roles)) credentials[role] = await moto.assumeRole(arn);
-  // The bucket policies only deny requests without TLS, and moto serves plain HTTP.
+  // Delete the bucket policies: all they do is deny requests without TLS, and the AWS emulator (moto) serves
+  // plain HTTP.
   for (const Bucket of [outputs.store_bucket, outputs.source_bucket])
     await new S3Client(as('tester')).send(new DeleteBucketPolicyCommand({ Bucket }));
   await moto.enforceIam();
@@ -229,7 +231,8 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
         new SQSClient(as('worker')).send(new SendMessageCommand({ QueueUrl: otherQueue, MessageBody: '{}' })),
     ])
       await expect(attempt()).rejects.toMatchObject({ $metadata: { httpStatusCode: 403 } });
-    // Finding these denials also proves that the previous test would have detected one in moto's log.
+    // Finding these IAM denials in the AWS emulator's log also proves that the previous test would have
+    // detected one there.
     await waitLong(async () => expect(denials()).toHaveLength(4));
   });
 });

@@ -91,7 +91,7 @@ describe('result delivery through SQS and EventBridge', () => {
     sqs.close();
     expect(await receive(results.url)).toEqual([body]);
 
-    // Forward the message as the pipe in infra/events.ts does.
+    // Forward the SQS message to EventBridge, as the EventBridge pipe in infra/events.ts does.
     const entry = { Source: eventSource, DetailType: 'order.decided', Detail: body };
     await aws.call('AWSEvents.PutEvents', { Entries: [entry] });
     const [own = '', others = ''] = areas.map(({ url }) => url);

@@ -102,7 +102,10 @@ const begin = async () => {
  */
 const realSystems = { OIDC_ISSUER: 'http://127.0.0.1:1', PARTNERS_URL: 'http://127.0.0.1:1' };
 
-/** Runs `up` in this process and expects it to fail with `words` before it serves anything. */
+/**
+ * Runs `lastro up` in this process and expects it to fail, with an error that matches `words`, before it
+ * serves anything.
+ */
 const refused = async (env: NodeJS.ProcessEnv, words: string | RegExp): Promise<void> => {
   const config = parseConfig({
     LASTRO_HOME: home,
@@ -140,8 +143,8 @@ describe('npm start', () => {
     const second = await begin();
     expect(second.stderr()).toContain('PostgreSQL joined');
 
-    // The embedded database stays up while any process uses it: `npm start` after a command exits, or a
-    // command after `npm start` exits.
+    // The embedded database stays up while any process uses it: the server keeps it after a CLI command
+    // exits, and a CLI command keeps it after the server exits.
     const config = parseConfig({ LASTRO_HOME: home });
     const visit = await openCommandPostgres(config, process.stderr);
     await visit.close();

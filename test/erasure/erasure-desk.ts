@@ -29,8 +29,8 @@ export const listed = ({ remaining, expiring }: Leftovers): string[] =>
   [...new Set([...remaining, ...expiring].map(({ place }) => place))].sort();
 
 /**
- * Returns every database column, lake table and store folder that contains one of the words. The search is
- * independent of the personal-data catalogue.
+ * Returns every database column, lake table and store folder that contains one of `words`. It scans
+ * everything, rather than relying on Lastro's own list of where personal data is stored.
  */
 const placesWith = async (desk: MandatesDesk, words: readonly string[]): Promise<string[]> => {
   const has = (text: string): boolean => words.some((word) => text.includes(word));

@@ -14,7 +14,7 @@ import { readJsonText } from '../../src/shared/json-text.ts';
 import { workbookParts, zipOf } from './workbook.ts';
 
 export type Target = {
-  /** Valid inputs to start from. */
+  /** Valid inputs for the parser, from which the mutated inputs are derived. */
   readonly samples: () => Promise<Buffer[]>;
   readonly parse: (bytes: Buffer) => unknown;
   /** Whether an error is the parser's way of rejecting input. Any other is a crash. */

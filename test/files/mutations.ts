@@ -6,7 +6,10 @@ import { fileURLToPath } from 'node:url';
 const script = fileURLToPath(new URL('./mutation-process.ts', import.meta.url));
 const idleTimeoutMs = 120_000;
 
-/** Runs the mutations in a process with a small heap. Returns what went wrong, or an empty text. */
+/**
+ * Feeds mutated inputs to the parsers, in a child process with a small heap. Returns a description of what
+ * went wrong, or an empty string.
+ */
 export const runMutations = async (seed: number, count: number, target?: string): Promise<string> => {
   const args = ['--max-old-space-size=256', script, String(seed), String(count), ...(target ? [target] : [])];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });

@@ -86,7 +86,10 @@ export type Bank = Awaited<ReturnType<typeof openBank>>;
 export type Request = {
   /** What the API showed the approver. */
   readonly shown: unknown;
-  /** Everything that the approval changes, as a subset of `shown`. */
+  /**
+   * Everything that the approval changes. All of it must appear in what the API showed the approver
+   * (`shown`).
+   */
   readonly changes: object;
   /** Approves the request as it was shown to the approver. */
   readonly approve: (as: string) => Promise<Reply>;
@@ -97,7 +100,10 @@ export type Request = {
   readonly isInEffect: (as?: string) => Promise<boolean>;
   /** Alters the request's content after the approver has seen it. */
   readonly alter: () => Promise<unknown>;
-  /** Whether the altered content is in effect. Default: `isInEffect`. */
+  /**
+   * Whether the request took effect with the content that was altered after the approver saw it. Default:
+   * `isInEffect`.
+   */
   readonly isAlteredInEffect?: () => Promise<boolean>;
   /** The token of a person other than the author who would gain from the approval. */
   readonly beneficiary?: string;
@@ -114,8 +120,8 @@ export type Step = {
    */
   readonly isRepeated?: boolean;
   /**
-   * How the documentation prevents approving for one's own benefit: a beneficiary's approval is `refused`, or
-   * the approver is `excluded` from its effect.
+   * The documented safeguard against approving for one's own benefit. `refused`: a beneficiary cannot
+   * approve. `excluded`: the approval succeeds, but the approver gains nothing from it.
    */
   readonly gain?: 'refused' | 'excluded';
   readonly request: (bank: Bank) => Promise<Request>;

@@ -65,7 +65,7 @@ const compare = ({ desk }: Bank, model: string, difference: number) =>
     backtests: [null, null],
   });
 
-/** The small scorecard gives this probability of default at 600 points. */
+/** The small test scorecard (`smallArtefact`) gives this probability of default at a score of 600 points. */
 const maxProbability = 0.12;
 
 export const dataSteps: readonly Step[] = [
@@ -99,7 +99,7 @@ export const dataSteps: readonly Step[] = [
         ...(await request('promote', { version: 2 })),
         changes: [{ change: 'promote', value: 2, cutOff: 560, overruled: [] }],
         isInEffect: async () => (await view()).champion.number === 2,
-        // The new version would inherit this cut-off.
+        // Change the current champion's cut-off score, which the promoted model version would inherit.
         alter: () => byTwo('cut-off', { cutOff: 400 }),
       };
     },

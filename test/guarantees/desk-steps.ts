@@ -11,7 +11,10 @@ const newcomer = { cpf: cpfNumber(2), name: 'Nuno Sales', role: 'diretor' };
 const alone = { power: '*', signers: [{ diretor: 1 }] };
 const together = { power: '*', signers: [{ diretor: 2 }] };
 
-/** Stores a new company. `store` replaces some of its fields, as an operator would. */
+/**
+ * Stores a new company's record. The returned `store` function applies the record again with some fields
+ * replaced, as an administrator would.
+ */
 const newCompany = async ({ desk, next }: Bank, fields: object = {}) => {
   const record = { cnpj: cnpjNumber(next()), name: 'Empresa', people: [director], rules: [alone], ...fields };
   const store = (change: object) => desk.apply({ companies: [{ ...record, ...change }] });
@@ -173,8 +176,8 @@ const waitingOrder = async (bank: Bank, more: object = {}) => {
     changes: [{ kind: 'fact', text }],
     approve: async (as: string) => {
       const reply = await bank.call('POST', path, as, { ...grounds, settlements, digest, ...more });
-      // After an accepted review, the order is either decided or has new review questions. Both change the
-      // digest.
+      // After an accepted review, the order is either decided or has new review questions. Either way, the
+      // digest of its review questions changes.
       const isAnswered = async () => (await bank.get(path, as)).digest !== digest || undefined;
       if (reply.status === 202) await eventually('the order to be decided again', isAnswered);
       return reply;
@@ -184,15 +187,18 @@ const waitingOrder = async (bank: Bank, more: object = {}) => {
 };
 
 type Doubt = {
-  /** Returns the company fields that send an order to review, with `text` as their wording. */
+  /**
+   * Returns fields for a company's record that make its orders need a review. `text` is the free-text clause
+   * that the reviewer must interpret.
+   */
   readonly fields: (text: string) => object;
   readonly answer: (question: { rule?: string; person?: { id: string } }) => object;
   readonly shown: object;
 };
 
 /**
- * A four-eyes case in which the author reviews an order of R$ 1,000 and asks to reuse the answer for later
- * orders of up to R$ 9,000.
+ * Builds a test of second-person approval in which a reviewer answers a question on an order of R$ 1,000, and
+ * asks to reuse the answer for later orders of up to R$ 9,000.
  */
 const ceilingStep = (name: string, { fields, answer, shown }: Doubt): Step => ({
   name,

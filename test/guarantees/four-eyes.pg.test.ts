@@ -95,7 +95,8 @@ it('every approval operation in the OpenAPI document is among the actions tested
       return method !== 'get' && wording.test(text) ? [operationId] : [];
     }),
   );
-  // This operation matches the search, but it is the author's proposal, not an approval.
+  // This operation's wording matches the pattern for approvals, but it only proposes a change for someone
+  // else to approve.
   const others = ['proposeMandateChange'];
   expect(new Set(approvals)).toEqual(new Set([...steps.map(({ operationId }) => operationId), ...others]));
 });

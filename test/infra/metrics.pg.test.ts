@@ -56,11 +56,13 @@ it('an idle process exports every metric that the Terraform and CDK code refers 
     readFile(join(infra, path), 'utf8'),
   );
   const names = new Set([
-    // A name after a dot or before an equals sign is a Terraform identifier.
+    // Match metric names only: a `lastro_…` name after a dot or before an equals sign is a Terraform
+    // identifier.
     ...files.flatMap((text) =>
       [...text.matchAll(/(?<![\w.])lastro_[a-z\d_]+\b(?! += )/g)].map(([name]) => name),
     ),
-    // Of the rules, check only those that use `absent`. The others do not fire if their metric has no series.
+    // Of the Prometheus rules, check only those that use `absent`. The others do not fire if their metric has
+    // no series.
     ...[...managedRules().matchAll(/absent\w*\((lastro_\w+)/g)].map(([, name]) => name),
   ]);
   for (const databaseName of [deployment.database.role, 'lastro_migrate', 'lastro_work'])
@@ -79,7 +81,7 @@ it.each([
   (key, idleValue) => {
     const { name, dimensions } = deployment.metrics[key];
     const sample = samples.find((line) => line.startsWith(`${name}{service="${dimensions.service}"} `));
-    // The value may exceed the idle value, because a job may have become due a moment ago.
+    // The metric may exceed its value for an idle system, because a job may have become due a moment ago.
     expect(Number(sample?.split(' ')[1])).toBeGreaterThanOrEqual(idleValue);
     const { processors, exporters } = parse(collectorConfig());
     const included = processors['filter/cloudwatch'].metrics.include.metric_names;

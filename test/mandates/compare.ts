@@ -20,7 +20,8 @@ export const openModelDesk = async () => {
   const as = await desk.token('*', 'orders:read orders:write');
   const wait = async (): Promise<void> => {
     await desk.settle();
-    // Orders that wait for their first decision are decided again by a job.
+    // After a mandate change, a background job re-evaluates the orders that still wait for their first
+    // decision.
     await eventually('waiting orders to be decided again', async () => {
       const { rowCount } = await desk.db.query('SELECT FROM reconferencias WHERE mudou');
       return rowCount === 0 || undefined;

@@ -13,7 +13,10 @@ import {
   Unspecified,
 } from './story.ts';
 
-/** Returns the coverage event names for a step's effects on orders. */
+/**
+ * Names the effects that a scenario step had on orders, such as `put on hold` or `reopened`, for coverage
+ * statistics.
+ */
 const eventsOf = (before: Bank, after: Bank, step: Step): string[] =>
   after.orders.flatMap((order, n) => {
     const old = before.orders[n];
@@ -75,8 +78,8 @@ const isRevokedSince = (bank: Bank, { id, after, who }: Step & { do: 'sign' }): 
   );
 
 /**
- * Whether a holder of company capital (quotas) signed earlier on a day on which quotas are transferred to
- * another person.
+ * Whether a shareholder signed an order before a transfer of company shares to another person on the same
+ * day.
  */
 const isSignedBeforeTransfer = ({ versions, orders }: Bank): boolean =>
   orders
@@ -166,7 +169,10 @@ const features = [
   ],
 ];
 
-/** Returns the features that have an effect in fewer than `least` of the stories. */
+/**
+ * Returns the mandate features, such as delegation, that affect the outcome of fewer than `least` of the
+ * generated scenarios.
+ */
 export const rareFeatures = (stories: Story[], least: number): string[] => {
   const reached = stories.flatMap((story) => [...featuresOf(story)]);
   return features.filter((feature) => reached.filter((one) => one === feature).length < least);

@@ -1,6 +1,6 @@
 /**
- * A seeded source of random choices, and the themes, people and signing powers that generated scenarios
- * (stories) use.
+ * A seeded source of random choices for generated scenarios (stories), and what they choose from: people,
+ * signing powers, and groups of mandate features to focus on (themes).
  */
 import { hash } from 'node:crypto';
 
@@ -21,8 +21,8 @@ export const diceOf = (seed: number) => {
 type Writable<T> = { -readonly [K in keyof T]: Writable<T[K]> };
 
 /**
- * Each scenario has a theme, which makes some mandate features frequent in it. If all features were frequent,
- * no order would have a quorum.
+ * The groups of mandate features that a generated scenario can focus on. The features of its theme occur
+ * often in it; if all features occurred often, no order would have a quorum.
  */
 export const themes = [
   'templates',

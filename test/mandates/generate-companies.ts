@@ -1,4 +1,4 @@
-/** Seeded random companies. */
+/** Generates seeded random company records, with their representatives, signing rules and approvals. */
 import { type Dice, people, powers } from './dice.ts';
 import { withInstruments } from './generate-instruments.ts';
 import { attorneyTemplate, factsIn, plain, templates } from './model-rules.ts';
@@ -206,7 +206,10 @@ export const approvalOf = (dice: Dice, rules: Rule[]): Approval => ({
   ...datesOf(dice, 0.25),
 });
 
-/** Whether `apply` accepts a record and the documentation fully specifies its behaviour. */
+/**
+ * Whether `lastro mandates apply` accepts a company's record, and the documentation fully specifies how
+ * orders are decided with it.
+ */
 export const isSound = (record: Company): boolean => {
   const { people: grants, rules, approvals, instruments } = record;
   const has = (who: string) => grants.some((one) => one.who === who);
@@ -249,8 +252,8 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
     ruleOf(dice, roster, true),
     ...[0.9, 0.45].filter(dice.odds).map(() => ruleOf(dice, roster)),
   ];
-  // Sometimes a company's own rules say who signs for its holding company. The holding company's prohibitions
-  // still apply.
+  // Sometimes a company's own rules say who signs on behalf of its holding company. The holding company's
+  // prohibitions still apply.
   for (const holding of holdings)
     if (dice.often('holdings', 0.4))
       rules.push({ key: dice.key(), power: '*', for: holding, signers: [{ roles: { procurador: 1 } }] });

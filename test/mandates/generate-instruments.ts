@@ -73,7 +73,7 @@ export const withInstruments = (dice: Dice, record: Company): Company => {
   };
 };
 
-/** Whether any version of a company has listed this person in this role. */
+/** Whether any version of a company's record has listed this person in this role. */
 export const wasListed = (versions: Version[], company: string, { who, role }: Grant): boolean =>
   versions.some(({ world }) =>
     world[company]?.people.some(
@@ -84,8 +84,8 @@ export const wasListed = (versions: Version[], company: string, { who, role }: G
 type Target = { company: string; record: Company; grant: Grant; step: number; versions: Version[] };
 
 /**
- * Returns a change that revokes a weighted grant at a scenario step, and transfers its share of the capital
- * to a person who has never held that role.
+ * Returns a change that revokes a shareholder's grant at a scenario step, and transfers their share of the
+ * capital to a person who has never held that role.
  */
 export const transferOf = (dice: Dice, { company, grant, step, versions }: Target): Change => {
   const base = { do: 'change', company, section: 'people' } as const;
@@ -97,7 +97,10 @@ export const transferOf = (dice: Dice, { company, grant, step, versions }: Targe
   return { ...base, edit: grant.key, set: { revokedAt }, ...(add ? { and: { ...base, add } } : {}) };
 };
 
-/** Generates a change to a record's revocations or instruments, usually those of the given grant. */
+/**
+ * Generates a change to the revocations or legal instruments in a company's record, usually those of the
+ * given representative's grant.
+ */
 export const instrumentChangeOf = (
   dice: Dice,
   { company, record, grant, step, versions }: Target,

@@ -1,6 +1,6 @@
 /**
- * Generates seeded random stories. The model runs alongside the generator, so that most steps concern an order
- * that is still open.
+ * Generates seeded random scenarios (stories) of orders, signatures and mandate changes. The reference model
+ * runs alongside the generator, so that most steps concern an order that is still open.
  */
 import { type Dice, diceOf, people, powers, themes } from './dice.ts';
 import { approvalOf, isSound, limitsOf, ruleOf, worldFor } from './generate-companies.ts';

@@ -9,8 +9,8 @@ export type Version = { at: number; world: World };
 type Form = Entry & Partial<Grant>;
 
 /**
- * Whether the nth version of a company's record gave an entry a start date: either the entry's own `from`, or
- * that of a legal instrument added together with the entry.
+ * Whether the nth version of a company's record gave a representative, rule or approval a start date: either
+ * its own `from`, or that of a legal instrument added together with it.
  */
 const isBackdated = (history: Company[], forms: (Form | undefined)[], n: number): boolean => {
   const [form, record, before] = [forms[n], history[n], history[n - 1]];
@@ -29,8 +29,8 @@ const hasFirstDay = (record: Company | undefined, form: Form | undefined): boole
   [form, ...instrumentsFrom(record, form.instrument)].some(({ from }) => from !== undefined);
 
 /**
- * Returns an entry as it was in the first of the given record versions, with the date corrections made in
- * later versions.
+ * Returns a representative, rule or approval as it was in the first of the given versions of a company's
+ * record, with the date corrections made in later versions.
  */
 const corrected = (history: Company[], forms: (Form | undefined)[]): object[] => {
   const [first, last] = [forms[0], forms.findLast(Boolean)];
@@ -64,8 +64,8 @@ const withInheritedRevocation = (history: Company[], forms: (Form | undefined)[]
 };
 
 /**
- * Limits a removed representative's dates to the term of their legal instruments in the last record version
- * that listed them.
+ * For a representative who was removed from a company's record, narrows their dates to the validity period of
+ * their legal instruments in the last record version that listed them.
  */
 const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: Form): object => {
   const record = history[forms.findLastIndex(Boolean)];
@@ -83,8 +83,8 @@ const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: F
 };
 
 /**
- * Returns the company records in force at a scenario step, corrected with the dates and backdated entries of
- * later versions.
+ * Returns the company records in force at a scenario step, including the date corrections that later versions
+ * made and the representatives, rules and approvals that they backdated.
  */
 export const worldAt = (versions: Version[], at: number): World => {
   const later = versions.slice(versions.findLastIndex((version) => version.at <= at));

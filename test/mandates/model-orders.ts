@@ -1,4 +1,7 @@
-/** The reference model of orders over time, written from docs/desk/orders.md and signing-rules.md. Time is the id of a step, all on one day. */
+/**
+ * The reference model of orders over time, written from docs/desk/orders.md and signing-rules.md. Time is
+ * measured in scenario step ids, and all steps fall on the same day.
+ */
 
 import { type Version, worldAt } from './model-history.ts';
 import {
@@ -28,7 +31,10 @@ import {
 
 type Signature = { who: string; at: number };
 
-/** A charge against a signing limit, with the company's record as it was when the order was decided. */
+/**
+ * An order's use of a signer's amount limits, with the act and the company's record as it was when the order
+ * was decided.
+ */
 type Use = Charge & { act: Act; record: Company | undefined };
 type Certainty = 'certain' | 'possible';
 
@@ -45,8 +51,8 @@ export type Order = {
   signatures: Signature[];
   powerless: string[];
   /**
-   * The order's limit charges, split into certain and possible ones because the documentation leaves some
-   * unspecified.
+   * The amount limits that the order counts against, split into certain and possible ones because the
+   * documentation leaves some cases unspecified.
    */
   charges: Record<Certainty, Use[]>;
 };
@@ -107,7 +113,7 @@ const usesTemplate = ({ record, under, who }: Use, key: number, grant: Grant, ki
   if (under === key || !ruleOf(key)) return true;
   const limited = record?.people.filter((one) => one.who === who && hasOwnLimit(one)) ?? [];
   // The manual does not say at which moment the attorney must have a personal limit, or whether two rules
-  // with `porMes` share one usage total.
+  // with a monthly limit (`porMes`) share one usage total.
   return kind === 'certain'
     ? hasOwnLimit(grant) && limited.some((one) => one.key === grant.key)
     : hasOwnLimit(grant) || limited.length > 0 || ruleOf(under)?.template === attorneyTemplate;
@@ -118,7 +124,7 @@ const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: Mandate
     const used = (company: string, grant: Grant, limit: Limit): number =>
       bank.orders.reduce((sum, { id, state, charges }) => {
         // The manual does not say whether, when an order is decided again, later orders that are still open
-        // count against its limits.
+        // count against its signers' amount limits.
         if (kind === 'certain' && id > order.id && state !== 'signed') return sum;
         const charge = charges[kind].find(
           (one) =>

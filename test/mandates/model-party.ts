@@ -1,6 +1,7 @@
 /**
- * The reference model of one party's decision, written from docs/desk/decision-rules.md and docs/reference/quorum-contract.md. It tries
- * every assignment of people to seats.
+ * The reference model of one party's quorum decision, written from docs/desk/decision-rules.md and
+ * docs/reference/quorum-contract.md. It tries every assignment of people to the signer positions that a rule
+ * requires.
  */
 import {
   type Act,
@@ -26,8 +27,8 @@ import { type Grant, headOffice, isCompany, type Limit, type Rule } from './stor
 export type Verdict = 'quorum' | 'undetermined' | 'no_quorum';
 
 /**
- * A charge against a limit. `signer` signs under a grant held by `who`, who is the signer or a delegator.
- * `under` is the key of the rule whose limits apply.
+ * Identifies whose amount limits an order counts against. `signer` signs under a grant held by `who`, who is
+ * the signer or a delegator. `under` is the key of the rule whose limits apply.
  */
 export type Charge = { company: string; who: string; role: string; signer: string; under?: number };
 
@@ -46,14 +47,18 @@ export type Decision = {
   combinations: string[][];
   /** People who would have the power to sign if the other signers were available. */
   empowered: string[];
-  /** People with a usable grant in any record that the party depends on. */
+  /**
+   * People with a grant that is in force and not restricted for this act, in the record of the party or of
+   * any of its holding companies.
+   */
   usable: string[];
-  /** The limit charges of the grants that are used in any valid signer combination. */
+  /** The grants whose amount limits the order counts against: those used in any valid signer combination. */
   charges: Charge[];
 };
 
 /**
- * The company record being evaluated, and the chain of companies that this company signs for in the decision.
+ * A question about one company's record. `path` is the chain of companies on whose behalf this company signs
+ * in the decision.
  */
 type Scope = Question & { company: string; record: Mandate; path: string[]; isHopeful: boolean };
 type Way = { seats: string[]; present: string[]; apart: string[][]; charges: Charge[] };
@@ -92,7 +97,10 @@ const rosterOf = ({ record }: Scope): Roster<Term> => ({
   },
 });
 
-/** Grants with a weight in a role that no rule counts by weight. */
+/**
+ * Returns the grants that carry a share of the capital (a weight) but belong to a role that no rule counts by
+ * weight.
+ */
 const otherHolders = (record: Mandate): Term[] => {
   const weighed = record.rules
     .flatMap((rule) => optionsOf(rule, anyLargeAct))
@@ -129,7 +137,7 @@ const names = (rule: Rule, { role }: Grant, act: Act): boolean =>
   );
 
 /**
- * Returns the attorney rule whose amount limits also apply to the people to whom the holder of `source`
+ * Returns the rule for attorneys that covers the delegator's grant `source`. Its amount limits also bind the
  * delegates.
  */
 const limitingRule = ({ record, act }: Scope, source: Grant): Rule | undefined =>
@@ -223,8 +231,8 @@ const readHolding = (scope: Scope, holding: string): Reading => {
 };
 
 /**
- * Returns every combination of one `Way` from each list. A person may fill two seats only if `mayShare` is
- * set.
+ * Combines partial signer assignments, taking one from each list in every possible way. A person may fill two
+ * of the required signer positions only if `mayShare` is set.
  */
 const join = (lists: Way[][], mayShare = false): Way[] =>
   lists.reduce(
@@ -313,7 +321,9 @@ const empoweredBy = ({ scope, status, options }: Reading): string[] =>
       .flatMap(({ who }) => (isCompany(who) ? empoweredBy(readHolding(scope, who)) : [who])),
   );
 
-/** The party's record and those of its holdings, at any depth. */
+/**
+ * Returns the party's record and those of the holding companies that represent it, directly or indirectly.
+ */
 export const recordsOf = <T extends { people: Grant[] }>(
   world: Record<string, T>,
   party: string,

@@ -5,7 +5,7 @@ export type Act = {
   power: string;
   channel: string;
   product: string | undefined;
-  /** The amount in reais; Infinity for an open amount. */
+  /** The amount in reais; Infinity for an act with an unlimited (open) amount. */
   amount: number | undefined;
   contract: string | undefined;
   requestedBy: string | undefined;
@@ -33,8 +33,8 @@ export const applies = (rule: Rule, act: Act): boolean => {
 };
 
 /**
- * Returns true if a fact is approved for the act, false if it is refused, and undefined if nothing is on
- * record.
+ * Looks up a fact that a rule depends on, such as a board's approval. Returns true if it is approved for the
+ * act, false if it is refused, and undefined if nothing is on record.
  */
 export const factOf = ({ approvals }: Company, fact: string, act: Act): boolean | undefined => {
   const entries = approvals.filter(
@@ -128,7 +128,10 @@ export const rulesOf = ({ rules, people }: Company): Rule[] => [
 
 export const anyLargeAct = { power: '', amount: Infinity } as Act;
 
-/** The facts that rules depend on. */
+/**
+ * Returns the names of the facts, such as a board's approval, that these rules require or that lift their
+ * prohibitions.
+ */
 export const factsIn = (rules: Rule[]): string[] =>
   rules.flatMap((rule) => [
     ...(rule.unless ?? []),
@@ -159,7 +162,10 @@ export const countedRoles = (role: string, { roles }: Alternative): string[] => 
 export const needed = (count: Count, total: number): number =>
   Math.max(1, count === 'all' ? total : count === 'majority' ? Math.floor(total / 2) + 1 : count);
 
-/** The members and capital of a company's roles, which `bindingFacts` needs to compare two rules. */
+/**
+ * Looks up the holders of a company's role and their total share capital, which `bindingFacts` needs to
+ * compare two rules.
+ */
 export type Roster<Member = Grant> = {
   pool: (role: string, alternative: Alternative) => Member[];
   capital: (role: string, option: Option) => number;
@@ -192,8 +198,9 @@ const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
   !first || seats.some((seat, n) => implies(seat, first) && canPair(rest, seats.toSpliced(n, 1)));
 
 /**
- * Returns the facts that all signers of the act need, because otherwise a second rule would let the same
- * people sign without those facts (restriction 2 in docs/desk/decision-rules.md).
+ * Returns the facts, such as a board's approval, that the act needs whoever signs it. One rule requires them,
+ * and another would otherwise let the same people sign without them (restriction 2 in
+ * docs/desk/decision-rules.md).
  */
 export const bindingFacts = (options: Option[], roster: Roster): string[] =>
   options.flatMap((option) =>

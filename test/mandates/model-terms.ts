@@ -3,8 +3,8 @@ import { plain } from './model-rules.ts';
 import { type Company, type Entry, type Grant, type Instrument, instantOf, type World } from './story.ts';
 
 /**
- * A grant with its effective dates. Its holder is in office during [begins, ends); `isInOffice` is the result
- * for the evaluated instant.
+ * A person's grant of a role, with its effective dates. The person is in office during [begins, ends);
+ * `isInOffice` says whether that includes the evaluated instant.
  */
 export type Term = Grant &
   Dates & { source: Term | undefined; begins: number; ends: number; isInOffice: boolean };
@@ -27,7 +27,10 @@ const narrowest = (all: Partial<Dates>[]): Dates => ({
   revokedAt: Math.min(...all.map(({ revokedAt = Infinity }) => revokedAt)),
 });
 
-/** Returns an entry's dates, narrowed by its chain of instruments. */
+/**
+ * Returns the validity and revocation dates of a representative, rule or approval, narrowed to those of its
+ * legal instrument and of the instruments from which that one is delegated.
+ */
 export const effectiveDates = (record: Company, entry: Entry): Dates =>
   narrowest([entry, ...instrumentsFrom(record, entry.instrument)]);
 

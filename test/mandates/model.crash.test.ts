@@ -16,7 +16,7 @@ test.each(firstSeeds)(
   },
 );
 
-// If a feature is too rare in these stories, make the generator produce it more often.
+// If a mandate feature is too rare in these generated scenarios, make the generator produce it more often.
 test('every mandate feature, such as delegation or revocation, affects the outcome of at least four of 99 randomly generated test histories', () => {
   const drawn = Array.from({ length: 99 }, (_, n) => storyOf(172 + n));
   const stories = drawn.map(({ story }) => story);

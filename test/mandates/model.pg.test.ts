@@ -4,8 +4,8 @@ import { rareFeatures } from './coverage.ts';
 import { storyOf } from './generate.ts';
 import { chosenSeeds, disagreements } from './trial.ts';
 
-// A few stories that together reach every feature. model.crash.test.ts plays over a thousand. If a change to the
-// generator loses a feature here, add a seed that has it.
+// Seeds of a few scenarios that together exercise every mandate feature. model.crash.test.ts runs over a
+// thousand. If a change to the generator leaves a feature uncovered here, add a seed that covers it.
 const seeds = [174, 205, 220, 237, 243, 249];
 
 test("the desk's order outcomes match a reference implementation in random histories of mandate changes and orders", async () => {

@@ -8,7 +8,10 @@ type Dated = { key: number; from?: number; until?: number };
 export type Instrument = Dated & { delegatedFrom?: number; revokedAt?: number };
 export type Entry = Dated & { instrument?: number };
 export type Scoped = { powers?: string[]; channels?: string[]; products?: string[] };
-/** A limit on amounts. If it comes from a template, `rule` is the key of that rule. */
+/**
+ * A limit on the amounts that someone may sign. If a rule made from a template sets the limit, `rule` is that
+ * rule's key.
+ */
 export type Limit = Scoped & { per: string; upTo: number; rule?: number };
 
 export type Grant = Entry & {
@@ -83,18 +86,20 @@ export type Request = {
   requestedBy?: string;
 };
 
-/** A change to a company's record. `and` is a further change that is stored in the same version. */
+/**
+ * A change to a company's record. `and` is a further change that is stored in the same version of the record.
+ */
 export type Change = { do: 'change'; company: string; and?: Change } & (
   | { active: boolean }
   | { section: Section; add: Instrument | Grant | Rule | Approval }
   | { section: Section; remove: number }
-  /** Edits an entry. A null value in `set` removes that field. */
+  /** Edits one instrument, representative, rule or approval. A null value in `set` removes that field. */
   | { section: Section; edit: number; set: Record<string, unknown> }
 );
 
 /**
- * One step of a story. `order` is the id of the step that placed the order, and a signature is dated just
- * after the step `after`.
+ * One step of a generated scenario. `order` is the id of the step that placed the order. A signature is dated
+ * just after the step whose id is `after`.
  */
 export type Step = { id: number } & (
   | Change
@@ -114,7 +119,10 @@ export const sections: Section[] = ['instruments', 'people', 'rules', 'approvals
 export const isCompany = (who: string): boolean => who >= 'P';
 export const headOffice = (company: string): string => company.charAt(0);
 
-/** The instant at which a step begins. Step -1 stores the first records. */
+/**
+ * Returns the instant at which a scenario step begins, in days from the start of today. Step -1 stores the
+ * initial company records.
+ */
 export const instantOf = (step: number): number => (step + 2) / 1000;
 
 const changedOnce = (world: World, change: Change): World => {
@@ -133,5 +141,8 @@ const changedOnce = (world: World, change: Change): World => {
 export const changed = (world: World, change: Change): World =>
   change.and ? changed(changedOnce(world, change), change.and) : changedOnce(world, change);
 
-/** Thrown by the model if the manual allows more than one result. The generator then draws another step. */
+/**
+ * Thrown by the reference model if the manual allows more than one result for a scenario step. The scenario
+ * generator then draws another step.
+ */
 export class Unspecified extends Error {}

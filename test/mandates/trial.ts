@@ -53,8 +53,8 @@ const shrink = async (desk: ModelDesk, { story, difference }: Failure): Promise<
 };
 
 /**
- * Returns a report for each seed on which the model and the desk differ. The first `reduced` failures are
- * shrunk to a minimal story.
+ * Returns a report for each seed whose scenario gives different results in the reference model and the real
+ * desk. Up to `reduced` failing scenarios are shrunk to a minimal reproduction.
  */
 export const disagreements = async (desk: ModelDesk, seeds: number[], reduced = 1): Promise<string[]> => {
   const waiting = [...seeds];

@@ -90,7 +90,10 @@ export const openCreditPortfolio = async (days: PortfolioDays) => {
   return { lake, deps, close };
 };
 
-/** A lake with the example's gold tables, filled with the sandbox's portfolio of these days. */
+/**
+ * Creates a lake with the credit example's gold tables, filled with the sandbox's loan portfolio for the
+ * given date range.
+ */
 export const creditLake = async (db: Db, days: PortfolioDays): Promise<CreditLake> => {
   const test = await testLake(db);
   const session = await openDuckDb({ temporaryParent: join(test.folder, 'models') });

@@ -1,4 +1,7 @@
-/** Customers with dated events and bureau reports, and a model whose features are computed from them. */
+/**
+ * Synthetic customers with dated events and credit bureau reports, and a credit model whose features are
+ * computed from them.
+ */
 import { cpfOf } from '../../sandbox/documents.ts';
 import { seeded } from './applicants.ts';
 
@@ -30,8 +33,8 @@ export const customers = Array.from({ length: 2_400 }, (_, id) => {
       chegada: dayOf(at - Math.floor(draw() * 19) * dayMs),
       nota: Math.round(900 - 600 * risk),
     },
-    // This report describes the day before the application but arrived after the default, so using it would
-    // leak the outcome.
+    // This credit bureau report is dated the day before the application but arrived after the customer
+    // defaulted, so using it would leak the outcome.
     { referencia: dayOf(at - dayMs), chegada: dayOf(at + 100 * dayMs), nota: mau ? 100 : 950 },
   ];
   return { id, cpf: cpfOf(id * 7_919 + 1_000), at, mau, events, reports };

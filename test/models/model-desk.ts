@@ -9,7 +9,10 @@ import { syntheticPortfolio } from './synthetic-portfolio.ts';
 
 const { register: lakeCommands } = await loadLakeCommands();
 
-/** An API, and the commands on the same database and lake, with the synthetic portfolio in `credito.carteira`. */
+/**
+ * Starts an API, with helpers that run commands on the same database and lake. By default, loads the
+ * synthetic credit portfolio into `credito.carteira`.
+ */
 export const openModelDesk = async ({ portfolio = true } = {}) => {
   const desk = await openDesk({ worker: false });
   const folder = join(desk.home, 'models');

@@ -61,7 +61,10 @@ export const referenceSets: readonly ReferenceSet[] = [
   },
 ];
 
-/** The hold-out of a split: 30 % of the rows of the table `todos`. */
+/**
+ * Returns the SQL condition that selects the test rows of a numbered train/test split: 30 % of the rows of
+ * the table `todos`.
+ */
 export const holdOutSql = (split: number): string => `md5_number_lower(linha || '/' || ${split}) % 100 < 30`;
 
 /**

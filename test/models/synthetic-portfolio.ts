@@ -1,9 +1,9 @@
 /**
- * 24,000 synthetic applications from 2024-01 to 2025-12, the same on every call, as CSV:
- * - `nota` predicts; `loja` is noise with 150 values; `setor` has a few rare values
+ * 24,000 synthetic credit applications from 2024-01 to 2025-12, the same on every call, as CSV:
+ * - `nota` predicts default; `loja` is noise with 150 values; `setor` has a few rare values
  * - `restricao` is a rare flag with a high default rate, and `vencido` is known for one applicant in twenty
- * - `dias_sem_atraso` is 9999 if the bureau has no record
- * - `mau_choque` is the outcome if all odds are 2.5 times as high from 2025 on
+ * - `dias_sem_atraso` is 9999 if the credit bureau has no record
+ * - `mau_choque` is the outcome if all odds of default are 2.5 times as high from 2025 on
  */
 export const syntheticPortfolio = () => {
   let state = 20_261;

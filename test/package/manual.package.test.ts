@@ -14,7 +14,10 @@ const guides = Object.entries({
   reference: 'library',
 }).flatMap(([folder, names]) => names.split(' ').map((name) => `docs/${folder}/${name}.md`));
 
-/** A new project folder that shares the installation. */
+/**
+ * Creates a project folder that links to the `node_modules` of the shared test installation, and picks free
+ * ports for it.
+ */
 const project = async (name) => {
   const [folder, installation] = [await emptyFolder(name), await installed()];
   await symlink(join(installation, 'node_modules'), join(folder, 'node_modules'));

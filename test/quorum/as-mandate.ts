@@ -2,8 +2,8 @@ import type { Alternative, Membership, QuorumInput, Reservation, Rule } from '..
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
 
-// Converts a quorum case to each format in which an order can get its signing rules. People are named by
-// their id in the case.
+// Converts a quorum test case to each source of an order's signing rules: a mandates file, the order's own
+// fields, or a response of the powers service. People are named by their id in the case.
 
 /** Moves the dates of a case by whole days, so that its `at` is today. */
 export const asOfToday = (input: QuorumInput): QuorumInput => {

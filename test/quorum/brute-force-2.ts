@@ -99,8 +99,8 @@ export const decideByBruteForce2 = (input: QuorumInput): QuorumOutput => {
 };
 
 /**
- * A quorum case evaluated at one instant. `done` holds the repairs (fixes that could give a quorum) that are
- * assumed applied, as JSON.
+ * A quorum case evaluated at one instant. `done` holds, as JSON, the fixes that are assumed to have been made
+ * to reach a quorum, such as lifting a reservation.
  */
 type World = { input: QuorumInput; at: number; done: ReadonlySet<string> };
 
@@ -290,7 +290,10 @@ const rulesOf = ({ input, at }: World, party: string | undefined): Rule[] =>
     return (minCents ?? 0) <= amount && (typeof maxCents !== 'number' || amount < maxCents);
   });
 
-/** What is on record about a fact. From its `to` on, nothing is. */
+/**
+ * Returns whether a fact that rules depend on is recorded as true or false, or null if it is not recorded or
+ * its record has expired (`to`).
+ */
 const recorded = ({ input, at }: World, id: string): boolean | null =>
   input.facts?.find((one) => one.id === id && at < endOf(one.to))?.holds ?? null;
 
@@ -332,12 +335,13 @@ const weightOf = ({ input, at }: World, group: string, person: string): number =
   return (all.find((one) => isWithin(one, at)) ?? ended[0])?.weight ?? 0;
 };
 
-/** A requirement: `need` must be reached by the weights of the chosen members. */
+/** A signing requirement, which is met when the weights of the members who sign add up to at least `need`. */
 type Place = { members: { id: string; weight: number }[]; need: number };
 
 /**
- * Returns an alternative's requirements, keeping only the members who are usable, or undefined if a needed
- * fact does not hold. `reading` says whether uncertain people and unknown facts are accepted.
+ * Returns a signing alternative's requirements, keeping only the members who may sign, or undefined if a fact
+ * that it needs does not hold. `reading` says whether to accept people of uncertain eligibility and unknown
+ * facts.
  */
 const placesOf = (world: World, alternative: Alternative, reading: Reading): Place[] | undefined => {
   const { needs = [], mandatory = [], requires = [], mandatoryCounts } = alternative;
@@ -354,7 +358,10 @@ const placesOf = (world: World, alternative: Alternative, reading: Reading): Pla
   return [...(mandatoryCounts ? [] : own), ...asked];
 };
 
-/** Whether the set satisfies an alternative, by trying every way to fill its requirements in order. */
+/**
+ * Whether a set of signers satisfies a signing alternative. Tries every way to fill its requirements in
+ * order.
+ */
 const satisfies = (world: World, set: readonly string[], top: Alternative, reading: Reading): boolean => {
   const isFair = (used: readonly Alternative[]): boolean =>
     used.every(
@@ -424,8 +431,9 @@ const coalitionsOf = (world: World, party: string | undefined, reading = STRICT)
 };
 
 /**
- * Applies the quorum contract's verdict steps: 1 to 5 for a company that acts as a signer, or 3 to 5 for the
- * case's own party, whose prohibitions and data sources the caller checks.
+ * Applies the steps of the "Verdict" table in docs/reference/quorum-contract.md: 1 to 5 for a company that
+ * acts as a signer, or 3 to 5 for the case's own party, whose prohibitions and data sources the caller
+ * checks.
  */
 const judge = (world: World, party: string | undefined): { verdict: Verdict; reasons: VerdictReason[] } => {
   const rules = rulesOf(world, party);
@@ -500,7 +508,10 @@ const withoutPairs = (world: World): World => ({
   },
 });
 
-/** Maximum number of possible repairs for which every subset is tried. */
+/**
+ * The search tries every subset of the fixes that could give a quorum (such as lifting a reservation) only if
+ * there are at most this many.
+ */
 const MAX_REPAIRS = 6;
 
 /**

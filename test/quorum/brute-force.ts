@@ -197,7 +197,10 @@ const needsOf = (input: QuorumInput, alternative: Alternative, at: number): Need
     return { group, members, need: members.length === 0 && typeof min !== 'number' ? 1 : need, min };
   });
 
-/** Whether different people of the set can fill all seats, by trying every person in every seat. */
+/**
+ * Whether each required signer position can be filled by a different person of the set. Tries every person in
+ * every position.
+ */
 const canFill = (places: readonly (readonly string[])[], set: readonly string[]): boolean => {
   const [first, ...rest] = places;
   if (!first) return true;

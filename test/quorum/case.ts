@@ -7,13 +7,15 @@ import type {
   Rule,
 } from '../../src/quorum/contract.ts';
 
-/** A person without any impediment. */
+/**
+ * Builds a person who may sign: one with no reservations, and an active operator record with account access.
+ */
 export const eligible = (id: string): Person => ({
   id,
   operator: { active: true, accountAccess: true },
 });
 
-/** A group of people without dates. */
+/** Builds a group of signers whose memberships have no start or end date. */
 export const group = (id: string, ...people: string[]): Group => ({
   id,
   members: people.map((person) => ({ person })),
@@ -23,7 +25,10 @@ export const group = (id: string, ...people: string[]): Group => ({
 export const requires = (mins: Record<string, Requirement['min']>): Requirement[] =>
   Object.entries(mins).map(([name, min]) => ({ group: name, min }));
 
-/** Builds a rule that permits `sign`, the power that `newCase` asks for. */
+/**
+ * Builds a signing rule for the power `sign`, which is the power that the default test case (`newCase`)
+ * requires.
+ */
 export const rule = (id: string, alternatives: Alternative[], more: Partial<Rule> = {}): Rule => ({
   id,
   version: 1,

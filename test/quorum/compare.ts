@@ -15,9 +15,9 @@ import { randomCase } from './random-case.ts';
 export type Tally = Record<string, number>;
 
 /**
- * Decides each seed's random case with the bitmask engine, the class-based engine and brute force, and throws
- * if any field differs. The class-based engine also runs with a small step budget, and every field that it
- * does not mark as inexact must be correct.
+ * Decides each seed's random case with the bitmask engine, the engine that groups interchangeable people, and
+ * brute force, and throws if any field differs. The grouping engine also runs with a small limit on search
+ * steps, and every field that it does not mark as inexact must be correct.
  */
 export const compareSeeds = (from: number, to: number): Tally => {
   const tally: Tally = {};
@@ -72,7 +72,7 @@ const differ = (
 };
 
 /**
- * Checks a decision made with a small step budget: unproven fields must be listed in `inexact`, and
+ * Checks a decision made with a small limit on search steps: unproven fields must be listed in `inexact`, and
  * everything stated must still be true.
  */
 const checkBounded = (seed: number, bounded: Decision, expected: QuorumOutput): void => {
@@ -115,7 +115,8 @@ const count = (tally: Tally, expected: QuorumOutput, bounded: Decision): void =>
 };
 
 /**
- * The minimum number of times that 700 cases use each construct. Agreement proves nothing about one that never occurs.
+ * The minimum number of times that each verdict, reason or rule construct must occur in 700 random cases.
+ * Agreement between the engines proves nothing about one that never occurs.
  */
 export const MIN_IN_700: readonly (readonly [string, number])[] = [
   ['quorum', 100],

@@ -10,7 +10,10 @@ export const decided = (more: Partial<QuorumInput> = {}): QuorumOutput => {
   return decide(parsed.input);
 };
 
-/** One rule whose only alternative requires `mins`. */
+/**
+ * Returns a case's `rules` with a single rule and a single signing alternative. `mins` maps each group to the
+ * minimum number of its members who must sign.
+ */
 export const asking = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) => ({
   rules: [rule('r1', [{ id: 'a1', requires: requires(mins), ...more }])],
 });

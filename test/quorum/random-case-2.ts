@@ -128,7 +128,10 @@ const withMore = (random: Random, group: Group, companies: readonly string[]): G
   ],
 });
 
-/** Sometimes gives a membership an end in the past, since most rules on terms concern ended ones. */
+/**
+ * Sometimes gives a group membership an end date in the past, since most rules on terms of office concern
+ * expired ones.
+ */
 const withEnd = (random: Random, member: Membership, { members }: Group): Membership =>
   members.filter(({ person }) => person === member.person).length === 1 &&
   member.to === undefined &&
@@ -140,7 +143,10 @@ const withEnd = (random: Random, member: Membership, { members }: Group): Member
 const isAfter = (date: string | null, to: string | null | undefined): boolean =>
   date === null || Date.parse(date) > Date.parse(to ?? '');
 
-/** Makes some memberships depend on one in an earlier group, which rules out cycles. */
+/**
+ * Makes some group memberships delegated from another membership. The delegator is always in an earlier
+ * group, which rules out cycles.
+ */
 const withGrants = (random: Random, groups: readonly Group[]): Group[] =>
   groups.map((group, index) => ({
     ...group,

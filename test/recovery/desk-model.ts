@@ -15,7 +15,7 @@ export type DeskModel = {
   readonly ended: Map<string, 'signed' | 'withdrawn'>;
   usedCents: number;
   readonly leaked: string[];
-  /** When each step ran, by the database's clock. */
+  /** The start and end of each test step, by the database's clock. */
   readonly history: { readonly from: Date; readonly to: Date }[];
 };
 
@@ -81,14 +81,18 @@ const restore: Step = async (world, model, draw) => {
   await checkNothingIsGivenBack(world, model);
   expect((await world.reconcile()).result).toMatchObject({ finished: true, problems: [] });
   await checkNothingIsGivenBack(world, model);
-  // The operator enters the mandates again, after which ordinary work must go on.
+  // After the restore, an administrator applies the mandates again, and new orders must then be decided
+  // normally.
   await applyMandates(world.site, mandatesOf(model));
   expect(await world.site.lastro('mandates', 'unconfirmed')).toEqual([]);
   const { verdict } = await (await areaClient(world.api())).order(aurora);
   expect(verdict).toBe(model.suspended ? 'no_quorum' : 'quorum');
 };
 
-/** The model's steps by name, each with its selection weight. */
+/**
+ * The actions that the randomised restore test can take on the order desk, by name, each with its selection
+ * weight.
+ */
 export const deskSteps: Record<string, readonly [number, Step]> = {
   place: [3, place],
   sign: [2, end('signed')],

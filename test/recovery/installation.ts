@@ -28,8 +28,8 @@ import { startVersionedS3, type VersionedS3 } from '../services/versioned-s3.ts'
 export type Outcome = { stdout: string; stderr: string; exitCode: number; error?: string };
 
 /**
- * An object store and DynamoDB table that persist while the database is replaced, with commands run in this
- * process.
+ * A test installation of Lastro. Its object store and DynamoDB table persist while its database is replaced,
+ * and its commands run in this process.
  */
 export type Installation = {
   readonly folder: string;

@@ -26,7 +26,7 @@ import type { World } from './world.ts';
 export type Model = {
   /** Orders that were put into DynamoDB and not erased, with their requesters. */
   readonly orders: Map<string, string>;
-  /** CPFs that may get new orders. `erased` has those whose erasure succeeded. */
+  /** CPFs of the people for whom the test may add orders. `erased` has the CPFs whose erasure succeeded. */
   readonly people: string[];
   readonly erased: string[];
   readonly holds: Set<string>;
@@ -218,7 +218,10 @@ const passDays = async (site: Installation, model: Model, days: number): Promise
   await maintain(site);
 };
 
-/** Lets the open work finish and every retention period pass. Then erased people must be in no object at all. */
+/**
+ * Finishes the pending archiving and exports, and advances the clock past every retention period. Then checks
+ * that no stored object mentions an erased person.
+ */
 export const checkAfterRetention = async (world: World, model: Model): Promise<void> => {
   const { site } = world;
   await site.lastro('archive', 'run', '--check');

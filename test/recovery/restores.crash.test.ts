@@ -32,9 +32,9 @@ const runSequence = async (kind: 'directory' | 's3', seed: number): Promise<void
       const from = await world.now();
       await steps[name]?.[1](world, model, draw).catch(failedAt(sequence, at));
       const to = await world.now();
-      // Record the times that a later restore may target. A restore step offers only its end, since there is
-      // no database while it runs. A maintenance step advances the simulated day before it runs, so record
-      // the new day.
+      // Record the time range of this step, which a later restore may target. For a restore step only its end
+      // is a valid target, since there is no database while it runs. A maintenance step advances the
+      // simulated day before it runs, so record the new day.
       model.history.push({ from: name === 'restore' ? to : from, to, day: model.day });
     }
     await checkAfterRetention(world, model);

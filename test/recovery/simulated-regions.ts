@@ -21,7 +21,7 @@ export type SimulatedRegion = {
   link: 'up' | 'refused' | 'silent';
   /** The region's external database, or undefined for the embedded one. */
   database: { isWritable: boolean; row: ClaimRow } | undefined;
-  /** Number of processes that hold the lease. */
+  /** Number of this region's processes that are working as holders of the region lease. */
   working: number;
   readonly exits: string[];
   readonly log: string[];

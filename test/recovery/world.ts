@@ -37,15 +37,19 @@ export type World = {
   /** The database's time. */
   readonly now: () => Promise<Date>;
   /**
-   * Destroys the database and restores it to time `at`. Returns whether Lastro detects that it is behind the
-   * object store, and the store's keys while nothing was running. An API publishes the journal until it stops.
+   * Destroys the database and restores it to time `at`. Returns whether Lastro detects that the restored
+   * database is behind the object store, and the store's keys before the restore. The keys are listed after
+   * the API stops, because until then it writes the journal to the store.
    */
   readonly restore: (at: Date) => Promise<{ isBehind: boolean; keysWhileDown: string[] }>;
   readonly reconcile: () => ReturnType<typeof reconcile>;
   readonly close: () => Promise<void>;
 };
 
-/** @param decides If true, a worker runs and decides orders from the stored mandates. */
+/**
+ * Starts a test installation that can be restored to any point in time.
+ * @param decides If true, a worker runs and decides orders from the stored mandates.
+ */
 export const openWorld = async (kind: 'directory' | 's3', { decides = false } = {}): Promise<World> => {
   const site = await openInstallation(kind);
   const { env } = site;

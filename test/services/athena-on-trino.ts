@@ -123,7 +123,7 @@ export const startAthenaOnTrino = async (
   opened.defer(glue.close);
   const properties = [
     'iceberg.catalog.type=glue',
-    // With statistics, an INSERT would be two commits.
+    // If Trino collected table statistics on write, each INSERT would make two Iceberg commits.
     'iceberg.extended-statistics.collect-on-write=false',
     `hive.metastore.glue.endpoint-url=${glue.endpoint}`,
     'hive.metastore.glue.region=us-east-1',

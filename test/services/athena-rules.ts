@@ -21,7 +21,10 @@ const name = String.raw`(?:"(?:[^"]|"")+"|\w+)`;
 const literal = `'(?:[^']|'')*'`;
 const clause =
   'WHERE|GROUP|ORDER|HAVING|LIMIT|OFFSET|UNION|EXCEPT|INTERSECT|JOIN|LEFT|RIGHT|FULL|INNER|CROSS|ON|USING|WINDOW';
-/** A table that is read, with its alias. Literals and comments match first, so that their text is skipped. */
+/**
+ * Matches a table that an SQL statement reads, with its alias. String literals and comments match first, so
+ * that their text is skipped.
+ */
 const source = new RegExp(
   String.raw`${literal}|--.*|((?:(?<!DELETE\s+)\bFROM|\bJOIN|\bUSING|,)\s*)(${name})\.(${name})(\s+(?!(?:${clause})\b)${name})?`,
   'gi',

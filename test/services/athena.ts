@@ -32,7 +32,7 @@ export type AthenaStart = {
 
 export type AthenaStandIn = {
   url: string;
-  /** Names of the actions, in order, with their input. */
+  /** The Athena API calls received so far, in order, each with its action name and input. */
   calls: { action: string; input: Record<string, unknown> }[];
   stopped: string[];
   /** Fails the next calls, of any action, with these errors. */

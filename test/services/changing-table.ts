@@ -9,12 +9,12 @@ export type ChangeRecord = { id: number; dia?: string; estado?: string; op?: 'd'
 
 const dayOf = (n: number): string => new Date(Date.UTC(2024, 0, 1 + n)).toISOString().slice(0, 10);
 
-/** Returns a record for a key, dated in a month derived from the key. */
+/** Returns a source record with this id, dated in one of three months, depending on the id. */
 export const record = (id: number, estado = 'a'): ChangeRecord => ({ id, dia: dayOf(31 * (id % 3)), estado });
 
 /**
- * Returns a pipeline whose source serves the records passed to `take`, one day at a time, and a model of its
- * expected tables.
+ * Returns a pipeline whose source serves the records passed to `take`, one day at a time, and tracks the rows
+ * that its tables should contain.
  */
 export const changingTable = (
   fixture: PipelineFixture,

@@ -29,7 +29,7 @@ export type ConsolidateFixture = {
   readonly deps: ConsolidateDeps;
   readonly lake: Lake;
   readonly folder: string;
-  /** The directory of small files. */
+  /** The input directory, which holds the small files to consolidate. */
   readonly inbox: string;
   readonly source: () => Promise<Source>;
   /** Writes one small file. `minute` sets its modification time. */

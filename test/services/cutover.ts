@@ -8,7 +8,7 @@ type Hook = 'freeze' | 'thaw' | 'switch';
 /** A migration fixture whose fake SQL Server can run a test's action at a chosen moment of a cutover. */
 export type CutoverFixture = StandInFixture & {
   readonly cutover: (...options: string[]) => Promise<Certificate>;
-  /** The hooks that the last cutover ran. */
+  /** Returns the names of the hooks (`freeze`, `thaw`, `switch`) that the last cutover ran. */
   readonly hooks: () => Promise<string[]>;
   /**
    * Runs `action` once, just before the source database answers the `nth` query that matches `query` after
@@ -20,7 +20,10 @@ export type CutoverFixture = StandInFixture & {
     action: () => Promise<unknown>,
     nth?: number,
   ) => void;
-  /** The queries that the source received while frozen. `frozenRows` counts the rows that they scanned. */
+  /**
+   * The queries that the source database received during the cutover's write freeze. `frozenRows` counts the
+   * rows that they scanned.
+   */
   readonly frozenQueries: readonly string[];
   readonly frozenRows: () => number;
 };

@@ -13,7 +13,7 @@ export type MandatesDesk = Desk & {
   readonly apply: (file: object | string, ...flags: string[]) => Promise<CommandRun>;
   /** Returns an access token for the bank department (area) JUR01. */
   readonly own: (scope?: string) => Promise<string>;
-  /** Posts a file as the whole body. */
+  /** Sends a POST request whose raw body is the file's content. */
   readonly upload: <Body>(
     path: string,
     as: string,

@@ -2,7 +2,7 @@ import type { ReportColumnDescription, ReportParameters } from '../../src/report
 import { reportKinds } from '../../src/reports/reports.ts';
 import type { SourceRow } from './report-oracle.ts';
 
-/** Returns the most frequent value. */
+/** Returns the most frequent non-empty string in a list. */
 export const busiest = (values: (string | null | undefined)[]): string => {
   const counts = new Map<string, number>();
   for (const value of values) if (value) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -20,8 +20,8 @@ const takesPart = (row: SourceRow, client: string): boolean =>
   row.cliente_participante_id?.includes(client) ?? false;
 
 /**
- * Returns a request of every report kind, targeting the most hostile source values, with a filter for its
- * expected rows.
+ * Returns a request of every report kind, each with a filter that selects its expected rows. The parameters
+ * select the archived orders with the most hostile values, such as a spreadsheet formula.
  */
 export const reportCases = (rows: readonly SourceRow[]): ReportCase[] => {
   const contract = busiest(rows.map((row) => row.contrato_id));

@@ -11,7 +11,10 @@ import { comparable, type ExpectedRow } from './report-oracle.ts';
 
 type Columns = readonly Pick<ReportColumnDescription, 'name' | 'type'>[];
 
-/** Converts JSON text to the oracle's canonical form. An empty string stays empty. */
+/**
+ * Converts JSON text to the canonical form in which expected and actual report rows are compared. An empty
+ * string stays empty.
+ */
 export const comparableDocument = (text: string): string => (text === '' ? '' : document(text));
 
 const document = (text: string): string =>
@@ -109,8 +112,8 @@ const xlsxValue = (value: unknown, type: string): string | null => {
 };
 
 /**
- * Converts a cell's Brasília time, which the reader treats as UTC, to epoch milliseconds. Brasília has had no
- * daylight saving time since 2019.
+ * Converts a spreadsheet cell's Brasília time, which the XLSX library parses as UTC, to epoch milliseconds.
+ * Brasília has had no daylight saving time since 2019.
  */
 const brasilia = (value: unknown): number => {
   if (!(value instanceof Date)) throw new Error(`expected a date, found ${String(value)}`);

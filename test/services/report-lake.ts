@@ -12,8 +12,8 @@ export const instantsAsNumbers =
   '* REPLACE (epoch_ms(data_criacao)::DOUBLE AS data_criacao, epoch_ms(arquivado_em)::DOUBLE AS arquivado_em)';
 
 /**
- * Options for the test orders. A third have hostile values, and they span four files so that a report reads
- * several.
+ * Options for generating the archived test orders. A third contain hostile values, such as spreadsheet
+ * formulas, and the orders span four data files so that a report reads several.
  */
 export const reportOrders = { count: 90, months: 2, areas: 2, hostileEvery: 3 };
 

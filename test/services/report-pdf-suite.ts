@@ -87,7 +87,8 @@ export const reportPdfSuite = (
         const { deps, rows, folder } = open();
         const { parameters, ...choice } =
           reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
-        // PDF reports show one status column instead of these two columns.
+        // PDF reports show one status column instead of the signing state (`situacao_assinatura`) and the
+        // result (`resultado`).
         const columns = columnsOf(kind).filter(
           ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
         );

@@ -24,7 +24,10 @@ export const objectOf = (pdf: Buffer, number: number): string => {
 export const withEntry = (dictionary: string, entry: string): string =>
   dictionary.replace(/>>\s*$/, () => `${entry} >>`);
 
-/** Appends an incremental update that defines objects. `unlisted` is written without cross-references. */
+/**
+ * Appends an incremental update that defines `objects` to a PDF. `unlisted` is extra text that gets no entry
+ * in the cross-reference table.
+ */
 export const updatePdf = (
   pdf: Buffer,
   objects: Record<number, string>,
@@ -51,7 +54,10 @@ export const pageText = (lines: readonly string[]): string =>
     `BT /F1 12 Tf 60 780 Td 18 TL ${lines.map((line) => `(${line.replaceAll(/[()\\]/g, '\\$&')}) '`).join(' ')} ET`,
   );
 
-/** One A4 page with lines of text at the top. `objects` add to those of `contractObjects`, or replace them. */
+/**
+ * Builds a PDF of one A4 page with lines of text at the top. `objects` adds PDF objects by number, or
+ * replaces the default ones (see `contractObjects`).
+ */
 export const contractPdf = (
   lines: readonly string[] = ['CONTRATO DE TESTE', 'Valor: R$ 40.000,00'],
   objects: Record<number, string> = {},
@@ -84,14 +90,17 @@ export const withField = (pdf: Buffer, field: number): Record<number, string> =>
 export type SignOptions = CmsOptions & {
   /** The signing time that the signature claims. Default: now. */
   at?: Date;
-  /** Leaves the zone out of the claimed time. */
+  /** Omits the time zone from the signing time that the signature claims. */
   local?: boolean;
-  /** Makes the signature visible. */
+  /** The rectangle on the page in which the signature is shown. Without it, the signature is invisible. */
   rect?: readonly number[];
   /** The object number of an empty field to sign, instead of a new field. */
   field?: number;
   subFilter?: string;
-  /** The DocMDP level. */
+  /**
+   * Makes this a certification signature with this DocMDP permission level, which limits later changes to the
+   * PDF.
+   */
   certify?: number;
   fieldEntries?: string;
   /** Other changes to write in the same PDF revision as the signature. */

@@ -78,7 +78,7 @@ export type Profile = {
    */
   key?: number | 'ed25519';
   digest?: Digest;
-  /** The first byte of the key usage. */
+  /** The first byte of the certificate's keyUsage bit string. */
   usage?: number;
   ca?: boolean;
   pathLength?: number;

@@ -16,7 +16,7 @@ export type TrinoResult = {
 export type TrinoStandIn = {
   url: string;
   requests: { method: string; path: string; headers: IncomingMessage['headers']; body: string }[];
-  /** Statements that were ended by DELETE. */
+  /** Statements that the client cancelled with an HTTP DELETE request. */
   cancelled: string[];
   /** Fails the next page requests, each with an HTTP status or a connection reset. */
   spoil: (...faults: (number | 'reset')[]) => void;

@@ -24,7 +24,7 @@ const withoutJson = {
 };
 
 it('every command accepts --json', () => {
-  // A command inherits its parent's flag. surface.test.ts checks that each one then prints JSON.
+  // A command inherits `--json` from its parent. surface.test.ts checks that each command then prints JSON.
   const accepts = (command: Command | null): boolean =>
     command !== null && (command.options.some(({ long }) => long === '--json') || accepts(command.parent));
   const missing = commands.filter(([, command]) => withAction.has(command) && !accepts(command));

@@ -62,8 +62,8 @@ export const exportedTypes: SurfacePart<ExportedTypes> = {
   breaks: (released, current) =>
     compareEntries(released.modules, current.modules, (oldExports, newExports) =>
       compareEntries(oldExports, newExports, (before, after) => {
-        // An exported type is neither input nor output by itself. The input and output rules are applied in
-        // the functions that take or return it.
+        // An exported type is neither input nor output by itself. The compatibility rules for inputs and
+        // outputs are applied to the functions that take or return it.
         if ('type' in before && 'type' in after)
           return schemaBreaks(before.type, after.type, 'either', { released, current });
         if ('value' in before && 'value' in after)

@@ -27,13 +27,17 @@ type JsonOutput = { commands: Record<string, Schema>; $defs: Record<string, Sche
  */
 type ActionSite = { path: string; line: number; callerLine?: number };
 
-/** Files in which commands print. Calls into other files are not followed. */
+/**
+ * Matches the CLI source files, in which commands print their output. The analysis does not follow calls into
+ * other files.
+ */
 const commandFile = /cli\.ts$|command/;
 
 /** The source position of the action of every command that takes `--json`. */
 const actionSites = async (root: string): Promise<Record<string, ActionSite>> => {
   const sites = new Map<Command, ActionSite>();
-  // Subcommands are created by their parent, so a subclass sees every action.
+  // Commander creates each subcommand through its parent, so this subclass can record the action handler of
+  // every command.
   class Recording extends Command {
     override createCommand = (name?: string): Command => new Recording(name);
     override action(handler: Parameters<Command['action']>[0]): this {
@@ -84,7 +88,7 @@ const printedBy = (call: CallExpression): Node | undefined => {
   const name = calleeName(call);
   if (name === 'writeOutput') return call.arguments[2];
   if (name === 'writeRows') return call.arguments[1];
-  // Rows that a generator streams to a writer.
+  // A generator that yields `batchOf(rows)` streams those rows to the command's output.
   if (name === 'batchOf' && isYieldExpression(call.parent)) return call.arguments[0];
   if (name !== 'stringify' && name !== 'canonicalJson') return undefined;
   const above = ancestorsOf(call);
@@ -99,7 +103,10 @@ const printedBy = (call: CallExpression): Node | undefined => {
   return isPrinted || isJsonBranch ? call.arguments[0] : undefined;
 };
 
-/** The values printed by a function and by every function of a command file that it refers to. */
+/**
+ * Returns the expressions that a function prints as JSON, including those printed by the functions that it
+ * refers to in CLI source files.
+ */
 const printedValues = (program: Program, start: Node, seen = new Set<Node>()): Node[] => {
   if (seen.has(start)) return [];
   seen.add(start);

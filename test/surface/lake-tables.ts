@@ -50,8 +50,8 @@ const columnsOf = (program: Program, list: Node | undefined): [string, string][]
     : [];
 
 /**
- * Returns a label for a column list: the table's name if that is the definition's key, otherwise the file and
- * the constant that holds the list.
+ * Returns a label for a list of lake columns: the table's name if the list is declared under that name as a
+ * property key, otherwise the file and the constant that holds the list.
  */
 const labelOf = (node: Node, path: string): string => {
   if (isPropertyAssignment(node) && isStringLiteral(node.name)) return node.name.text;

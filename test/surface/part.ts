@@ -17,7 +17,7 @@ export type SurfacePart<Content> = {
 export const importFrom = <Module>(root: string, path: string): Promise<Module> =>
   import(pathToFileURL(join(root, path)).href);
 
-/** Compares two records key by key. A key that `current` lacks is a break. */
+/** Lists the breaking changes between two maps, key by key. A released key that `current` lacks is one. */
 export const compareEntries = <Value>(
   released: Record<string, Value>,
   current: Record<string, Value>,

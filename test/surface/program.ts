@@ -5,7 +5,7 @@ import { API, type Checker } from 'typescript/unstable/sync';
 /** The type checker's view of a checkout. */
 export type Program = {
   readonly checker: Checker;
-  /** Product files, relative to the root. */
+  /** The non-test TypeScript files in `src/` and `sandbox/`, relative to the checkout's root. */
   readonly paths: readonly string[];
   file(path: string): SourceFile | undefined;
   pathOf(node: Node): string;

@@ -112,7 +112,7 @@ const compareUnions = (
   if (direction === 'output' && before.some(({ type }) => type === undefined)) return [];
   const lost = before.flatMap((variant) => {
     const candidates = after.filter((each) => canReplace(variant, each, direction));
-    // Removing null from an output type breaks no reader.
+    // Removing null from an output type breaks no program that consumes the output.
     if (candidates.length === 0)
       return direction === 'output' && variant.type === 'null' ? [] : [`: ${label(variant)} was removed`];
     return candidates

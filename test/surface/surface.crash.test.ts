@@ -1,2 +1,3 @@
-// Runs the same tests on the surface as generated from the code, instead of the files in surface/current.
+// Runs the compatibility tests on a description of the public interface that is generated from the code,
+// instead of on the files in surface/current.
 import './surface.test.ts';

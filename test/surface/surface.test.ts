@@ -7,7 +7,8 @@ import { checkout, generate, parts, readSurfaceFile, releases } from './surface.
 const exceptions = readSurfaceFile('exceptions.json') as { reason: string; breaks: string[] }[];
 const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
 
-// Generating the surface takes half a minute, and `npm run check` already verifies that `current/` is up to date.
+// Generating the description of the public interface takes half a minute, and `npm run check` already
+// verifies that `surface/current/` is up to date.
 const liveOf = async (part) =>
   isCrashSuite ? JSON.parse(await generate(part, checkout)) : readSurfaceFile('current', part.file);
 

@@ -24,11 +24,11 @@ export const parts: SurfacePart<unknown>[] = [
   exportedTypes,
 ];
 
-/** The versions that have a frozen baseline. */
+/** Returns the released versions whose public interface is recorded in `surface/`. */
 export const releases = (): string[] =>
   readdirSync(surfaceFolder).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
 
-/** The text of one generated file, from the code at `root`. */
+/** Generates the JSON text of one file that describes the public interface, from the code at `root`. */
 export const generate = async (part: SurfacePart<unknown>, root: string): Promise<string> =>
   `${JSON.stringify(await part.read(root), null, 1)}\n`;
 

@@ -27,7 +27,10 @@ const isAbsent = (type: Type): boolean => (type.flags & (TypeFlags.VoidLike | Ty
 
 const alternativesOf = (type: Type): readonly Type[] => (type.isUnionType() ? type.getTypes() : [type]);
 
-/** A union in a stable order, with its constants as one enum. */
+/**
+ * Returns the JSON Schema for a union of schemas, in a stable order and with its constants merged into one
+ * enum.
+ */
 export const unionOf = (schemas: Schema[]): Schema => {
   const all = Object.values(sortedRecord(schemas.map((each) => [JSON.stringify(each), each])));
   const constants = all.filter((each) => 'const' in each).map((each) => each.const);

@@ -41,7 +41,8 @@ describe('repository files', () => {
   });
 
   it("allows re-exports only in a module's entry file, and only from its own folder", () => {
-    // Module entry files, plus the paths that pipeline files of release 0.1.0 import.
+    // Re-exports are allowed in module entry files, and in the files that users' pipeline definitions import
+    // in release 0.1.0.
     const frontDoor = /^src\/(?:([a-z-]+)\/\1|pipelines\/(?:define|declaration))\.ts$/;
     const reexport = /^export\s+(?:type\s+)?(\*|\{[^}]*\})[^;]*?\bfrom\s*['"](\.[^'"]*)?/gm;
     const publicEntry = /^src\/library\//;
@@ -113,7 +114,7 @@ describe('repository files', () => {
   it('every file that declares a long-running test is a .crash.test.ts file or is imported by one', () => {
     const imports = code.flatMap(importsOf);
     const reached = new Set(code.map(({ path }) => path).filter((path) => path.endsWith('.crash.test.ts')));
-    // Iteration also visits the files that are added during it.
+    // Iterating over a Set also visits the files added during the loop, so this follows imports transitively.
     for (const path of reached)
       for (const { from, to } of imports)
         if (from === path && /(^|\/)test\/|\.test\.ts$/.test(to)) reached.add(to);
@@ -135,7 +136,7 @@ describe('repository files', () => {
 
   it('the lock file has no download URLs', () => {
     const lock = files.find(({ path }) => path === 'package-lock.json')?.text ?? '';
-    // The portal's entry is a workspace link, not a URL.
+    // The portal's `resolved` value in the lock file is a workspace link, not a URL, so it is allowed.
     expect(lock).not.toMatch(/"resolved": "(?!portal")/);
     expect(lock).toMatch(/"integrity": "sha512-/);
   });

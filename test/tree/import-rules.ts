@@ -34,7 +34,8 @@ export const importViolation = ({ from, to, relative, typeOnly }: Import): strin
   if (layers.indexOf(target.layer) > layers.indexOf(source.layer)) {
     return `${from} imports ${to}: ${source.layer} is below ${target.layer}`;
   }
-  // The package's entry points name single files, so that importing one loads neither drivers nor threads.
+  // The package's public entry points may import any single file, so that importing an entry point loads
+  // neither drivers nor worker threads.
   if (source.layer === 'library') return undefined;
   if (!['lake', 'capability'].includes(target.layer) || isFrontDoor(target)) return undefined;
   if (typeOnly && target.file === 'contract.ts') return undefined;

@@ -4,7 +4,10 @@ import type { Lastro } from './driver.ts';
 import { type Filled, reportScopes } from './fill.ts';
 import { serveSources } from './sources.ts';
 
-/** What each read returned, by its name; `{ failed }` if it threw. */
+/**
+ * The results of reading an installation's data back, by the name of each read; `{ failed }` for a read that
+ * threw.
+ */
 export type Reads = Record<string, unknown>;
 
 type Read = (name: string, look: () => Promise<unknown>) => Promise<void>;

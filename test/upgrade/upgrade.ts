@@ -65,7 +65,8 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   const kills = version === '0.1.0' ? `, killed ${await interruptUpgrade(current)} times` : '';
   compare(`upgrade from ${version}${kills}`, expected, await readWith(checkout, site, filled, expected));
   if (options.short) return;
-  // Running the new version on the old data must not store a restriction that forbids the rollback.
+  // The old release must still accept the database: merely running the new release on it must not store data
+  // that blocks a rollback.
   if (version !== '0.1.0') await release.text('schema', 'status');
 
   // Test the rollback procedure in docs/operations/upgrading.md.

@@ -12,7 +12,7 @@ export default ({ definePipeline }: PipelineKit) =>
         default: `http://127.0.0.1:${process.env.LASTRO_SANDBOX_PORT || 8081}/apis/credito`,
       },
       path: '/eventos?de={from:date}&ate={last:date}',
-      // One request can return a year of events.
+      // A long timeout, because one request can return a year of events.
       timeoutMs: 120_000,
     },
     zone: 'America/Sao_Paulo',

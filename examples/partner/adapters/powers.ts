@@ -11,7 +11,7 @@ const role = z.enum(['DIRECTOR', 'ATTORNEY']);
 
 const notFound = z.object({ errors: z.tuple([z.object({ code: z.literal('COMPANY_NOT_FOUND') })]) });
 
-// Strict: a field that this adapter does not know might restrict the clause.
+// Reject unknown fields in the partner's signing clause, because such a field might restrict who may sign.
 const clause = z.strictObject({
   number: z.int(),
   upTo: decimalCents.nullable(),
@@ -45,7 +45,8 @@ const ruleOf = ({ number, upTo, signers, needsBoardApproval }: z.output<typeof c
   version: 1,
   power: '*',
   coverage: 'complete',
-  // The service's limit is inclusive; the contract's upper bound is exclusive.
+  // Add one cent: the partner's amount limit is inclusive, but `maxCents` in Lastro's signing rules is
+  // exclusive.
   band: { maxCents: upTo === null ? null : upTo + 1 },
   alternatives: [
     {
@@ -61,7 +62,8 @@ export default definePartnerAdapter(
   async ({ company }, http) => {
     const response = await http.get(`/companies/${company}/clauses`, { allow: [404] });
     if (response.status === 404) {
-      // Any other 404, such as a gateway's, throws here: the order waits instead of failing.
+      // Only the partner's COMPANY_NOT_FOUND error means an unknown company. Any other 404, such as a
+      // gateway's, throws here, so that the order waits instead of failing.
       notFound.parse(response.json);
       return null;
     }

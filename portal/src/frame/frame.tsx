@@ -106,7 +106,10 @@ const sendForm = (): void => {
   place?.querySelector<HTMLElement>('[type="submit"]')?.click();
 };
 
-/** Limits the router's active-link marking to exact matches; `isIn` decides which section is current. */
+/**
+ * Makes the router mark a link as active only on an exact path match. The menu's current section, which
+ * includes subpages, is determined by `isIn` instead.
+ */
 const exactly = { exact: true };
 
 const isIn = (path: string, { to }: Pick<Section, 'to'>): boolean => path === to || path.startsWith(`${to}/`);

@@ -13,7 +13,7 @@ export const useAction = <Arguments extends unknown[]>(
 ): {
   run: (...parts: Arguments) => Promise<void>;
   busy: boolean;
-  /** True if the last run succeeded. */
+  /** True if the action succeeded the last time that it ran. */
   done: boolean;
   problem: ApiProblem | undefined;
   clear: () => void;

@@ -5,10 +5,16 @@ export type Requirement = { readonly id: number; readonly group: string; readonl
 export type Alternative = {
   readonly id: number;
   readonly requires: readonly Requirement[];
-  /** A read-only description of additional conditions. */
+  /**
+   * Read-only text with the combination's further conditions, such as people who must sign or who may not
+   * sign together.
+   */
   readonly note?: string;
 };
 
-/** Converts the form's signer count to the engine's format. */
+/**
+ * Converts the number of required signers from the form's text to the quorum engine's value: a number, `all`
+ * or `majority`.
+ */
 export const minOf = (text: string): number | 'all' | 'majority' =>
   text === 'all' || text === 'majority' ? text : Number(text);

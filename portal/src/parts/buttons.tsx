@@ -5,7 +5,6 @@ import type { ReactNode } from 'react';
 
 type Clicked = { onClick: () => void; disabled?: boolean };
 
-/** A button that adds an item to a list. */
 export const AddButton = ({ children, ...button }: Clicked & { children: ReactNode }) => (
   <Button
     {...button}

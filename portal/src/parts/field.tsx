@@ -20,7 +20,9 @@ export const fieldId = (pointer: string): string => `campo${pointer.replaceAll('
 
 export type FieldProps = {
   label: string;
-  /** JSON pointer of the field in the request; its violations are shown here. */
+  /**
+   * JSON pointer of the field in the API request. Validation errors for that pointer are shown at this field.
+   */
   pointer?: string | undefined;
   hint?: ReactNode;
   /** If false, the label marks the field as optional. */
@@ -66,7 +68,7 @@ const useField = ({ label, pointer, hint, required }: FieldProps) => {
 type Text = FieldProps & {
   value: string;
   onChange: (value: string) => void;
-  /** The name that the text resolved to, such as the company of a CNPJ. */
+  /** The name found by looking up the typed text, such as the company name for a CNPJ. */
   found?: string | null | undefined;
   /** The value of a `date` is `2026-12-31`, and that of an `instant` is an ISO instant. */
   type?: 'text' | 'email' | 'url' | 'tel' | 'search' | 'password' | 'number' | 'date' | 'instant';
@@ -105,7 +107,8 @@ const DayFirstField = ({ value, onChange, hasTime, className, ...field }: Text &
   const isUnfinished = typed !== undefined && text.length < placeholder.length;
   const type = (entered: string): void => {
     const next = withSeparators(write(entered), hasTime);
-    // Separators are added only at the end of the text, so that a correction does not move the caret.
+    // Insert the date's separators only while the user types at the end of the text, so that editing in the
+    // middle does not move the caret.
     const isCorrection = text !== '' && !entered.startsWith(text) && parse(next) === null;
     const shown = isCorrection ? write(entered) : next;
     const parsed = parse(shown) ?? shown.trim();

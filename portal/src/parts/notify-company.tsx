@@ -10,8 +10,9 @@ const labelOf = ({ signing }: Order): string => {
 };
 
 /**
- * A button that reminds the signers, or notifies the people who can fix an impediment to signing. The server
- * decides whether there is anyone to notify.
+ * A button that reminds the signers or, if the order has no quorum, notifies the representatives who cannot
+ * sign for a reason that can be fixed, such as an expired mandate. The server decides whether there is anyone
+ * to notify.
  */
 export const NotifyCompany = ({ order, ...button }: { order: Order } & ButtonProps) => {
   const { call, may } = useDesk();

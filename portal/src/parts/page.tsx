@@ -78,7 +78,7 @@ export const WithList = ({
   </div>
 );
 
-/** The panel beside a page. It never covers the page; on a phone it stands below. */
+/** The side panel of a page. It never covers the main content; on a phone it is placed below it. */
 export const Panel = ({
   label,
   title,

@@ -17,8 +17,8 @@ export const StandingGlyph = ({ person, signable }: { person: PresentedPerson; s
 );
 
 /**
- * Lists the people of an order's party with their signing status and remarks. If given, `told` supplies the
- * remarks instead.
+ * Lists the people of an order's party, each with a signing status and the server's notes on that person. If
+ * given, the callback `told` supplies the notes instead.
  */
 export const People = ({
   party,

@@ -27,7 +27,7 @@ export const RuleSentences = ({
   /** A group's display name, if it has one. */
   nameOf?: NameOf;
   alternatives: readonly Alternative[];
-  /** Whether to show the buttons that add and remove alternatives and requirements. */
+  /** Whether to show the buttons that add and remove signer combinations, and the groups required in each. */
   isOpen?: boolean;
   onChange: (alternatives: readonly Alternative[]) => void;
 }) => {

@@ -14,7 +14,7 @@ export const StateWord = ({
   detail,
   children,
 }: {
-  /** The dot's colour. `data` is the chart colour, for legends. */
+  /** The dot's colour: a status colour, or `data` for the colour of a chart's series, for use in legends. */
   tone: Tone | 'data';
   tinted?: boolean;
   detail?: string | undefined;

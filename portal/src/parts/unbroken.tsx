@@ -7,8 +7,8 @@ import { Children, cloneElement, Fragment, isValidElement, type ReactNode } from
 const documentNumber = /(\w{2}\.\w{3}\.\w{3}\/\w{4}-\d{2}|[\d•]{3}\.\d{3}\.\d{3}-[\d•]{2})/;
 
 /**
- * Keeps each CNPJ and CPF in a text on one line. It adds no character, so a copied number stays valid. It looks into
- * HTML elements, but not into components.
+ * Prevents line breaks inside each CNPJ and CPF in a text. It adds no character, so a copied number stays
+ * valid. It processes text nested in HTML elements, but not in React components.
  */
 export const unbroken = (node: ReactNode): ReactNode =>
   Children.map(node, (child) => {

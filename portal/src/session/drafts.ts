@@ -11,7 +11,7 @@ type Drafts = { readonly by: string; readonly forms: Readonly<Record<string, Dra
  */
 const storageKey = 'lastro.drafts';
 
-/** Reads a user's drafts. Drafts left in this tab by another user are ignored. */
+/** Reads a user's unsent form drafts. Drafts left in this browser tab by another user are ignored. */
 const draftsOf = (by: string): Drafts => {
   try {
     const all = JSON.parse(window.sessionStorage.getItem(storageKey) ?? 'null') as Drafts | null;

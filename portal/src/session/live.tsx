@@ -5,8 +5,8 @@ import { useDesk } from './session.tsx';
 
 type Live = {
   /**
-   * Number of orders created since `seen` was called. Order lists show a button to load them, so that rows do
-   * not move under the pointer.
+   * Number of orders created since the user last refreshed the order list (which calls `seen`). Lists show a
+   * button to load them, so that rows do not move under the pointer.
    */
   readonly created: number;
   readonly seen: () => void;

@@ -23,7 +23,8 @@ export const shortNames = (people: readonly Pick<OrderPerson, 'id' | 'name'>[]):
 };
 
 /**
- * Joins the steps of one remedy for a missing quorum: `Renovar o mandato de Ana; Dar a Rui acesso à conta`.
+ * Joins the steps of one suggested way for an order to reach quorum: `Renovar o mandato de Ana; Dar a Rui
+ * acesso à conta`.
  */
 export const remedyText = ({ steps }: { steps: readonly { text: string }[] }): string =>
   steps.map(({ text }) => text).join('; ');
@@ -32,8 +33,8 @@ export const remedyText = ({ steps }: { steps: readonly { text: string }[] }): s
 export const groupName = (group: string): string => (group.length < 3 ? `grupo ${group}` : group);
 
 /**
- * Returns the people that the server lists in `presentation.people` for an order's party, in the same
- * sequence.
+ * Returns the full records of the people to display for an order's party, as selected and sorted by the
+ * server.
  */
 export const shownPeople = ({ people, presentation }: OrderParty): readonly OrderPerson[] =>
   presentation.people.flatMap(({ id }) => people.find((person) => person.id === id) ?? []);

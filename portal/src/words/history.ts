@@ -86,8 +86,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
 };
 
 /**
- * Returns history lines for partner responses, grouped by minute. Responses fetched by a simulation before
- * the order existed are dated at the order's creation.
+ * Returns the lines of an order's history for partner responses, grouped by minute. Responses fetched while
+ * the order was being simulated, before it was created, are dated at its creation.
  */
 const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
   const first = timeline[0]?.at ?? createdAt;

@@ -83,7 +83,7 @@ export const orderState = ({
 
 type Presented = { presentation: OrderPresentation };
 
-/** The headline of an order or a simulation, and the sentences below it, as the server words them. */
+/** Returns the server's headline and explanation for the result of an order, or of a simulated order. */
 export const headlineWords = ({ presentation }: Presented): { title: string; detail: string } => ({
   title: presentation.headline,
   detail: presentation.details.join(' '),

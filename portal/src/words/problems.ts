@@ -62,7 +62,9 @@ const byType: Record<string, Words> = {
   page: { title: 'Algo falhou nesta página', advice: 'Recarregue e tente de novo.' },
 };
 
-/** Messages by the error's `reason` code. A specific cause is shown only if the API states it. */
+/**
+ * Portuguese messages by the API error's `reason` code. A specific cause is shown only if the API states it.
+ */
 const byReason: Record<string, Words> = {
   already_decided: { title: 'A ordem já foi decidida', advice: 'Uma ordem com quórum pode ser retirada.' },
   not_decided: { title: 'A ordem não tem decisão' },

@@ -6,7 +6,10 @@ import { lowerFirst } from './words.ts';
 /** The report kinds as the gallery shows them: three groups, with a short name and description per kind. */
 export const reportGroups: readonly {
   readonly name: string;
-  /** The suffix of the report titles in this group. Defaults to "das ordens". */
+  /**
+   * The words appended to a report's short name to form its title, for this group of report kinds. Defaults
+   * to "das ordens".
+   */
   readonly of?: string;
   readonly kinds: readonly { readonly kind: string; readonly name: string; readonly about: string }[];
 }[] = [

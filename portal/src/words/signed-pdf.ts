@@ -46,7 +46,9 @@ const exclusions: Record<Exclude<PdfStanding, 'counts' | 'not_valid' | 'awaits_c
   in_future: 'a hora declarada está no futuro',
 };
 
-/** Says whether a signature counts, and if not, why. */
+/**
+ * Returns the text that says whether a PDF's signature counts towards the order's quorum, and if not, why.
+ */
 export const standingWords = (
   standing: PdfStanding,
   { code, status }: PdfSignature,
@@ -118,8 +120,8 @@ const doubts: Record<NonNullable<SignatureCheck['authorityReason']>, string> = {
 };
 
 /**
- * Returns the headline and details of a signing-authority check. The tone is `good` only if the PDF itself is
- * also valid.
+ * Returns the headline and details of the check of whether a PDF's signers had the power to sign for the
+ * company. The result is shown in green (`good`) only if the PDF itself is also valid.
  */
 export const authorityWords = (check: SignatureCheck): { tone: Tone; title: string; details: string[] } => {
   const { status, authority, authorityReason, missing = [], beforeRecord } = check;

@@ -41,7 +41,7 @@ export const personReason: Record<string, string> = {
   source: 'Quem delegou não pode mais assinar',
 };
 
-/** Why a reported signature does not count. */
+/** Labels of the reasons why a signature reported for an order does not count towards its quorum. */
 export const rejectionWords: Record<NonNullable<Signing['signatures'][number]['reason']>, string> = {
   not_a_representative: 'não representa nenhuma das partes',
   no_power: 'não tinha poderes naquele momento',

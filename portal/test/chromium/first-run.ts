@@ -120,7 +120,8 @@ const downloadStatement = async (): Promise<void> => {
   }).promise;
   const { items } = await (await file.getPage(1)).getTextContent();
   const text = items.map((item) => ('str' in item ? item.str : '')).join(' ');
-  // The statement of powers for last month must list the attorney, whose power of attorney was revoked later.
+  // The PDF that states who could sign for the company last month must list the attorney, whose power of
+  // attorney was revoked only later.
   for (const part of [date(lastMonth), 'Paulo Bittencourt']) expect(text).toContain(part);
 };
 

@@ -62,7 +62,8 @@ export const openFixture = async (): Promise<void> => {
       // Disable automatic redrives, so that dead-lettered jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
       ALERT_RULES: fileURLToPath(new URL('../../../monitoring/rules.yml', import.meta.url)),
-      // Stored mandates take precedence over the sandbox's partners, as under `lastro up`.
+      // Take a company's signing powers from the mandate stored in Lastro, if any, before asking the
+      // sandbox's partner systems, as under `lastro up`.
       MANDATES_FIRST: 'true',
       SIGNATURE_TRUST: trustFile,
     },
@@ -88,7 +89,8 @@ const newPage = async (locale = 'pt-BR'): Promise<Page> => {
   const context = await browser.newContext({
     locale,
     viewport: { width: wide, height: 800 },
-    // Disable transitions: a button has too little contrast halfway between two colours.
+    // Disable CSS transitions, because a button caught halfway between two colours would fail the
+    // accessibility check for contrast.
     reducedMotion: 'reduce',
   });
   // A generous timeout, for busy machines.
@@ -157,7 +159,8 @@ export const as = async (name: string, path = '/'): Promise<void> => {
     await page.goto(`${desk.url}/portal${path}`);
     return atPage();
   }
-  // Go straight to the sign-in button's URL, because loading the portal first would be the slowest step.
+  // Go straight to the URL that starts the sign-in, because loading the portal only to click its sign-in
+  // button would be the slowest step.
   await visitSignedOut(`/session/start?${new URLSearchParams({ returnTo: `/portal${path}` })}`);
   await enterAs(name);
   cookies.set(name, await page.context().cookies());
@@ -193,7 +196,7 @@ export const go = async (path: string): Promise<void> => {
 export const heading = (name: string) => page.getByRole('heading', { level: 1, name });
 export const button = (name: string) => page.getByRole('button', { name, exact: true });
 export const link = (name: string | RegExp) => page.getByRole('link', { name });
-/** Locates the verdict by its headline. */
+/** Locates the headline of the quorum result on the page. */
 export const verdict = (title: string | RegExp) =>
   page.getByRole('region', { name: 'Resultado' }).getByRole('heading', { name: title });
 

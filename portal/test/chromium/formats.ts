@@ -10,7 +10,7 @@ import { as, desk, heading, page } from './fixture.ts';
 /** Still 2025 in São Paulo but 2026 in UTC, so a format in the wrong time zone would show a different day. */
 const created = '2026-01-01T02:30:00.000Z';
 
-/** The expected display texts, without whitespace, which differs between formats. */
+/** The texts expected in the portal and in PDFs. Whitespace is removed, because it differs between them. */
 const expectedTexts = {
   day: '31/12/2025',
   time: '23:30',
@@ -38,8 +38,8 @@ export const formatTests = (): void => {
     const { orderKey, decidedAt } = await desk.decide(
       orderOf('joint', { contractId, amountCents: 123_456_789 }),
     );
-    // The API lists an order's result message only after older transactions end, even those in other
-    // databases on the PostgreSQL server.
+    // `GET /v1/messages` lists the message with an order's result only after all older PostgreSQL
+    // transactions end, even those in other databases on the same server.
     const sent = await eventually('the message of the order', async () => {
       const { body } = await desk.call<{ messages: { orderKey: string; decidedAt: string }[] }>(
         'GET',

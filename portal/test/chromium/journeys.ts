@@ -23,7 +23,8 @@ type Figures = Record<'total' | 'previous', { quorumShare: number | null }>;
  */
 const quorumFalls = async (): Promise<void> => {
   const before = await Promise.all([1, 2].map(() => desk.decide(orderOf('joint'))));
-  // Besides the date, change the participant count, because that triggers the order's export to the lake.
+  // Changing only the creation date would not export the order to the lake again, so change its participant
+  // count too.
   await desk.db.query(
     `UPDATE envelopes SET data_criacao = data_criacao - interval '40 days', numero_participantes = numero_participantes + 1
      WHERE envelope_id = ANY ($1)`,
@@ -49,7 +50,7 @@ export const journeyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
     await link(/^Ver (a ordem|as \d+ ordens)$/).click();
     await button('Retirar filtro: Todos com ressalva').waitFor();
-    // Save the filter as a view and reopen it.
+    // Save the order list's filter as a named view, and reopen that view.
     await button('Salvar como visão').click();
     await link('Todas').click();
     await link(/^Todos com ressalva, desde/).click();

@@ -72,7 +72,7 @@ export const newOrderTests = (): void => {
     await button('Criar ordem Ctrl ↵').click();
     await page.getByText('Basta resolver um destes impedimentos').waitFor();
     expect(await inaccessible()).toEqual([]);
-    // Copy the order: everything except the contract is prefilled.
+    // Start a new order from this one: every field except the contract id is prefilled.
     await link('refaça a ordem com os mesmos dados').click();
     await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
     expect(await page.getByLabel('Valor').inputValue()).toBe('125.000,00');

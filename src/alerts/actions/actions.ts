@@ -60,8 +60,8 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
     targetOf: ({ address }) => address,
     durationHours: 1,
     run: async (address) => {
-      // Never block a private address: behind a proxy that is not configured as trusted, all clients share
-      // one.
+      // Never block a private IP address: behind a proxy that is not configured as trusted, all clients
+      // appear to come from the proxy's private address.
       if (!isPublicAddress(address))
         throw new Error(`${address} is a private address, which is never blocked`);
       return `tokens from ${address} are rejected for an hour, except those already verified`;

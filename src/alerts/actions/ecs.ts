@@ -9,7 +9,7 @@ import {
 export type Services = {
   /** Starts a rolling restart, which keeps the number of running tasks. */
   readonly restart: (service: string) => Promise<string>;
-  /** Adds a task, up to a limit. */
+  /** Adds one ECS task to the service, unless it already has the maximum number. */
   readonly scale: (service: string) => Promise<string>;
 };
 

@@ -19,14 +19,17 @@ export const alertActionQueue: Queue<{ actionId: string }> = {
 };
 
 /**
- * Maximum runs per day of one action on one target. Beyond that it is not helping, and an operator must
- * investigate.
+ * Maximum runs per day of one automatic action on one target, such as a queue or a service. Beyond that it is
+ * not helping, and the person on call must investigate.
  */
 const maxPerDay = 3;
 
 const author = 'lastro';
 
-/** Enqueues the allowed automatic actions of firing alerts, once per alert, even with concurrent callers. */
+/**
+ * Enqueues the automatic action of each firing alert, if that kind of action is enabled. Each is enqueued
+ * once per alert, even with concurrent callers.
+ */
 export const planActions = async (
   { db, jobs, allowed }: { db: Pool; jobs: Pick<Jobs, 'enqueue'>; allowed: ReadonlySet<string> },
   alerts: readonly Alert[],
@@ -59,8 +62,8 @@ export type ActionDeps = {
 type Planned = { alert_id: string; action: keyof Actions; labels: Record<string, string> };
 
 /**
- * Runs a planned action, unless it has finished already. Actions of the same kind and target are serialised
- * across alerts, and limited to three a day.
+ * Runs an alert's queued automatic action, unless it has finished already. Actions of the same kind on the
+ * same target run one at a time, even for different alerts, and at most three times a day.
  */
 export const runAction = async (
   { db, clock, log, actions }: ActionDeps,
@@ -138,7 +141,7 @@ export type StoredAction = {
 const columns = `action_id AS id, alert_id AS "alertId", action, target, state, result, planned_at AS at, ends_at AS "endsAt",
   undone_by AS "undoneBy"`;
 
-/** The actions for these alerts, oldest first. */
+/** Returns the automatic actions stored for these alerts, oldest first. */
 export const actionsForAlerts = async (db: Db, alertIds: readonly string[]): Promise<StoredAction[]> => {
   const { rows } = await db.query<StoredAction>(
     `SELECT ${columns} FROM alert_actions WHERE alert_id = ANY ($1) ORDER BY action_id`,

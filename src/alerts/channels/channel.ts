@@ -23,7 +23,10 @@ export type ChannelDeps = {
 
 /** A notification channel, such as e-mail or Slack. */
 export type Channel = {
-  /** Schema of the value that follows the channel's name in a routes file. */
+  /**
+   * Schema of the destination, such as an e-mail address, that follows the channel's name in the alert
+   * routing file.
+   */
   readonly target: z.ZodType<string>;
   /** Returns the environment variables that the channel requires. */
   readonly needs: (target: string, env: NodeJS.ProcessEnv) => readonly string[];

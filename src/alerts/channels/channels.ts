@@ -6,7 +6,7 @@ import { teams } from './teams.ts';
 import { phone, sms } from './twilio.ts';
 import { webhook } from './webhook.ts';
 
-/** Every channel, by its name in a routes file. */
+/** Every notification channel, keyed by the name that the alert routing file uses for it. */
 export const channels = { email, slack, teams, sms, phone, servicenow, webhook } satisfies Record<
   string,
   Channel

@@ -42,7 +42,10 @@ type Combine = (left: number, right: number, kept: number) => number | undefined
 type Matching = {
   /** Returns the matching key. Series with the same key are paired. */
   readonly signature: (labels: Labels) => string;
-  /** The "many" side of a many-to-one match. */
+  /**
+   * Which operand may have several series per match: the left for `group_left`, the right for `group_right`.
+   * Undefined for one-to-one matching.
+   */
   readonly many: 'left' | 'right' | undefined;
   /** Builds a result's labels from those of the "many" side and the "one" side. */
   readonly result: (labels: Labels, one: Labels) => Labels;

@@ -26,13 +26,14 @@ export const isMatched = (match: Match, alert: Matched): boolean =>
 export type Inhibition = {
   readonly by: Match;
   readonly match: Match;
-  /** Labels that both alerts must have, with the same value. */
+  /** Labels that the suppressing alert and the suppressed alert must both have, with the same value. */
   readonly equal: readonly string[];
 };
 
 /**
- * Whether another firing alert suppresses this one. A label missing from both does not count as equal;
- * otherwise an alert without a partner would suppress all others without one (Alertmanager issue 1727).
+ * Whether another firing alert suppresses this one. A label that must be equal in both alerts does not count
+ * as equal if both lack it; otherwise an alert with no `partner` label, for example, would suppress all
+ * others that have none.
  */
 export const isInhibited = (
   inhibitions: readonly Inhibition[],

@@ -50,7 +50,7 @@ export type Rule = {
 
 export type RuleSet = {
   readonly rules: readonly Rule[];
-  /** The metrics that the rules read, with their lookbacks. */
+  /** The metrics that the rules read, each with how far back in time they read it. */
   readonly reach: Lookbacks;
 };
 

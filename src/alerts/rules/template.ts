@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Labels, Sample } from '../promql/values.ts';
 
-/** Renders a text from the labels and value of a rule's result. */
+/** Renders an alert's text from the labels and numeric value of one sample that the rule's query returned. */
 export type Template = (sample: Sample) => string;
 
 const short = (value: number): string => String(Number(value.toPrecision(4)));

@@ -36,7 +36,7 @@ export type DynamoDbOptions = {
   /** Timeout of one request. */
   readonly timeoutMs?: number;
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /** The mapping for a table with a non-standard schema. */
+  /** Maps the attributes of a DynamoDB table with a non-standard schema to those of a standard order. */
   readonly mapping?: TableMapping | undefined;
 };
 

@@ -19,8 +19,8 @@ export type AttributeValue =
   | { readonly BS: readonly Uint8Array[] };
 
 /**
- * The most common value types, as optional fields. Destructuring them all is faster than an `in` test for
- * each.
+ * The most common DynamoDB value types, as optional fields. Destructuring them all is faster than an `in`
+ * test for each.
  */
 export type Frequent = {
   readonly S?: string;

@@ -7,7 +7,10 @@ import { type Attributes, type AttributeValue, type Item, mark, setAttribute, te
 /** The source of a value: an attribute name, a path into maps (`cliente.id`), or a constant (`=CRD01`). */
 const place = z.string().min(1);
 
-/** Maps a table with a non-standard schema to standard orders. `lastro archive adopt` generates it. */
+/**
+ * Maps the items of a DynamoDB table with a non-standard schema to standard orders. `lastro archive adopt`
+ * generates this mapping.
+ */
 const mappingShape = z.strictObject({
   /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
   key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),
@@ -28,10 +31,10 @@ const mappingShape = z.strictObject({
     metadados: place.optional(),
     notificacoes: place.optional(),
     logs_eventos: place.optional(),
-    /** The version counter. Map it only if every write increments it. */
+    /** The attribute that holds the order's version counter. Map it only if every write increments it. */
     versao: place.optional(),
   }),
-  /** The attributes of each participant entry. */
+  /** Where each standard attribute is found within an entry of the order's list of participants. */
   participant: z
     .strictObject({
       cliente_participante_id: place,
@@ -76,12 +79,12 @@ export const keyOf = ({ key, sortKey }: TableMapping, orderId: string): Item => 
 };
 
 const sortValueOf = ({ value }: { readonly value: string }, orderId: string): string =>
-  // A replacer function keeps `$&` in an id from being treated as a pattern.
+  // A replacer function keeps `replaceAll` from treating `$&` in an order id as a replacement pattern.
   value.replaceAll('{id}', () => orderId);
 
 /**
- * Attributes that are converted to standard strings or timestamps. If the original differs in type or format,
- * it is kept too.
+ * Attributes whose values the table mapping converts to standard strings or timestamps. If the original value
+ * differs in type or format, it is kept too.
  */
 const converted = new Set([
   'ordem_id',

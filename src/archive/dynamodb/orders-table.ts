@@ -8,7 +8,7 @@ export type TableFacts = {
   readonly bytes: number;
   /**
    * The index by area and creation date, if any. `whole` means that it projects all attributes needed to
-   * select due orders.
+   * select the orders to archive.
    */
   readonly index: { readonly whole: boolean; readonly items: number } | null;
 };
@@ -17,7 +17,7 @@ export type TableFacts = {
 export type PagePosition = Record<string, { S: string }>;
 
 export type PageRequest =
-  /** A strongly consistent scan of one of `of` parallel segments. */
+  /** A strongly consistent scan of one segment of a parallel scan. `of` is the total number of segments. */
   | { readonly kind: 'scan'; readonly segment: number; readonly of: number; readonly from?: PagePosition }
   /**
    * An index query for an area's orders by creation date. It is eventually consistent, and may lack
@@ -40,7 +40,7 @@ export type Page = {
 };
 
 export type Removal =
-  /** The condition held, and `old` is the deleted item. */
+  /** The order met the delete condition and was deleted. `old` is the deleted item. */
   | { readonly outcome: 'removed'; readonly old: Item; readonly units: number }
   /**
    * The order does not exist. `repeated` marks a retry, in which case an earlier attempt may have deleted it.

@@ -5,7 +5,7 @@ import type { OrdersTable, PagePosition, TableFacts } from './orders-table.ts';
 export type ScanPosition = readonly (PagePosition | 'start' | null)[];
 
 export type Selected = {
-  /** The current items, read with strong consistency. */
+  /** The orders' current DynamoDB items, read with strong consistency. */
   readonly items: readonly Item[];
   /** For a scan, the position to resume from once all items so far are archived. */
   readonly position?: ScanPosition;

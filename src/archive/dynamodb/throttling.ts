@@ -10,7 +10,7 @@ export type Pace = {
 
 export type RetryDeps = {
   readonly sleep?: (ms: number) => Promise<void>;
-  /** Monotonic, in ms. */
+  /** Returns the time of a monotonic clock, in ms. */
   readonly now?: () => number;
   readonly random?: () => number;
   readonly signal?: AbortSignal;

@@ -5,7 +5,10 @@ export const anonymousId = 'anonimizado';
 
 type Clean = ((text: string) => string) & { readonly clientId?: string | undefined };
 
-/** Structural attributes that are used to count and find orders. They contain no free text. */
+/**
+ * The attributes that an order keeps when its requester is anonymised, because they are used to count and
+ * find orders. They contain no free text.
+ */
 const plain = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'status_ordem', 'versao', 'regras'];
 const fixed = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'status_ordem'];
 

@@ -4,7 +4,10 @@ import type { Config } from '../../platform/config.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
 
-/** Removes what remains of deleted objects under some prefixes; returns how many versions and objects that was. */
+/**
+ * Deletes the old S3 versions and the replicas of deleted objects under the given prefixes, and returns how
+ * many it deleted.
+ */
 export type PurgeCopies = (prefixes: readonly string[]) => Promise<number>;
 
 /**

@@ -50,7 +50,7 @@ export type EraseRequest = {
   readonly known?: readonly Identifier[];
   /** `anonymise` keeps the rows, without the person; `erase` removes orders that the person requested. */
   readonly mode: 'erase' | 'anonymise';
-  /** Number of the request in the bank's own register. */
+  /** Reference number of the erasure request in the bank's own register of data subject requests. */
   readonly reference: string;
   readonly by: string;
   readonly dryRun?: boolean;
@@ -110,7 +110,10 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       snapshots: 0,
       versions: 0,
       reports,
-      /** Found orders that are also in DynamoDB, from where they would be archived again. */
+      /**
+       * Those of the person's archived orders that are also in DynamoDB, from where they would be archived
+       * again.
+       */
       live,
       /**
        * Branches and tags of the Iceberg table. Until they are dropped, they keep older snapshots that
@@ -190,9 +193,9 @@ const commitErasure = async (
 export type Erased = Awaited<ReturnType<typeof erase>>;
 
 /**
- * Refuses an erasure while any table has an unverified batch, whose verification would fail on the changed
- * rows. Batches committed after the erasure loaded its snapshot are safe, because their files are not
- * rewritten.
+ * Refuses an erasure while a batch from any DynamoDB table is unverified, since its verification would fail
+ * on the changed rows. Batches committed after the erasure loaded its snapshot are safe, because their files
+ * are not rewritten.
  */
 const requireVerifiedBatches = async ({ pool }: EraseDeps): Promise<void> => {
   const { rows } = await pool.query<{ id: string; source: string }>(

@@ -90,7 +90,8 @@ describe('an erasure', () => {
       [...list].sort((one, other) => (one.orderId < other.orderId ? -1 : 1));
     const dry = await erase(deps(), request({ dryRun: true }));
     expect(byOrder(dry.mentions)).toEqual(expectedMentions('found'));
-    // A person without a participant entry is found by the identifiers given in the request.
+    // A person who is not listed as a participant of any order is found by the identifiers given in the
+    // erasure request.
     const known = [parseIdentifier('529.982.247-25')].flatMap((one) => one ?? []);
     const given = await erase(deps(), request({ subject: { clientId: 'joana' }, known, dryRun: true }));
     expect(given).toMatchObject({ found: [], mentions: [{ orderId: 'outra', where: 'metadados.nota' }] });

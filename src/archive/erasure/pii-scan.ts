@@ -12,7 +12,7 @@ export type Mention = {
   /** Attribute path within the order, such as `metadados.nota` or `logs_eventos.2.texto`. */
   readonly where: string;
   readonly kind: Identifier['kind'];
-  /** Whether the mention is stored as a number. Such a mention is reported but not replaced. */
+  /** Whether the person's identifier is stored as a number. Such a mention is reported but not replaced. */
   readonly isNumber: boolean;
 };
 
@@ -77,7 +77,7 @@ const edges: Record<Identifier['kind'], readonly [string, string]> = {
   email: ['(?<![\\w.%+-])', '(?![\\w-]|\\.\\w)'],
 };
 
-/** Creates a finder that locates and replaces these identifiers in orders. */
+/** Creates a finder that locates and replaces a person's identifiers (CPF, e-mail, phone) in orders. */
 export const openFinder = (identifiers: readonly Identifier[]) => {
   const each = [...new Map(identifiers.map((one) => [`${one.kind} ${one.value}`, one])).values()].map(
     (one) => {
@@ -100,7 +100,7 @@ export const openFinder = (identifiers: readonly Identifier[]) => {
           : typeof value === 'string' && either.test(value),
       ),
     find: (item: Item): Mention[] => mentionsIn(item, kindsIn, ''),
-    /** The text with every mention replaced. */
+    /** Returns the text with every mention of the person's identifiers replaced. */
     clean: (text: string, replacement: string): string =>
       each.reduce((cleaned, { pattern }) => cleaned.replace(pattern, replacement), text),
   };
@@ -124,7 +124,8 @@ const mentionsIn = (
     else if ('M' in value) found.push(...mentionsIn(value.M, kindsIn, `${where}.`));
   };
   for (const name of Object.keys(map)) {
-    // An attribute name that is itself a mention is masked in the reported path.
+    // If an attribute's name itself contains one of the person's identifiers, it is masked in the reported
+    // path.
     const isPerson = kindsIn(name).length > 0;
     const where = `${path}${isPerson ? '*' : name}`;
     if (isPerson) note(name, where);

@@ -24,7 +24,7 @@ import type { PurgeCopies } from './copies.ts';
 
 export type PurgeDeps = {
   readonly journal: Journal;
-  /** Purges old object versions and replicas. Absent if the store has neither. */
+  /** Deletes the old S3 versions and the replicas of deleted objects. Absent if the store has neither. */
   readonly purgeCopies?: PurgeCopies | undefined;
 };
 
@@ -32,8 +32,8 @@ export type PurgeDeps = {
 const commitMs = 6 * 3_600_000;
 
 /**
- * Expires all snapshots but the current one. Neither a writer's wrong clock nor a retention set by another
- * engine may preserve erased data.
+ * Options that expire all Iceberg snapshots but the current one. They ignore snapshot age and the table's
+ * retention, so that neither a writer's wrong clock nor another engine's setting preserves erased data.
  */
 const allButCurrent: ExpireOptions = { olderThan: new Date(8.64e15), keepLast: 1, ignoreMainRetention: true };
 
@@ -74,7 +74,8 @@ export const finishErasures = async (
   const expired = await expireSnapshots(lake, archivedOrdersTable, allButCurrent);
   const { folder, files } = await listUnreferenced(lake, archivedOrdersTable);
   await publishJournal(journal);
-  // Manifests hold the lowest and highest client id of each file. Metadata files hold no personal data.
+  // Select the unreferenced files to delete. Iceberg manifests must go, since they hold the lowest and
+  // highest client id of each data file. The JSON metadata files hold no personal data, and stay.
   const dead = files.filter(({ key, state, lastModified }) =>
     state === 'new'
       ? key.endsWith('.avro') && lastModified.getTime() < lake.clock().getTime() - commitMs

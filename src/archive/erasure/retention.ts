@@ -38,7 +38,7 @@ export const retainedBy = (
     };
   }
   if (rules?.retentionMonths == null) return null;
-  // Retention starts at the order's last update, like the archiving age.
+  // The retention period counts from the order's last update, as the minimum age for archiving does.
   const end = addMonths(order.updatedAt, rules.retentionMonths);
   if (end <= now) return null;
   const until = end.toISOString().slice(0, 10);
@@ -54,13 +54,16 @@ export const rulesByArea = async (db: Db): Promise<ReadonlyMap<string, AreaRules
   new Map((await listAreas(db)).map((rules) => [rules.areaId, rules]));
 
 export type AreaChange = {
-  /** The area's archiving age. Null resets it to the default. */
+  /** The minimum age at which the area's orders are archived. Null resets it to the default. */
   readonly olderThan?: string | null | undefined;
   readonly retentionMonths?: number | null | undefined;
   readonly hold?: { readonly reason: string } | null | undefined;
 };
 
-/** Changes an area's rules, and records the change in the audit trail. */
+/**
+ * Changes an area's minimum age for archiving, retention period or legal hold, and records the change in the
+ * audit trail.
+ */
 export const changeArea = async (
   tx: Tx,
   areaId: string,
@@ -68,7 +71,8 @@ export const changeArea = async (
   { by, now }: { by: string; now: Date },
 ): Promise<void> => {
   const { olderThan, retentionMonths, hold } = change;
-  // JSON omits undefined values, so those columns keep their current values.
+  // Settings that the change leaves undefined are omitted from the JSON sent to PostgreSQL, so their columns
+  // keep their current values.
   const columns = {
     older_than: olderThan,
     retention_months: retentionMonths,

@@ -1,7 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type Age, parseAge } from '../eligibility.ts';
 
-/** An area's own rules for its orders in the archive. */
+/** An area's own archive settings: minimum age for archiving, retention period and legal hold. */
 export type AreaRules = {
   readonly areaId: string;
   readonly olderThan: string | null;

@@ -7,7 +7,7 @@ import { tableOf } from './runs.ts';
  */
 export type BatchTables = { readonly first: string; readonly last: string };
 
-/** The tables of all verified batches, by batch id. */
+/** Returns the DynamoDB tables that each verified batch was first and last archived from, by batch id. */
 export const batchTables = async (db: Db): Promise<Map<string, BatchTables>> => {
   // `reopenRemoval` overwrites the batch's `source` column, so the original table name is taken from the
   // batch's ledger interval, whose `source` is that table followed by the area.

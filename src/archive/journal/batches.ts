@@ -133,7 +133,10 @@ export const markRemoving = async (
   );
 };
 
-/** The journal entry of a finished batch. Orders not listed in `exceptions` were deleted from DynamoDB. */
+/**
+ * The journal entry of a batch that has no deletions pending. Its orders were deleted from DynamoDB by the
+ * archive, except those listed in `exceptions`.
+ */
 export const finishedEntry = {
   kind: 'archive.batch-finished',
   shape: z.object({

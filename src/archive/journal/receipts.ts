@@ -5,7 +5,7 @@ import type { StagedOrders } from '../run/staging.ts';
 
 export type Outcome = 'pending' | 'removing' | 'removed' | 'gone' | 'changed' | 'unprovable' | 'erased';
 
-/** The outcomes of orders whose deletion is not finished. */
+/** The receipt outcomes which mean that the order's deletion from DynamoDB is not finished. */
 export const openOutcomes: readonly Outcome[] = ['pending', 'removing'];
 
 export const saltBytes = 16;
@@ -137,7 +137,7 @@ export type KnownVersion = {
   readonly position: number;
   readonly hash: string;
   readonly outcome: Outcome;
-  /** The DynamoDB table that the version was last archived from. */
+  /** The DynamoDB table that this version of the order was last archived from. */
   readonly source: string;
 };
 
@@ -153,7 +153,8 @@ export const knownVersions = async (
 ): Promise<{ versions: Map<string, KnownVersion[]>; keptUntil: Map<string, Date> }> => {
   const versions = new Map<string, KnownVersion[]>();
   if (orderIds.length === 0) return { versions, keptUntil: new Map() };
-  // Send the ids as one JSON string; the driver would quote an array element by element.
+  // Send the ids as one JSON string, because the PostgreSQL driver would quote each element of an array
+  // separately.
   const ids = [JSON.stringify(orderIds)];
   const restoresQuery = db.query<{ ordem_id: string; keep_until: Date }>(
     `SELECT ordem_id, keep_until FROM archive_restores WHERE ordem_id = ANY (${listed})`,

@@ -9,12 +9,14 @@ import { monthOf } from '../eligibility.ts';
 export const noCounts = () => ({
   /** Orders read from DynamoDB. */
   read: 0,
-  /** Orders skipped because their status is open, or unknown. */
+  /**
+   * Orders skipped because they are still in progress (`open`) or have an unrecognised status (`unknown`).
+   */
   open: 0,
   unknown: 0,
   /**
-   * Estimated orders that were never read, because they have no area or creation date and so are missing from
-   * the index.
+   * Estimated number of orders that were never read, because they have no area or creation date and so are
+   * missing from the DynamoDB index.
    */
   unindexed: 0,
   /** Orders skipped because they are too recent, invalid, recently restored, or awaiting deletion. */
@@ -22,19 +24,20 @@ export const noCounts = () => ({
   unfit: 0,
   restored: 0,
   waiting: 0,
-  /** Versions written to the lake and verified. */
+  /** Order versions written to the lake and verified. */
   archived: 0,
   /** Orders found in DynamoDB again in a version that was already archived. */
   again: 0,
   batches: 0,
   bytes: 0,
   removed: 0,
-  /** Orders that someone else had already deleted. */
+  /** Orders that someone else deleted from DynamoDB before the archive could. */
   gone: 0,
   /** Orders that changed after they were read. They stay in DynamoDB and are archived again. */
   changed: 0,
   /**
-   * Orders left in DynamoDB because they have no version and too many attributes for a conditional delete.
+   * Orders left in DynamoDB because they have no version counter (`versao`) and too many attributes for a
+   * conditional delete to compare.
    */
   unprovable: 0,
   seconds: 0,

@@ -40,7 +40,10 @@ const levelsOf = (leaves: Buffer): Buffer[] => {
   return levels;
 };
 
-/** Returns the root of concatenated 32-byte leaves. @throws Error if there are none */
+/**
+ * Returns the Merkle root of concatenated 32-byte leaves.
+ * @throws Error if there are none
+ */
 export const merkleRoot = (leaves: Buffer): Buffer => levelsOf(leaves).at(-1) as Buffer;
 
 /** Returns a leaf's inclusion proof: the sibling hashes on its path to the root, bottom up. */

@@ -30,8 +30,8 @@ export const leafOf = ({ orderId, versionHash, salt, archivedAt }: LeafParts): B
 };
 
 /**
- * Generates the salts and leaves of a batch. Each salt is 16 random bytes, which prevents guessing the order
- * behind a leaf.
+ * Generates the salts and Merkle leaves of a batch. Each salt is 16 random bytes, which prevents guessing the
+ * order behind a leaf.
  */
 export const makeLeaves = (
   { ids, hashes }: { readonly ids: readonly string[]; readonly hashes: Buffer },
@@ -53,7 +53,7 @@ const statementShape = z.object({
   batch: z.string(),
   source: z.string(),
   areaId: z.string(),
-  /** Month of creation, such as `2025-03`. */
+  /** Month in which the batch's orders were created, such as `2025-03`. */
   month: z.string(),
   orders: z.int().positive(),
   /** Root of the tree of leaves (RFC 6962, SHA-256), in hexadecimal. */
@@ -64,11 +64,17 @@ const statementShape = z.object({
 /** The signed summary of a batch. Compaction and erasures do not change it. */
 export type Statement = z.output<typeof statementShape>;
 
-/** Signs a batch statement. Ed25519 is deterministic, so the same statement always gives the same JWS. */
+/**
+ * Signs a batch's statement (its summary, with the Merkle root). Ed25519 is deterministic, so the same
+ * statement always gives the same JWS.
+ */
 export const signStatement = (keys: SigningKeys, statement: Statement): Promise<string> =>
   signJws({ keys, type: statementType }, canonicalJson(statement));
 
-/** Verifies a signed statement. @returns the statement, or the reason why it cannot be trusted */
+/**
+ * Verifies the signature of a batch's statement (its signed summary).
+ * @returns the statement, or the reason why it cannot be trusted
+ */
 export const readStatement = async (jwks: PublicJwks, jws: string): Promise<Statement | string> => {
   const verified = await verifyJws({ jwks, type: statementType }, jws);
   if (!verified.valid) return verified.message;
@@ -108,8 +114,8 @@ export const verifyReceipt = async (
 ): Promise<ReceiptVerdict> => {
   const { order, proof } = receipt;
   const no = (reason: string): ReceiptVerdict => ({ valid: false, reason });
-  // With a table mapping the id attribute has another name, so only the hash check below detects a different
-  // order.
+  // In a DynamoDB table with a non-standard schema the id attribute has another name, so only the hash check
+  // below detects a different order.
   if (item?.ordem_id !== undefined && textOf(item.ordem_id) !== order.orderId)
     return no('the item belongs to a different order');
   if (item !== undefined && itemHash(item) !== order.versionHash)

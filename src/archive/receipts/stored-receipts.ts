@@ -12,7 +12,7 @@ import { leafOf } from './receipt.ts';
 
 export const receiptsFolder = 'archive/receipts/';
 
-/** A batch's archive receipts without their deletion outcomes. */
+/** A batch's archive receipts, without the outcome of each order's deletion from DynamoDB. */
 export type StoredReceipts = Omit<Receipts, 'outcomes'>;
 
 const fileShape = z.object({
@@ -20,11 +20,17 @@ const fileShape = z.object({
   ids: z.array(z.string().nullable()),
   hashes: z.base64(),
   salts: z.base64(),
-  /** Leaves of erased receipts, by position. The other leaves are recomputed from id, hash and salt. */
+  /**
+   * Merkle leaves of erased receipts, by position in the batch. The other leaves are recomputed from order
+   * id, hash and salt.
+   */
   erasedLeaves: z.record(z.string(), z.hex()),
 });
 
-/** Returns the object key of a batch's receipts file for a given number of erased receipts. */
+/**
+ * Returns the object key of a batch's receipts file. The file is named after the number of erased receipts in
+ * it, so each erasure gives a new key.
+ */
 export const receiptsKey = (batchId: string, erased: number): string =>
   `${receiptsFolder}${batchId}/${String(erased).padStart(8, '0')}.json.gz`;
 

@@ -30,7 +30,7 @@ export type ReconcileArchiveDeps = RecoverDeps & MaintenanceDeps & PurgeDeps;
 
 export type ReconcileArchiveRequest = {
   readonly backlog: Backlog;
-  /** The batch ids that `findUnknownBatches` returned. */
+  /** Ids of the signed batches that are missing or unverified in the database, from `findUnknownBatches`. */
   readonly unknownBatches: readonly string[];
   /** If false, only the database is changed, never the object store. */
   readonly writesStore: boolean;
@@ -49,12 +49,15 @@ export type ArchiveReconciled = {
    * the orders are still in DynamoDB.
    */
   readonly undoneBatches: number;
-  /** Orders of recovered batches that another engine has deleted since. */
+  /**
+   * Number of orders in recovered batches whose rows another SQL engine has since deleted from the archive
+   * table.
+   */
   readonly deletedOrders: number;
   readonly areas: number;
   readonly erasures: number;
   readonly putBackOrders: number;
-  /** What could not be recovered. */
+  /** A message for each part of the archive that could not be recovered. */
   readonly problems: readonly string[];
 };
 
@@ -93,7 +96,8 @@ export const reconcileArchive = async (
   const areas = await replay('archive.area', 'archive_areas', 'area_id');
   const erasures = await replay('archive.erasure', 'archive_erasures', 'erasure_id');
   const putBackOrders = await replayPutBacks(pool, backlog);
-  // Apply erasures before adding batches, since an erased version may have been archived again.
+  // Replay the journal's erasures before recovering batches, since an erased order version may have been
+  // archived again in one of them.
   await eraseReceipts(pool, erasedIn(backlog));
   const rolledForward = await rollTableForward({ lake, db: pool }, backlog, request.unknownBatches);
   const recovered = await recoverBatches(deps, request, rolledForward);
@@ -119,8 +123,8 @@ export const reconcileArchive = async (
  */
 export const cleanUpReconciledArchive = async (deps: ReconcileArchiveDeps): Promise<void> => {
   if (!(await findTable(deps.lake, archivedOrdersTable))) return;
-  // The Iceberg manifests of commits that the restore undid contain client ids. Mark them as abandoned, since
-  // an erasure deletes them only then.
+  // The Iceberg manifests of commits that the database restore undid contain client ids. Mark those files as
+  // abandoned, since an erasure deletes them only once they are so marked.
   const { folder, files } = await listUnreferenced(deps.lake, archivedOrdersTable);
   await releaseFiles(
     deps.lake,
@@ -172,8 +176,8 @@ const recoverBatches = async (
       const count = ({ statement }: SignedBatch, found: { orders: number; missing: number }): boolean => {
         total.batches++;
         total.orders += found.orders;
-        // A table state taken from the journal is authoritative, so rows missing from that state were deleted
-        // on purpose.
+        // If the archive table's state was taken from the recovery journal, it is authoritative: rows missing
+        // from it were deleted on purpose, not lost.
         if (rolledForward === 'journal') total.deletedOrders += found.missing;
         else if (found.missing > 0)
           total.problems.push(

@@ -19,7 +19,7 @@ import { archivedOrdersTable } from '../table/schema.ts';
 
 export type RecoverDeps = Pick<ArchiveDeps, 'pool' | 'lake' | 'keys' | 'removeDelayMs'>;
 
-/** A published batch statement, parsed and as a JWS. */
+/** A batch's published statement (its signed summary), both parsed and as a JWS. */
 export type SignedBatch = { readonly statement: Statement; readonly jws: string };
 
 /**
@@ -66,8 +66,8 @@ export const recoverBatch = async (
   const stored = await readStoredReceipts(deps.lake.store, statement);
   if (stored?.count !== statement.orders || merkleRoot(stored.leaves).toString('hex') !== statement.root)
     return undefined;
-  // An interrupted erasure may not have updated the receipts file in the object store, so clear its receipts
-  // here.
+  // An interrupted erasure may not have updated the receipts file in the object store, so clear the erased
+  // orders' ids here.
   const gone = new Set(
     erased.flatMap(({ batchId, position }) => (batchId === statement.batch ? [position] : [])),
   );
@@ -90,8 +90,8 @@ export const reissueBatch = async (
 ): Promise<RecoveredBatch> => {
   const { lake, pool, keys } = deps;
   const found = await findRows(lake, statement);
-  // Drop the receipts of an unverified batch first; otherwise its rows would be filtered out below as already
-  // known.
+  // If the database has this batch as unverified, drop its receipts first; otherwise its rows would be
+  // filtered out below as already archived.
   await transaction(pool, (tx) => rejectIfUnproven(tx, run, statement.batch));
   const { versions } = await knownVersions(pool, [...found.rows.keys()]);
   const rows = [...found.rows].filter(
@@ -110,7 +110,10 @@ export const reissueBatch = async (
   return { orders: found.rows.size, missing: Math.max(0, statement.orders - found.rows.size) };
 };
 
-/** Records a signed batch as replaced or lost, so that later reconciliations skip its root. */
+/**
+ * Records a signed batch as replaced by a new batch, or as lost, so that later reconciliations skip its
+ * published Merkle root.
+ */
 export const retireBatch = (
   { pool }: RecoverDeps,
   run: ArchiveRun,

@@ -8,13 +8,16 @@ import type { RecoverDeps } from './recover-batch.ts';
 
 type Candidate = Pick<Batch, 'batchId' | 'files'> & { readonly state?: Batch['state'] };
 
-/** A batch that was committed but never signed. `removal` is undefined if only its database record is left. */
+/**
+ * A batch that was committed but never signed. `removal` is the change that deletes its rows from the archive
+ * table, or undefined if only the batch's database record is left.
+ */
 export type UnsignedBatch = { readonly batchId: string; readonly removal: Change | undefined };
 
 /**
- * Finds the batches without a signed root that are still in the archive table or await verification. A batch
- * whose orders have left DynamoDB was signed and has lost its root. Its rows are the only copy, so it is
- * reported in `problems` instead.
+ * Finds the batches without a signed Merkle root that are still in the archive table or await verification.
+ * If such a batch's orders have left DynamoDB, it was signed and its root was lost. Its rows are then the
+ * only copy, so it is reported in `problems` instead.
  */
 export const findUnsignedBatches = async (
   { pool, lake }: Pick<RecoverDeps, 'pool' | 'lake'>,
@@ -53,7 +56,10 @@ export const findUnsignedBatches = async (
   return { unsigned, problems };
 };
 
-/** A damaged table is not an error here, because the reconciliation reports it later. */
+/**
+ * Returns the change that removes a batch's rows, or undefined if the archive table is damaged. The damage is
+ * not an error here, because the reconciliation after a database restore reports it later.
+ */
 const removalIfReadable = (lake: Lake, table: Table, batch: Candidate): Promise<Change | undefined> =>
   batchRemoval(lake, table, batch).catch(async (error: unknown) => {
     if ((await checkTable(lake, table)).problem === null) throw error;

@@ -43,7 +43,10 @@ export type RunContext = {
    */
   readonly queues: Readonly<Record<'write' | 'commit' | 'verify' | 'remove', SerialQueue>>;
   readonly counts: Counts;
-  /** The attribute names seen in this run. */
+  /**
+   * The attribute names of the orders seen in this run. An order that gains one of them after it was read is
+   * not deleted from DynamoDB.
+   */
   readonly knownNames: Set<string>;
   readonly signal: AbortSignal;
 };
@@ -192,7 +195,8 @@ const verifyAndPublish = async (context: RunContext, batchId: string): Promise<v
   } catch (error) {
     if (!(error instanceof VerificationError)) throw error;
     const removal = await batchRemoval(lake, await loadTable(lake, archivedOrdersTable), batch);
-    // Another engine may have moved the rows to other files. Rejecting the batch would then archive them twice.
+    // The batch's rows were not found for removal: another engine may have moved them to other files. Marking
+    // the batch as rejected would then archive its orders twice.
     if (!removal) throw error;
     await commit({ lake, pool }, { fence: run.fence }, [removal], async (tx) => {
       await rejectBatch(tx, run.fence, batchId, { differences: error.differences.slice(0, 1_000) });

@@ -36,7 +36,7 @@ export const selectAndArchive = async (
   collect: Collect,
 ): Promise<void> => {
   const { deps, run } = context;
-  // A failed chunk aborts the selection of the next one.
+  // If archiving one chunk of orders fails, the selection of the next is aborted.
   const failed = new AbortController();
   const signal = AbortSignal.any([request.signal, failed.signal]);
   const { cutoff, ...selection } = await selectionOf(deps.table, { ...request, signal }, run.at);
@@ -67,8 +67,8 @@ type ChunkOptions = {
 };
 
 /**
- * Pipelines the selection and archiving of chunks. It waits for all work even on failure, because the lease
- * is released afterwards.
+ * Selects the next chunk of orders while the previous one is archived. It waits for all work even on failure,
+ * because the lease is released afterwards.
  */
 const inChunks = async (
   context: RunContext,
@@ -78,8 +78,8 @@ const inChunks = async (
 ): Promise<void> => {
   const { deps, counts } = context;
   const sink = openSink(context, cutoff, folder);
-  // Full chunks give large files, but a quarter-full chunk is started early if the CPUs would otherwise be
-  // idle.
+  // Staging a full chunk of orders before archiving it gives large files, but archiving starts at a quarter
+  // of that if the CPUs would otherwise be idle.
   const minChunkOrders = deps.limits.chunkOrders / 4;
   let isArchiving = false;
   let inWork: Promise<void> = Promise.resolve();

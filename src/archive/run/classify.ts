@@ -20,7 +20,7 @@ type Judgement =
 export type Classified = Judgement & { readonly item: Item; readonly id: string };
 
 type Judging = {
-  /** Returns the time before which an order must have been last updated to be due. */
+  /** Returns the time before which an order must have been last updated to be due for archiving. */
   readonly cutoff: (item: Item) => Date;
   readonly now: Date;
   /** Name of the DynamoDB table. */
@@ -37,14 +37,15 @@ export const classifyOrders = async (
     const id = textOf(item.ordem_id) ?? '';
     return { item, id, dueness: isStorableText(id) ? eligibilityOf(item, cutoff(item)) : 'unfit' };
   });
-  // Start the query now and await it after hashing, so that the database works in parallel.
+  // Start the query for already archived versions now and await it after hashing the orders, so that the
+  // database works in parallel.
   const knownQuery = knownVersions(
     pool,
     read.flatMap(({ id, dueness }) => (dueness === 'due' ? [id] : [])),
   );
   knownQuery.catch(() => {});
-  // Yield to the event loop, so that the pool can hand out a connection and send the queries before hashing
-  // starts.
+  // Yield to the event loop, so that the database pool can hand out a connection and send the queries before
+  // the hashing of the orders blocks the thread.
   await setImmediate();
   const made = read.map(({ item, id, dueness }) =>
     dueness === 'due'
@@ -64,8 +65,8 @@ export const classifyOrders = async (
     if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
     const version = known.versions.get(id)?.find((each) => each.hash === hash);
     if (!version) return { item, id, verdict: 'due', row, hash };
-    // Ignore a deletion that is pending in another DynamoDB table. This table is then a copy of that one, and
-    // waiting would leave the order here forever.
+    // Do not wait for this version's deletion if it is pending in another DynamoDB table. The table being
+    // archived is then a copy of that one, and waiting would leave the order in the copy forever.
     const isWaiting = openOutcomes.includes(version.outcome) && version.source === sourceOf(table);
     if (isWaiting || version.outcome === 'unprovable')
       return { item, id, verdict: isWaiting ? 'waiting' : 'unprovable' };
@@ -86,7 +87,7 @@ type Window = {
   open: Stager;
 };
 
-/** A set of staged orders that is archived as a unit. */
+/** The orders that a run stages on disk and then archives together, while it selects the next ones. */
 export type Chunk = {
   /** The staging files of each area and month, oldest month first. */
   readonly windows: readonly Stage[][];
@@ -100,8 +101,8 @@ export type Chunk = {
 const maxReported = 20;
 
 /**
- * Creates the sink for selected orders. It counts them, skips those that are not due, and stages the rest by
- * area and creation month.
+ * Creates the consumer of the orders that a run reads from DynamoDB. It counts them, skips those that are not
+ * due for archiving, and writes the rest to staging files by area and creation month.
  */
 export const openSink = (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
@@ -159,16 +160,17 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
         again.set(batchId, [...(again.get(batchId) ?? []), position]);
       }
       if (verdict === 'unknown') noticeStatus(item);
-      // The id is escaped, since an unstorable character in it may be the reason for the error.
+      // The id is escaped, since the order may have been skipped because its id has a character that cannot
+      // be stored.
       if (order.verdict === 'unfit')
         notice(`order ${JSON.stringify(id).slice(1, -1)} was skipped: ${order.fault}`);
     }
   };
 
   /**
-   * Closes the current chunk and starts a new one. Call it only once the previous chunk is archived:
-   * duplicate orders are detected in memory for the last two chunks, and through the database for all earlier
-   * ones.
+   * Returns the orders staged so far as one chunk, and starts a new chunk. Call it only once the previous
+   * chunk is archived: duplicate orders are detected in memory for the last two chunks, and through the
+   * database for all earlier ones.
    */
   const takeChunk = (): Chunk => {
     const taken = [...windows.values()]
@@ -185,9 +187,9 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
 
   return {
     take,
-    /** Orders staged since the run began. */
+    /** Number of orders written to staging files since the run began. */
     due: (): number => due,
-    /** Orders staged since the chunk began. */
+    /** Number of orders written to staging files and not yet handed over for archiving. */
     staged: (): number => orders,
     isFull: (): boolean => orders >= chunkOrders || bytes >= chunkBytes,
     takeChunk,

@@ -57,8 +57,9 @@ export const withTools = async <T>(
 
 export type CompactRequest = {
   /**
-   * `all` compacts every partition with at least two small files. `paying`, for scheduled runs, requires
-   * `minFilesToCompact` of them while a partition still receives orders.
+   * Which partitions to compact. `all`: every one with at least two small files. `paying` (only where the
+   * rewrite pays off, for scheduled runs): the same, but a partition that still receives orders needs
+   * `minFilesToCompact` small files.
    */
   readonly which: 'all' | 'paying';
   readonly signal?: AbortSignal;
@@ -140,7 +141,7 @@ const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, Wind
   return new Map(rows.map((row) => [partitionKey([row.month, row.area_id]), row]));
 };
 
-/** A checksum of rows that is independent of their order and files. */
+/** A checksum of a set of rows that depends neither on their sequence nor on which files hold them. */
 type Sum = { rows: number; low: bigint; high: bigint };
 
 const requireSameOrders = async (

@@ -12,7 +12,10 @@ export type RemoveDeps = {
   readonly pool: Pool;
   readonly table: OrdersTable;
   readonly fence: Fence;
-  /** Attribute names seen in this table. The deletion fails if the order has gained one of them. */
+  /**
+   * Attribute names that this run has seen in the table's orders. The conditional delete fails if the order
+   * has gained one of them since it was read.
+   */
   readonly knownNames: ReadonlySet<string>;
   readonly isLogCopied: () => Promise<boolean>;
   readonly failpoint?: (point: 'before-remove' | 'after-remove') => void | Promise<void>;

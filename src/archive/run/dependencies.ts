@@ -8,12 +8,15 @@ import type { Age } from '../eligibility.ts';
 /** The points at which a test can simulate a crash of the run. */
 export type Failpoint =
   | 'after-select'
-  /** Orders of the next chunk are staged while a chunk is archived. */
+  /** Crash point while the next orders are being staged and the previous ones are still being archived. */
   | 'ahead-select'
   | 'after-parquet'
   | 'before-commit'
   | 'after-commit'
-  /** A batch has been committed while its own verification or another batch is still in progress. */
+  /**
+   * Crash point after a batch's commit, while its verification, and possibly that of the previous batch, is
+   * still running.
+   */
   | 'ahead-commit'
   | 'before-verify'
   | 'after-verify'
@@ -24,7 +27,7 @@ export type Failpoint =
   | 'after-finish';
 
 export type Report = {
-  /** Reports the number of orders read so far, and how many of them are due. */
+  /** Reports the number of orders read so far, and how many of them are due for archiving. */
   readonly selected?: (read: number, due: number) => void;
   readonly proven?: (areaId: string, month: Date, orders: number) => void;
   readonly removed?: (orders: number) => void;
@@ -36,7 +39,10 @@ export type Limits = {
   /** Maximum orders and bytes per batch, which is one file and one commit. */
   readonly batchOrders: number;
   readonly batchBytes: number;
-  /** Maximum orders and bytes staged on disk per chunk. Two chunks can be staged at once. */
+  /**
+   * Maximum orders and bytes per chunk: the orders staged on disk before they are archived. Two chunks can be
+   * staged at once.
+   */
   readonly chunkOrders: number;
   readonly chunkBytes: number;
 };
@@ -48,7 +54,7 @@ export type ArchiveDeps = {
   readonly keys: SigningKeys;
   readonly journal: Journal;
   readonly clock: () => Date;
-  /** A staging folder private to this process, and deleted with it. */
+  /** A staging folder private to this process, and deleted when the process ends. */
   readonly stagingFolder: string;
   readonly limits: Limits;
   /** How long a verified order stays in DynamoDB before it is deleted. */
@@ -58,7 +64,7 @@ export type ArchiveDeps = {
    * it has.
    */
   readonly isLogCopied: () => Promise<boolean>;
-  /** Number of parallel scan segments, for a table without the index. */
+  /** Number of parallel scan segments, used if the DynamoDB table has no index by area and creation date. */
   readonly segments: number;
   readonly report?: Report;
   /** Test hook called at each named point. If it throws, the run stops as in a crash. */
@@ -69,7 +75,7 @@ export type ArchiveRequest = {
   /** Name of the table in DynamoDB. */
   readonly table: string;
   readonly olderThan: Age;
-  /** Per-area overrides of `olderThan`. */
+  /** Minimum age for archiving in individual areas, which overrides the default in `olderThan`. */
   readonly areaAges: ReadonlyMap<string, Age>;
   readonly areaId?: string;
   /** Scans the whole table even if it has an index. */

@@ -19,7 +19,7 @@ type Window = { readonly areaId: string; readonly month: string; orders: number;
  */
 export const defaultPrices = { readUnits: 0.125, writeUnits: 0.625 };
 
-/** Measured on sandbox orders: Parquet with zstd takes a sixth of the JSON. */
+/** Compression ratio, measured on sandbox orders: as zstd Parquet they take a sixth of their size as JSON. */
 const compression = 6;
 
 type PlanDeps = {
@@ -50,7 +50,7 @@ export const planArchive = async (
     waiting: 0,
     unindexed: unindexedOf(facts),
   };
-  /** Order counts by status, for statuses that are neither final nor open. */
+  /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
   let [readUnits, writeUnits] = [0, 0];
   for await (const { items } of selectOrders(table, { ...selection, segments })) {

@@ -13,7 +13,7 @@ export type RestoreSelection = {
   readonly fromTable?: string;
   readonly orderIds?: readonly string[];
   readonly areaId?: string;
-  /** Month of creation. */
+  /** Restores only orders created in this month. */
   readonly month?: Date;
 };
 
@@ -21,8 +21,8 @@ type Selected = {
   readonly versions: ArchivedVersion[];
   readonly missing: string[];
   /**
-   * Maps the id of each order archived only from another DynamoDB table to that table's name. Such orders are
-   * in `versions` only if they were selected by id.
+   * For each order that was archived only from a DynamoDB table other than the requested one: that table's
+   * name, by order id. Such orders are in `versions` only if they were selected by id.
    */
   readonly foreign: Map<string, string>;
 };
@@ -46,14 +46,15 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
 
   const selected: Selected = { versions: [], missing: [], foreign: new Map() };
   for (const id of orderIds ?? (await archivedIds(db, selection))) {
-    // A batch that was verified after `tables` was read is left to the next restore.
+    // `tables` has the batches that were verified when this restore began. Versions in a batch verified since
+    // are left to the next restore.
     const versions = (await versionsOf(db, id)).filter(({ batchId }) => tables.has(batchId));
     const requested = versions.filter(isRequested);
     const [newest] = requested;
     const own = requested.find(isOwn);
     if (own) {
-      // If the order's batch was reassigned to a copy of its DynamoDB table, later versions archived from the
-      // original table also count for the copy.
+      // `own` was archived from the requested DynamoDB table. If that table is a copy and the batch of `own`
+      // first came from the original, later versions archived from the original are restored to the copy too.
       const latest = versions.find((each) => isOwn(each) || firstTable(each) === firstTable(own));
       selected.versions.push(latest ?? own);
     } else if (newest) {

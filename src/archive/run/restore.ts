@@ -18,7 +18,10 @@ type RestoreDeps = {
   readonly clock: () => Date;
 };
 
-/** Orders per journal segment. The limit keeps segments small when a whole area's orders are restored. */
+/**
+ * Maximum restored orders recorded in one segment of the recovery journal. The limit keeps segments small
+ * when a whole area's orders are restored.
+ */
 const ordersPerSegment = 1_000;
 
 export type RestoreRequest = RestoreSelection & {
@@ -32,8 +35,8 @@ export type RestoreRequest = RestoreSelection & {
 export type Restored = {
   readonly orderId: string;
   /**
-   * `there already` means that DynamoDB has the identical version; `newer` that it has another version, which
-   * is kept.
+   * The result of restoring the order. `there already`: DynamoDB has the identical version. `newer`: DynamoDB
+   * has another version, which is kept.
    */
   readonly outcome:
     | 'restored'
@@ -42,7 +45,10 @@ export type Restored = {
     | 'not archived'
     | 'would be restored'
     | 'of another table';
-  /** The DynamoDB table that the order was archived from, if it differs from the selected table. */
+  /**
+   * The DynamoDB table that the order was archived from, if the restore asked for the orders of a different
+   * table.
+   */
   readonly otherTable?: string;
 };
 

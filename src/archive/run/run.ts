@@ -20,9 +20,10 @@ import { VerificationError } from './verify.ts';
 import { openRebuilder } from './verify-pool.ts';
 
 /**
- * For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the Parquet file a few
- * dozen MB at most. Larger chunks would give fewer files, which compaction achieves anyway, but would reduce
- * the overlap between selecting and archiving.
+ * Default sizes of a batch (one file and one commit) and of a chunk (the orders staged on disk before they
+ * are archived). For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the Parquet
+ * file a few dozen MB at most. Larger chunks would give fewer files, which compaction achieves anyway, but
+ * would reduce the overlap between selecting and archiving.
  */
 export const defaultLimits: Limits = {
   batchOrders: 100_000,
@@ -40,13 +41,15 @@ const maxClockError = 5 * 60_000;
 
 /**
  * Archives every due order: select, write to the lake, commit, verify, delete. After a crash at any point,
- * each order is in DynamoDB or verified in the lake, and no version is in the lake twice.
- *
- * Only one run per table can be active.
- * @throws ExpectedError or DatabaseBehindError before anything is done @throws LeaseHeldError @throws
- * RunCancelledError
- * @throws FenceLostError @throws OrdersTableError
- * @throws VerificationError at the end, if some windows failed verification; the others are archived
+ * each order is in DynamoDB or verified in the lake, and no version is in the lake twice. Only one run per
+ * table can be active.
+ * @throws ExpectedError or DatabaseBehindError before anything is done
+ * @throws LeaseHeldError
+ * @throws RunCancelledError
+ * @throws FenceLostError
+ * @throws OrdersTableError
+ * @throws VerificationError at the end, if the orders of some areas and months failed verification; the
+ * others are archived
  */
 export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest): Promise<Archived> => {
   requireTransactions(deps.lake, 'the archive');
@@ -154,7 +157,10 @@ const archiveAll = async (
   if (faults[0]) throw faults[0];
 };
 
-/** Refreshes the lookup index. A failure is only a warning, since reports can search more files instead. */
+/**
+ * Refreshes the index from ids to the archive's data files. A failure is only a warning, since reports can
+ * search more files instead.
+ */
 const refreshLookup = async ({
   deps: { lake, pool, report },
   run,

@@ -6,12 +6,13 @@ import { hashBytes } from '../dynamodb/item.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 
 /**
- * Metadata of staged orders, indexed by position. It uses arrays and buffers rather than an object per order,
- * since a run holds two chunks in memory.
+ * The ids, hashes and version numbers of the orders in a staging file, by position. It uses arrays and
+ * buffers rather than an object per order, since a run holds this for the orders being archived and for those
+ * being staged next.
  */
 export type StagedOrders = {
   readonly ids: readonly string[];
-  /** Hashes of the versions, 32 bytes each. */
+  /** Hash of each order's content, 32 bytes each. */
   readonly hashes: Buffer;
   readonly versions: readonly (bigint | null)[];
 };
@@ -19,7 +20,7 @@ export type StagedOrders = {
 /** A staging file for DuckDB to read, with one line per order of one area and month. */
 export type Stage = {
   readonly areaId: string;
-  /** First instant of the month of creation. */
+  /** First instant of the month in which the orders were created. */
   readonly month: Date;
   readonly path: string;
   readonly orders: StagedOrders;
@@ -141,7 +142,7 @@ export const openStage = (folder: string, areaId: string, month: Date) => {
   };
   return {
     add: ({ orderId, hash, versao, line }: ReturnType<typeof stagedOrder>): void => {
-      // An upper bound in bytes: a UTF-16 code unit takes at most three in UTF-8.
+      // An upper bound of the line's size in bytes: a UTF-16 code unit takes at most three in UTF-8.
       longestLine = Math.max(longestLine, line.length * 3);
       lines.push(line);
       waiting += line.length;

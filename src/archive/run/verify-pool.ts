@@ -33,7 +33,8 @@ export const openRebuilder = (): Rebuilder => {
     minThreads: 0,
     maxThreads: threads,
     idleTimeout: Number.POSITIVE_INFINITY,
-    // Items are short-lived, so a larger young generation would only use more memory.
+    // The rebuilt DynamoDB items are short-lived, so a larger young generation in V8's heap would only use
+    // more memory.
     resourceLimits: { maxYoungGenerationSizeMb: 32 },
   });
   const inThreads: Rebuilder['rebuild'] = async (store, file, take) => {

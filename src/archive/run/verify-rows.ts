@@ -4,17 +4,19 @@ import { hashBytes, itemHash } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { itemOf } from '../table/row-codec.ts';
 
-/** The result of rebuilding items from rows, as arrays and buffers that are cheap to pass between threads. */
+/**
+ * The result of rebuilding DynamoDB items from archive rows, as arrays and buffers that are cheap to pass
+ * between threads.
+ */
 export type RebuiltRows = {
   readonly ids: readonly string[];
-  /** Hashes of the rebuilt items, 32 bytes each; zeros if an item could not be rebuilt. */
+  /**
+   * Hashes of the DynamoDB items rebuilt from the rows, 32 bytes each; zeros if an item could not be rebuilt.
+   */
   readonly hashes: Uint8Array<ArrayBuffer>;
   /** Each row's archiving time, in milliseconds since 1970. */
   readonly archivedAt: Float64Array<ArrayBuffer>;
-  /**
-   * The index and error of each row that is corrupt in itself, before any comparison with its archive
-   * receipt.
-   */
+  /** The index and error of each row that is found corrupt without comparing it with its archive receipt. */
   readonly faults: readonly { readonly at: number; readonly fault: string }[];
 };
 

@@ -29,7 +29,7 @@ export type VerifiedOrder = {
   readonly position: number;
   readonly orderId: string;
   readonly hash: string;
-  /** The item as rebuilt from the lake. */
+  /** The order's DynamoDB item, as rebuilt from its row in the lake. */
   readonly item: Item;
   readonly outcome: Outcome;
 };
@@ -116,8 +116,8 @@ const isSameHash = (one: Uint8Array, at: number, other: Buffer, position: number
   ) === 0;
 
 /**
- * Reads a committed batch back through the table's current metadata and a second Parquet reader. Rebuilds
- * every item, compares its hash with that of the DynamoDB item, and checks the count.
+ * Reads a committed batch back through the table's current metadata, with a Parquet library independent of
+ * the writer. Rebuilds every item, compares its hash with that of the DynamoDB item, and checks the count.
  * @throws VerificationError
  */
 export const verifyBatch = async (
@@ -164,7 +164,8 @@ export const rootsFolder = 'archive/roots/';
 export const rootKey = (batchId: string): string => `${rootsFolder}${batchId}.jws`;
 
 /**
- * Signs a batch statement and writes it to the object store. Idempotent.
+ * Signs a batch's statement (its summary, with the Merkle root) and writes it to the object store.
+ * Idempotent.
  * @throws Error if a different statement is already stored under its key
  */
 export const publishRoot = async (
@@ -196,14 +197,15 @@ export const publishRoot = async (
   }
 };
 
-/** Creates verification errors that concern the whole batch. */
+/** Creates verification errors that concern the whole batch rather than one order. */
 const faultOf =
   ({ batchId }: Batch) =>
   (difference: string): VerificationError =>
     new VerificationError(batchId, [{ orderId: batchId, difference }]);
 
 /**
- * Checks the published statement's signature, and that the batch's receipts match its root.
+ * Checks the signature of a batch's published statement (its signed summary), and that the batch's receipts
+ * match the Merkle root in it.
  * @throws VerificationError
  */
 const requireStatement = async (

@@ -24,7 +24,7 @@ let archived: string[];
 beforeAll(async () => {
   database = await testDatabase();
   const until = new Date('2025-01-01T00:00:00.000Z');
-  // Sandbox orders with all their irregularities, reassigned to one area and two creation months.
+  // The sandbox's generated orders, irregular ones included, reassigned to one area and two creation months.
   const items = Array.from({ length: 600 }, (_, at): Item => {
     const order = sandboxOrder(at, { count: 600, until }) as unknown as Item;
     const created = textOf(order.data_criacao)?.replace(/^\d{4}-\d\d-\d\d/, `2024-0${1 + (at % 2)}-10`);
@@ -45,7 +45,10 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Rebuilds items from any reader's rows, and returns their sorted hashes. */
+/**
+ * Rebuilds DynamoDB items from the archive rows that any of the tested engines returned, and returns the
+ * items' sorted hashes.
+ */
 const hashes = (rows: readonly Record<string, unknown>[]): string[] =>
   rows
     .map((row) => {

@@ -17,9 +17,12 @@ type BucketOptions = { readonly region: string; readonly endpoint?: string };
 type LifecycleRequest = {
   /** Key prefix of the archive table, such as `warehouse/ordens/ordens_arquivadas-1a2b3c4d/`. */
   readonly tablePrefix: string;
-  /** Age at which data files go to the colder class. */
+  /** Age in days at which data files move to the cheaper S3 storage class, `coldClass`. */
   readonly coldDays: number;
-  /** A storage class with instant access, since Iceberg readers cannot wait for a restore. */
+  /**
+   * The S3 storage class for old data files. It must have instant access, since Iceberg engines cannot wait
+   * for S3 to retrieve an archived object.
+   */
   readonly coldClass: 'GLACIER_IR' | 'STANDARD_IA';
   readonly noncurrentDays: number;
   readonly reportDays: number;
@@ -35,7 +38,8 @@ export const lifecycleRules = (request: LifecycleRequest): LifecycleRule[] => [
   {
     ID: `${ours}cold`,
     Status: 'Enabled',
-    // This is also S3's default minimum size. It is explicit in case the default changes.
+    // 128 KB is also S3's default minimum object size for a change of storage class. It is explicit in case
+    // the default changes.
     Filter: { And: { Prefix: `${request.tablePrefix}data/`, ObjectSizeGreaterThan: 128 * 1024 } },
     Transitions: [{ Days: request.coldDays, StorageClass: request.coldClass }],
   },
@@ -114,8 +118,8 @@ export const openBucket = (storeUrl: string, options: BucketOptions) => {
     return { ...rule, Filter: { Prefix: `${under}${Filter?.Prefix ?? ''}` } };
   };
   /**
-   * Computes the bucket's new rules: existing rules from other sources in their order, followed by the
-   * archive's.
+   * Computes the bucket's new lifecycle rules: the existing rules that are not the archive's, in their order,
+   * followed by the archive's.
    */
   const plannedRules = async (rules: readonly LifecycleRule[]) => {
     const before = await current();
@@ -147,7 +151,7 @@ export const openBucket = (storeUrl: string, options: BucketOptions) => {
 
 type Version = { Key: string; VersionId: string };
 
-/** The limit of DeleteObjects. */
+/** Maximum keys in one S3 DeleteObjects request. */
 const versionsAtOnce = 1_000;
 
 /**

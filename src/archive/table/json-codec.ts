@@ -27,8 +27,8 @@ const encodeNumber = (text: string): string =>
   jsonNumber.test(text) ? text : `{"$number":${JSON.stringify(text)}}`;
 
 /**
- * Deliberately separate from the encoder used for order hashes, so that a bug in either causes a hash
- * mismatch.
+ * Encodes bytes as base64. Deliberately separate from the encoder used for order hashes, so that a bug in
+ * either causes a hash mismatch.
  */
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
@@ -73,7 +73,10 @@ class Digits {
 const keepDigits = (_: string, value: unknown, { source = '' }: { source?: string }): unknown =>
   typeof value === 'number' ? new Digits(source) : value;
 
-/** Running count of the numbers that `fromJson` has decoded. */
+/**
+ * Running count of the JSON numbers that `fromJson` has decoded. `decodeValue` uses it to tell whether a text
+ * contained any.
+ */
 let numbers = 0;
 
 /**

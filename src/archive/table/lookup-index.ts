@@ -29,13 +29,13 @@ import { archivedOrdersTable } from './schema.ts';
 export const orderLookupTable = 'ordens.ordens_arquivadas_busca';
 
 /**
- * The lookup has one row per key and data file, plus one row of `tipo` `arquivo` for each fully indexed file.
- * Data files are immutable, so rows never become wrong, and a file without an `arquivo` row is simply
- * searched. The table may therefore be missing or stale without affecting a report's results. (An index from
- * keys to month and area could not distinguish "absent" from "not indexed".)
- *
- * `chave` is a 32-bit hash. A collision only costs searching one more file, and rows of about five bytes keep
- * the table small.
+ * The lookup table has one row per key (an order, contract or client id) and data file, plus one row of
+ * `tipo` `arquivo` for each fully indexed file. Data files are immutable, so rows never become wrong, and a
+ * file without an `arquivo` row is simply searched. The table may therefore be missing or stale without
+ * affecting a report's results. (An index from keys to month and area could not distinguish "absent" from
+ * "not indexed".)
+ * `chave` is a 32-bit hash of the key. A collision only costs searching one more file, and rows of about five
+ * bytes keep the table small.
  */
 const orderLookupDefinition: TableDefinition = {
   columns: [
@@ -106,8 +106,8 @@ const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Prom
 };
 
 /**
- * Adds the keys of the next group of files, starting at `first`, to `lookup_keys`. `arquivo` is the file's
- * index in the plan.
+ * Adds the order, contract and client ids of the next group of data files, starting at index `first`, to
+ * `lookup_keys`. Column `arquivo` is the file's index in the scan plan.
  */
 const collectKeys = async (
   { files, connection }: RewriteDeps & { connection: DuckDBConnection },
@@ -142,8 +142,8 @@ const collectKeys = async (
 type MayHold = (path: string) => boolean;
 
 /**
- * Queries the lookup table for data files that contain at least one key from each list in `clauses`. Requires
- * at least one key. Returns null if there is no lookup table.
+ * Queries the lookup table for data files that contain at least one key (an order, contract or client id)
+ * from each list in `clauses`. Requires at least one key. Returns null if there is no lookup table.
  */
 export const findOrderFiles = async (
   { lake, files, session }: RewriteDeps,
@@ -184,9 +184,9 @@ const rowsAtOnce = 5_000_000;
 const joinedFiles = 8;
 
 /**
- * Makes the lookup table smaller and faster. It deletes the rows of files that have left the archive, then compacts
- * small files. A file's `arquivo` row and its keys go in one commit, so no file can appear indexed without its keys.
- * Safe to interrupt.
+ * Makes the lookup table smaller and faster. It deletes the rows of data files that have left the archive,
+ * then compacts small files. The row that marks a data file as indexed (`arquivo`) is deleted in the same
+ * commit as the file's keys, so no file can appear indexed without its keys. Safe to interrupt.
  */
 export const compactOrderLookup = async (deps: FencedDeps): Promise<void> => {
   const [archive, lookup] = [

@@ -5,7 +5,7 @@ import type { OrderRow } from './row-codec.ts';
 // Worker threads load this module, so it imports nothing from `src/lake`, whose code each thread would hold
 // in memory.
 
-/** A row of the lake's table as it was read back. */
+/** A row of the table of archived orders, as read back from a Parquet file. */
 export type ArchivedRow = OrderRow & { readonly hash_versao: string; readonly arquivado_em: Date };
 
 // By default TextDecoder strips a byte order mark, but an order's text may start with one.

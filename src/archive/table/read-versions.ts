@@ -6,8 +6,8 @@ import { itemOf } from './row-codec.ts';
 import { archivedOrdersTable } from './schema.ts';
 
 /**
- * Reads archived versions and rebuilds their items, one window and row group at a time. Each is checked
- * against its hash.
+ * Reads archived order versions and rebuilds their DynamoDB items, by area and month and one row group at a
+ * time. Each is checked against its hash.
  * @throws Error if a version is missing or does not match
  */
 export async function* readVersions(

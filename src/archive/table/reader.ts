@@ -29,7 +29,7 @@ export const bufferOf = (store: Store, { path, bytes }: { path: string; bytes: n
 
 type Window = { readonly areaId: string; readonly month: Date };
 
-/** The live files of an area and month, with the delete files that apply to them. */
+/** Returns the current Iceberg data files of an area and month, with the delete files that apply to them. */
 export const scanWindow = async (
   lake: { readonly store: Store },
   table: Table,

@@ -77,8 +77,8 @@ export const rowOf = (item: Item): OrderRow => {
   if (at.toISOString() !== created) keep('data_criacao');
   const parties = participantColumns(item.participantes);
   if (!parties.exact) keep('participantes');
-  // Compute the contract and version columns before the metadata is encoded, since they may add attributes to
-  // `kept`.
+  // Compute the contract and version columns before the metadata is encoded, since they may add to `kept`,
+  // the attributes that are stored inside the metadata column.
   const contract = columnText(item.contrato_id) ?? null;
   if (contract === null || !isText(item.contrato_id)) keep('contrato_id');
   const version = versionOf(item.versao) ?? keep('versao');
@@ -138,8 +138,9 @@ const versionOf = (value: AttributeValue | undefined): bigint | undefined => {
 };
 
 /**
- * Encodes the members of `metadados`, plus `_atributos` if there are extra attributes. Metadata that is not a
- * map, is empty, or has a conflicting key goes inside `_atributos`, so that decoding is unambiguous.
+ * Encodes a metadata column: the members of `metadados`, plus `_atributos` for attributes that no column
+ * holds exactly. Metadata that is not a map, is empty, or has a conflicting key goes inside `_atributos`, so
+ * that decoding is unambiguous.
  */
 const encodeMetadata = (
   metadata: AttributeValue | undefined,
@@ -156,7 +157,10 @@ const encodeMetadata = (
 
 type Metadata = { readonly metadata?: AttributeValue; readonly kept: Attributes };
 
-/** The inverse of `encodeMetadata`: splits a value into the metadata and the extra attributes. */
+/**
+ * The inverse of `encodeMetadata`: splits a metadata column's value into the `metadados` attribute and the
+ * extra attributes stored under `_atributos`.
+ */
 const splitMetadata = (value: AttributeValue): Metadata => {
   if (!('M' in value)) throw new Error('a metadata column is corrupt: expected an object');
   const own: Record<string, AttributeValue> = {};
@@ -174,7 +178,10 @@ type ParticipantColumns = {
   readonly ids: string[] | null;
   readonly metadata: string | null;
   readonly logs: string | null;
-  /** Whether `ids`, `metadata` and `logs` can reproduce the `participantes` attribute exactly. */
+  /**
+   * Whether the three participant columns (`ids`, `metadata`, `logs`) can reproduce the order's
+   * `participantes` attribute exactly.
+   */
   readonly exact: boolean;
 };
 
@@ -212,7 +219,8 @@ const participantColumns = (participants: AttributeValue | undefined): Participa
     const kept: Record<string, AttributeValue> = {};
     for (const name of Object.keys(map)) {
       if (name === 'cliente_participante_id' || name === 'metadados') continue;
-      // In the column, null means "absent", so an explicit NULL value is stored with the extra attributes.
+      // In the column of participants' logs, null means "absent", so an explicit DynamoDB NULL is stored with
+      // the participant's extra attributes (`_atributos`) instead.
       if (name === 'logs_eventos' && !('NULL' in (map[name] as AttributeValue))) continue;
       setAttribute(kept, name, map[name] as AttributeValue);
     }

@@ -4,11 +4,11 @@ import type { TableDefinition } from '../../lake/lake.ts';
 export const archivedOrdersTable = 'ordens.ordens_arquivadas';
 
 /**
- * One row for each archived version of an order. The names are fixed by the domain's data model. The six JSON
- * columns are plain JSON that SQL can look into: strings, numbers with all their digits, booleans, nulls, lists and
- * maps as themselves, and what JSON lacks under one key that begins with `$` (`{"$stringSet": […]}`,
- * `{"$binary": "base64"}`), so that every DynamoDB type survives. Attributes that the model does not name are in
- * `metadados_ordem` under `_atributos`.
+ * One row for each archived version of an order. The column names are fixed by the bank's data model for
+ * orders. The six JSON columns are plain JSON that SQL can query: strings, numbers with all their digits,
+ * booleans, nulls, lists and maps are stored as themselves, and types that JSON lacks under one key that
+ * begins with `$` (`{"$stringSet": […]}`, `{"$binary": "base64"}`), so that every DynamoDB type survives.
+ * Attributes that the data model does not name are in `metadados_ordem` under `_atributos`.
  */
 export const archivedOrdersDefinition: TableDefinition = {
   columns: [

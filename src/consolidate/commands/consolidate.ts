@@ -27,7 +27,8 @@ export const consolidateCommand = async (
   const { signal } = context;
   const limits = limitsOf(options);
   const source = await openSource(location, s3Options(context.config()));
-  // The reader threads start listing while DuckDB and the lake load, so this file imports neither.
+  // The threads that read the source start listing it while the DuckDB and lake modules are still loading, so
+  // this file imports neither module.
   const readers = openReaders({ source, limits: limits.read, signal });
   try {
     const { planOrRun } = await import('./run.ts');

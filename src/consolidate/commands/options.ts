@@ -9,7 +9,10 @@ export type RunOptions = Partial<ConsolidateInput> & {
   readonly every?: number;
 };
 
-/** Builds the input that can restart a run from any working directory. */
+/**
+ * Converts the command line to the input that is stored with a run, so that the run can be restarted from any
+ * working directory.
+ */
 export const inputOf = (
   source: string,
   table: string,

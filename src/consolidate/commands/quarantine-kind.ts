@@ -1,6 +1,9 @@
 import type { QuarantineKind } from '../../platform/cli/quarantine-kind.ts';
 
-/** Documents that could not be parsed. The columns are in `writing/tables.ts`. */
+/**
+ * Describes consolidation's quarantine tables, which hold the documents that could not be parsed. Their
+ * columns are defined in `writing/tables.ts`.
+ */
 export const consolidateQuarantine: QuarantineKind = {
   name: 'consolidate',
   tablePattern: /^(.+)_quarantine$/,

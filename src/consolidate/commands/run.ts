@@ -15,7 +15,7 @@ import { inputOf, type RunOptions } from './options.ts';
 
 type StartedRequest = ConsolidateRequest & { readonly signal: AbortSignal; readonly readers: Readers };
 
-/** Shows the plan with `--dry-run`, else runs. */
+/** With `--dry-run`, shows what a consolidation would ingest; otherwise runs it. */
 export const planOrRun = (
   context: CliContext,
   options: RunOptions,

@@ -26,7 +26,8 @@ export const addScheduleCommand = async (
   if (cron === undefined || table === undefined) {
     throw new ExpectedError('expected --table namespace.name and --cron "…"; see --help');
   }
-  // Validate now, so that errors reach the person who adds the schedule instead of failing a later run.
+  // Validate the options now, so that errors reach the person who adds the schedule instead of failing a
+  // later run.
   parseTableName(table);
   const source = await openSource(location, s3Options(context.config()));
   if (partition !== undefined) parsePartitionBy(partition);

@@ -32,7 +32,7 @@ export type Domain = {
   /** Unique, non-null key columns. If they include `day`, the others need only be unique within a day. */
   readonly key: readonly string[];
   readonly tests: readonly DomainTest[];
-  /** Whether to send each changed record as a message. */
+  /** Whether to send each changed record of the model's table to Kafka. */
   readonly feedback: boolean;
   /** JSON Schema of a changed record, from `<domain>.schema.json`. */
   readonly schema: object | undefined;
@@ -44,7 +44,8 @@ export type Domain = {
    */
   readonly readers?: Readers | undefined;
   /**
-   * From `-- declassify: reason`. If set, the model does not inherit the masks and row filter of the events.
+   * The reason given in the file's `-- declassify:` line. If set, the model's table does not inherit the
+   * column masks and row filter of the events table.
    */
   readonly declassify?: string | undefined;
   /** SHA-256 of the model's file. */

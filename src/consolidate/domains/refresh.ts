@@ -57,7 +57,7 @@ const modelOf = (eventsTable: string, domain: Domain, exceptRun?: string): SqlMo
           ]
         : [],
     select: (rows, dialect, days) => {
-      // Sessions are in UTC on every engine.
+      // SQL sessions use UTC on every engine, so this cast gives the UTC day.
       const day = 'CAST(ingested_at AS DATE)';
       const conditions = [
         days ? `${day} IN (${days.map((each) => `DATE ${quoteText(each)}`).join(', ')})` : 'true',
@@ -104,7 +104,10 @@ export const refreshDomains = async (
   if (failures.length > 0) throw failures[0];
 };
 
-/** `changeId` is the prefix of the commit's id and of its feedback messages' ids. */
+/**
+ * The run for which a SQL model is built. `changeId` is the prefix of the commit's id and of its Kafka
+ * feedback messages' ids.
+ */
 type DomainRun = Pick<TableRun, 'runId' | 'table'> & { readonly changeId: string };
 
 /**
@@ -145,7 +148,8 @@ const build = async (
         table: model.table,
         key,
       };
-      // The record is inserted as text: if it were parsed, numbers above 2^53 would lose digits.
+      // The changed record's JSON is spliced into the message body as text: if it were parsed, numbers above
+      // 2^53 would lose digits.
       const body = `${JSON.stringify(about).slice(0, -1)},"record":${record}}`;
       messages.push({
         id: messageId,

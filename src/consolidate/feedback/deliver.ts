@@ -24,7 +24,10 @@ export type FeedbackDeps = {
 
 export type Delivered = {
   readonly sent: number;
-  /** Number of messages sent to the dead-letter topic instead, with the reason. */
+  /**
+   * Number of messages that were sent to the dead-letter topic instead of their own, each with the reason for
+   * its rejection.
+   */
   readonly dead: number;
   /** Number of messages still pending. `error` says why the last attempt failed. */
   readonly pending: number;
@@ -161,7 +164,10 @@ const forgetOld = async (db: Db): Promise<void> => {
   );
 };
 
-/** Delays the first message with exponential backoff. Later messages are not sent until it is due. */
+/**
+ * After a failed send, postpones the oldest pending message with exponential backoff. Later messages wait
+ * until its retry is due.
+ */
 const postpone = async (db: Db, rows: readonly Row[], error: string): Promise<void> => {
   await db.query(
     `UPDATE consolidate_feedback SET attempts = attempts + 1, error = $2,

@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 
 /** An outbox message for Kafka, stored in the commit that it describes. */
 export type Feedback = {
-  /** Consumers drop ids that they have seen. */
+  /** The message's unique id, by which consumers discard duplicates. */
   readonly id: string;
   readonly runId: string;
   readonly topic: string;

@@ -27,7 +27,7 @@ const batchSchema = z.strictObject({
   }),
 });
 
-/** Body of the feedback message sent for each committed batch. */
+/** Body of the Kafka feedback message sent for each committed batch. */
 export type BatchBody = z.output<typeof batchSchema>;
 
 const rolledBackSchema = z.strictObject({

@@ -2,11 +2,14 @@
 export type KafkaPosition = {
   readonly topic: string;
   readonly partition: number;
-  /** Offset of the file's first document. The others have consecutive offsets. */
+  /** Kafka offset of the file's first document. The following documents have consecutive offsets. */
   readonly offset: number;
 };
 
-/** `json`: one document, or one per line. `lines`: always one per line. */
+/**
+ * How a file holds JSON documents. `json`: one document in the whole file, or one per line. `lines`: always
+ * one per line.
+ */
 export type DocumentFormat = 'json' | 'lines';
 
 export type ObjectName = {
@@ -15,12 +18,15 @@ export type ObjectName = {
 };
 
 /**
- * Confluent's connector: matches the file name of `topics/<t>/partition=<p>/<t>+<p>+<start offset, ten
- * digits>.json`.
+ * Matches the file names of Confluent's Kafka S3 sink connector:
+ * `topics/<topic>/partition=<p>/<topic>+<p>+<start offset, ten digits>.json`.
  */
 const confluent = /^(?<topic>[\w.-]+)\+(?<partition>\d+)\+(?<offset>\d{10,})$/;
 
-/** Aiven's connector: `<t>-<p>-<start offset>`, with or without an extension. */
+/**
+ * Matches the file names of Aiven's Kafka S3 sink connector: `<topic>-<partition>-<start offset>`, with or
+ * without an extension.
+ */
 const aiven = /^(?<topic>[\w.-]*[A-Za-z_][\w.-]*)-(?<partition>\d+)-(?<offset>\d+)$/;
 
 /**
@@ -31,7 +37,10 @@ const dated = /(?:^|[-_.])(?:19|20|21)\d{2}-(?:0[1-9]|1[0-2])(?:-(?:0[1-9]|[12]\
 
 const extension = /\.(?<kind>json|jsonl|ndjson)(?:\.gz)?$/i;
 
-/** Matches the files that `store.kafka.keys` and `store.kafka.headers` write next to each file of values. */
+/**
+ * Matches the files of Kafka record keys and headers that the S3 sink connector writes beside each data file,
+ * if its `store.kafka.keys` or `store.kafka.headers` option is on.
+ */
 const keysOrHeaders = /\+\d+\+\d{10,}\.(?:keys|headers)\.\w+(?:\.gz)?$/;
 
 /** Whether a file holds the keys or headers of another file's events, and so no events of its own. */
@@ -45,7 +54,8 @@ const parseKafkaPosition = (stem: string): KafkaPosition | undefined => {
     partition: Number(found.partition),
     offset: Number(found.offset),
   };
-  // Kafka's own ranges: a partition is an int32, and an offset above 2^53 would lose digits here.
+  // The numbers in the name count as a Kafka position only if they are in range: a partition is an int32, and
+  // an offset above 2^53 would lose digits in JavaScript.
   const known = place.partition <= 0x7fffffff && Number.isSafeInteger(place.offset);
   return known ? place : undefined;
 };

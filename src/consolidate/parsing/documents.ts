@@ -93,7 +93,8 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
       if (to < 0) return { pieces, fault };
       pieces.push(measured(from, to, fault));
       from = skipSpace(bytes, to, end);
-      // A value must be followed by a line break, so `[][]` and `{} #` each count as one malformed document.
+      // Each top-level JSON value must be followed by a line break, so `[][]` and `{} #` each count as one
+      // malformed document.
       if (from < end && !bytes.subarray(to, from).includes(newline)) {
         return { pieces, fault: { reason: 'malformed', position: from } };
       }

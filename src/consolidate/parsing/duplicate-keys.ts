@@ -38,8 +38,8 @@ export const createKeyTable = (initialSize = 1 << 12): KeyTable => {
   const seed = randomInt(1, 0x7fffffff);
   let size = initialSize;
   let table = newSlots(size);
-  // Entry numbers keep increasing across documents, which avoids clearing the table: slots with a value up to
-  // `first` are empty.
+  // Entry numbers keep increasing across documents, so the hash table need not be cleared for each one: a
+  // slot whose entry number is at most `first` belongs to an earlier document and counts as empty.
   let first = 0;
   let last = 0;
   let texts: Set<string> | undefined;

@@ -1,7 +1,8 @@
 import { createKeyTable } from './duplicate-keys.ts';
 
 /**
- * Why a piece of input is not a document. These names are stored in the quarantine and in messages: never change them.
+ * Why a piece of input is not a valid JSON document. These reason codes are stored in the quarantine and in
+ * messages: never change them.
  */
 export type JsonFailureReason = 'malformed' | 'truncated' | 'duplicate_key' | 'too_deep';
 
@@ -42,12 +43,18 @@ const closeArray = 0x5d;
 const openObject = 0x7b;
 const closeObject = 0x7d;
 
-/** 1 for a byte that a string may hold as it is: not a quote, a backslash or a control character. */
+/**
+ * Lookup table with 1 for each byte that a JSON string may contain unescaped: any but a quote, a backslash or
+ * a control character.
+ */
 const plain = new Uint8Array(256).map((_, byte) =>
   byte >= space && byte !== quote && byte !== backslash ? 1 : 0,
 );
 
-/** 1 for `" \ / b f n r t`; 2 for `u`. */
+/**
+ * Classifies the byte after a backslash in a JSON string: 1 for a one-character escape (`" \ / b f n r t`), 2
+ * for `u`, and 0 if it is invalid.
+ */
 const escapes = new Uint8Array(256);
 for (const letter of '"\\/bfnrt') escapes[letter.charCodeAt(0)] = 1;
 escapes['u'.charCodeAt(0)] = 2;
@@ -93,7 +100,10 @@ const skipDigits = (bytes: Uint8Array, from: number): number => {
   return at === from ? ~at : at;
 };
 
-/** As `skipString`, for a number that begins at `from`. */
+/**
+ * Returns the offset after the JSON number that begins at `from`. On an error, returns the bitwise complement
+ * of the error's offset (a negative number).
+ */
 const skipNumber = (bytes: Uint8Array, from: number): number => {
   let at = bytes[from] === minus ? from + 1 : from;
   if (bytes[at] === zero) at++;

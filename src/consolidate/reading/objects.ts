@@ -13,7 +13,7 @@ export const objectFiles =
         size: chunk.sizes[index] as number,
         etag: comparableEtag(chunk.versions?.[index]),
       }),
-      // One byte more than is allowed shows that an object is too large.
+      // Read one byte more than the size limit, to detect an object that is too large.
       maxBytes: work.limits.maxFileBytes + 1,
       onContent: (index, bytes, length) =>
         work.take(result, index, keyAt(chunk, index), { bytes, length }, chunk.known.get(index) ?? []),

@@ -67,9 +67,9 @@ const chunksAhead = 2;
 export const readingThreads = (): number => Math.max(1, Math.min(4, availableParallelism()));
 
 /**
- * Starts the reader threads and the listing. Each thread has its own staging files, so none blocks another.
- * It is safe to call before the run starts: at worst, a listed file later turns out to be ingested or
- * deleted.
+ * Starts the threads that list and read the source's files. Each thread has its own staging files, so none
+ * blocks another. It is safe to call before the run starts: at worst, a listed file later turns out to be
+ * already ingested, or deleted.
  */
 export const openReaders = ({
   source,

@@ -25,7 +25,10 @@ export type ReadChunk = {
   readonly sizes: Float64Array;
   /** For S3 only: each object's version at listing time (see `versionAt`). */
   readonly versions?: readonly string[];
-  /** Hashes of previously ingested contents, by file index. */
+  /**
+   * For each file, by its index in the chunk, the hashes of the contents that earlier runs ingested under its
+   * name.
+   */
   readonly known: ReadonlyMap<number, readonly string[]>;
 };
 

@@ -118,7 +118,7 @@ export const createReadWork = (limits: ReadLimits) => {
     const isAvro = isAvroFile(own);
     const isLines = !isAvro && (name.format === 'lines' || name.kafka !== undefined);
     // If only the start of a large JSON lines file was read, its hash cannot prove that the file is
-    // unchanged, so the known hashes are ignored.
+    // unchanged, so it is not compared with the hashes from earlier runs.
     const object = identify(result, index, key, name, contentHash(own), isWhole || !isLines ? known : []);
     if (!object) return;
     const unpacked: Content | ParseFailure = isWhole
@@ -139,8 +139,8 @@ export const createReadWork = (limits: ReadLimits) => {
   };
 
   /**
-   * Reads the large JSON lines files that `take` postponed, line by line. `open` streams the chunk's file at
-   * the given index.
+   * Reads, line by line, the JSON lines files that were postponed as too large for memory. `open` streams the
+   * file at the given index of the chunk.
    */
   const takeLarge = async (
     chunk: ReadChunk,

@@ -22,7 +22,7 @@ const openDirectory = (work: ReadWork, { root }: Source & { kind: 'directory' })
   return { readFiles: directoryFiles(work, files), list: openFolderLister(files) };
 };
 
-/** Connections per thread. More than a few hundred in total add no throughput, and load the server. */
+/** S3 connections per thread. More than a few hundred in total add no throughput, and load the S3 server. */
 const connections = 96;
 
 const openBucket = async (work: ReadWork, { url, s3 }: Source & { kind: 's3' }): Promise<Reading> => {

@@ -41,7 +41,10 @@ export const writeBatch = async (
 
 type WrittenBatch = Awaited<ReturnType<typeof writeBatch>>;
 
-/** Counts of one batch, sent as feedback and summed for the run. */
+/**
+ * The file and document counts of one batch. They are sent in the Kafka message that announces its commit,
+ * and summed for the run.
+ */
 export type BatchCounts = {
   readonly files: number;
   /** Number of files overwritten with the same content since they were ingested. */
@@ -61,7 +64,7 @@ export type BatchCounts = {
   readonly dataFiles: number;
 };
 
-/** Adds up the batches of a run. */
+/** Builds a run's summary by adding up the counts of its batches. */
 export const summarize = (
   batches: readonly BatchCounts[],
   { ms, ...read }: Pick<Summary, 'files' | 'skipped' | 'gaps' | 'snapshotId'> & { readonly ms: number },
@@ -130,8 +133,9 @@ export type CommitBatch = {
 };
 
 /**
- * Commits a batch atomically: its rows, quarantine entries, index of processed objects, Kafka offsets, counts
- * and feedback message, the stale flags of dependent SQL models, and anything that `also` writes.
+ * Commits a batch atomically: its rows, quarantine entries, index of processed objects, Kafka offsets and
+ * counts, the Kafka feedback message that announces it, the stale flags of dependent SQL models, and anything
+ * that the `also` callback writes.
  * @throws FenceLostError
  * @throws OffsetConflictError
  */
@@ -171,7 +175,10 @@ export const commitBatch = async (
 
 export type CommittedBatch = { readonly counts: BatchCounts; readonly snapshotId: string | null };
 
-/** Records a batch in the transaction of its commit, and queues its feedback. */
+/**
+ * Records a batch in the transaction of its commit, and queues the Kafka feedback message that announces the
+ * commit.
+ */
 export const recordBatch = async (
   tx: Tx,
   run: TableRun,

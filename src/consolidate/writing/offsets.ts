@@ -38,14 +38,17 @@ export const openRanges = () => {
   };
 };
 
-/** Offsets of one topic and partition. */
+/** The Kafka offset ranges of one topic and partition. */
 export type TopicOffsets = {
   readonly topic: string;
   readonly kafkaPartition: number;
   readonly ranges: readonly OffsetRange[];
 };
 
-/** The merged offsets of a batch's files, and those that occur more than once. */
+/**
+ * For one topic and partition, the merged Kafka offset ranges of a batch's files, and the ranges that occur
+ * more than once.
+ */
 export type BatchOffsets = TopicOffsets & { readonly repeated: readonly OffsetRange[] };
 
 /** Returns a batch's offsets per topic and partition. Relies on the files being sorted by offset. */
@@ -69,8 +72,8 @@ export const batchOffsets = (
 };
 
 /**
- * Returns SQL that reads a JSON parameter, as built by `listed`, as a relation of `topic`, `partition` and
- * `offsets`.
+ * Returns SQL that turns a JSON query parameter of Kafka offset ranges (built by `listed`) into a relation
+ * with the columns `topic`, `partition` and `offsets`.
  */
 const relation = (parameter: string): string =>
   `(SELECT topic, partition, range_agg(int8range(first, last, '[]')) AS offsets

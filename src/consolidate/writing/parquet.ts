@@ -108,7 +108,7 @@ export type EventsWritten = {
   readonly file: DataFile | undefined;
   readonly rows: number;
   readonly duplicates: number;
-  /** Number of documents that share an offset with a different document. All are kept. */
+  /** Number of documents that share a Kafka offset with a different document. All are kept. */
   readonly conflicts: number;
 };
 
@@ -160,8 +160,8 @@ const samePlace = (a: string, b: string): string =>
     .join(' AND ');
 
 /**
- * Fills the temporary table `kept_suspects` with the distinct documents at overlapping offsets that are not
- * yet in the table.
+ * Deduplicates the staged documents whose Kafka offsets were already ingested or repeat in the batch. The
+ * temporary table `kept_suspects` gets one copy of each that the events table does not have yet.
  */
 const keepOneOfEach = async (
   deps: RewriteDeps,

@@ -83,8 +83,8 @@ const readPieces = async <Piece extends { readonly id: string }>(
 };
 
 /**
- * Maps entry ids to the runs that replayed them. It filters by table, since tables with the same source share
- * ids.
+ * Maps quarantine entry ids to the runs that replayed them. It filters by table, since tables with the same
+ * source share entry ids.
  */
 const replaysOf = async (db: Db, table: string, ids: readonly string[]): Promise<Map<string, string>> => {
   const found = await db.query<{ quarantine_id: string; run_id: string }>(

@@ -44,8 +44,9 @@ const rowOf = <Column extends string>(
 };
 
 /**
- * Runs a selection. The statement is simple enough to mean the same on SQL Server and on PostgreSQL, where the
- * migration has lower-cased every name, so the applications' queries do not depend on the server.
+ * Builds and runs a SELECT on one table or view. The statement is simple enough to mean the same on SQL
+ * Server and on PostgreSQL, where the migration has lower-cased every name, so the applications' queries do
+ * not depend on the server.
  */
 export const selectRows = async <Column extends string>(
   query: Query,

@@ -30,7 +30,8 @@ const readsNoSettings = /^quorum (decide|explain|lint|new|replay)$/;
  */
 const usesConfigFolder = (command: string, source: string): boolean =>
   !/^(down|completion|config docs|secrets new)$/.test(command) &&
-  // If the folder is in S3, a `new` command must not write its generated file into the temporary local copy.
+  // A scaffolding command (`lastro … new`) skips a configuration folder in S3, or it would write its
+  // generated file into the folder's temporary local copy.
   !(command.endsWith(' new') && source.startsWith('s3://'));
 
 /**

@@ -53,8 +53,9 @@ export const openCommandPostgres = async (
     ? { url: config.DATABASE_URL, reused: true, stop: async () => {} }
     : await startEmbeddedPostgres({ home: config.LASTRO_HOME, log: notice });
   const pool = openPool({ url: server.url, max: connectionBudget(config).main });
-  // Start the WAL supervisor before the first commit. Commits wait for the backup's WAL receiver, and this
-  // process may have to lift that wait if the receiver is down.
+  // Start the WAL supervisor before the first commit. Commits wait until the backup process has received
+  // their write-ahead log (WAL), and the supervisor may have to lift that wait if the backup's receiver is
+  // down.
   const supervisor = superviseWal({
     url: server.url,
     notice,

@@ -55,8 +55,8 @@ it('decides orders with a role that cannot alter tables, after another role has 
   const desk = await openDesk({ database: { pool, url: url.href, drop: () => pool.end() } });
   opened.defer(desk.close);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
-  // Simulate a failover to another server. The restricted role must be able to record it by starting a new
-  // database epoch.
+  // Simulate a failover to another server. The restricted database role must be able to record it by starting
+  // a new epoch, the numbered period between two restores or failovers.
   await pool.query(`UPDATE epocas SET servidor = 'another/1'`);
   expect(await ensureEpoch(pool, { by: 'plantão', reason: 'failover' })).toBe(2);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
@@ -79,7 +79,8 @@ it('in a schema other than public, the database role named by --grant-to can dec
     Object.assign(new URL(adminUrl), { username, password: 'segredo' }).href;
   const admin = openPool({ url: adminUrl });
   opened.defer(() => admin.end());
-  // The setup of docs/operations/connections.md.
+  // Create the schemas and set the role's search path as docs/operations/connections.md tells an
+  // administrator to.
   await admin.query(`CREATE SCHEMA ${owner} AUTHORIZATION ${owner};
     CREATE SCHEMA pgboss AUTHORIZATION ${owner};
     CREATE EXTENSION btree_gist;

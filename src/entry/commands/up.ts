@@ -30,7 +30,8 @@ const run = async (context: CliContext, { port, home, sandbox, json }: Options):
       if (!signal.aborted) await once(signal, 'abort');
     } finally {
       stderr.write('lastro: shutting down; waiting for running requests and jobs\n');
-      // No timeout with the embedded database: it is local, and must be allowed to finish shutting down.
+      // Set no shutdown timeout with the embedded database: it is local, and must be allowed to finish
+      // shutting down.
       if (config.DATABASE_URL) startShutdownTimeout(stderr);
       await running.stop();
     }

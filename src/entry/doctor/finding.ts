@@ -1,7 +1,7 @@
 /** The result of a check. `advice` says how to fix a `warn` or a `fail`. */
 export type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
 
-/** Checks by their names. */
+/** A set of `lastro doctor` checks, keyed by name. */
 export type Checks = Record<string, () => Finding | Promise<Finding>>;
 
 export const ok = (found: string): Finding => ({ status: 'ok', found });

@@ -116,7 +116,10 @@ const checkPortalRights = async ({ issuers: [main] }: Identity): Promise<Finding
   return (main.tokenScopes === 'api' ? fail : warn)('people who sign in at the portal get no rights', advice);
 };
 
-/** Checks of an external issuer, the identity file and the portal's client. */
+/**
+ * Returns the `lastro doctor` checks of an external OIDC issuer, the identity file (OIDC_IDENTITY_FILE) and
+ * the portal's OIDC client.
+ */
 export const identityChecks = (config: Config, issuer: string): Checks => {
   let identity: Identity;
   try {

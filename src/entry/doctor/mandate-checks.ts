@@ -21,7 +21,10 @@ const descriptions = {
  */
 const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : Number.POSITIVE_INFINITY);
 
-/** Names the stored companies whose mandates have warnings. */
+/**
+ * The `lastro doctor` check that lists the companies whose stored mandates have warnings, such as a rule that
+ * needs a role that nobody holds.
+ */
 export const checkMandates = async (config: Config): Promise<Finding> => {
   const unchecked = ok('not checked: the database is not running or not migrated');
   const url = config.DATABASE_URL ?? (await findEmbeddedPostgres(config.LASTRO_HOME));

@@ -279,7 +279,8 @@ describe('erasing a person whose data is in every subsystem', () => {
       'silver.clientes_quarentena',
       'silver.limites',
     ]);
-    // gold.envelopes is listed as expiring, but the exported orders never contained her data.
+    // The erasure reports the person's data in gold.envelopes as due to expire, although the orders exported
+    // to that table never contained any.
     expect(await desk.placesWith(marks)).toEqual(
       listed(answer).filter((place) => place !== 'lake gold.envelopes'),
     );

@@ -13,7 +13,7 @@ type Place = { readonly place: string; readonly rows: number | null };
 export type Leftovers = {
   /** Data that stays until someone takes action. */
   readonly remaining: readonly (Place & { readonly why: string })[];
-  /** Data that will be deleted automatically. */
+  /** The person's data that remains after the erasure, but will be deleted automatically later. */
   readonly expiring: readonly (Place & { readonly when: string })[];
 };
 
@@ -55,7 +55,8 @@ export const leftoversOf = ({
     place: `database ${table}.${column}`,
     rows,
   });
-  // A dry run lists retained records separately by key, so their database rows are not repeated here.
+  // Whether a finding in the database is reported as remaining data. A dry run lists retained orders and
+  // mandate records separately by key, so their rows are not repeated here.
   const stays = ({ treatment }: DatabaseFinding): boolean =>
     treatment !== 'expires' && (!dryRun || treatment === 'kept' || (isHeld && treatment !== 'erased'));
   const isExported = ({ table, ground }: LakeRemainder): boolean =>

@@ -31,13 +31,16 @@ export const layout = {
   NODE_EXTRA_CA_CERTS: ['authorities.pem'],
 } satisfies Partial<Record<keyof Config | 'NODE_EXTRA_CA_CERTS', string[]>>;
 
-/** A variable that the configuration folder can supply. */
+/** The name of an environment variable that a file in the configuration folder can supply. */
 export type FolderSetting = keyof typeof layout;
 
 /** The list of the folder's files with their hashes, in the format of `sha256sum`. */
 export const manifestName = 'SHA256SUMS';
 
-/** Allowed names that do not supply a setting. `files/` holds any files that the configuration refers to. */
+/**
+ * Other file and folder names allowed in the configuration folder; they supply no setting. `files/` holds any
+ * files that the configuration refers to.
+ */
 const otherNames = [
   'files/',
   manifestName,
@@ -125,7 +128,8 @@ export const readLayout = async (
     const reason = codeOf(error) === 'ENOENT' ? 'it does not exist' : messageOf(error);
     throw folderError(source, [reason]);
   });
-  // A container engine mounts an empty folder in place of one that does not exist.
+  // An empty folder is an error, because a container engine mounts one in place of a folder that does not
+  // exist.
   if (paths.length + problems.length === 0)
     problems.push('it is empty; check the mount, or add a README.md if you have no files yet');
   const names = paths.filter((path) => /^[^/]+\/?$/.test(path));

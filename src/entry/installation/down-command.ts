@@ -57,7 +57,6 @@ const down = async (context: CliContext, { json }: { json?: boolean }): Promise<
   if (running.length > 0) process.exitCode = 1;
 };
 
-/** `lastro down` */
 export const register: RegisterCommands = (program, context) => {
   program
     .command('down')

@@ -40,7 +40,9 @@ const values: Record<string, string> = {
   to: '1',
 };
 
-/** Explicit arguments for the commands whose input validation would reject the generated ones. */
+/**
+ * Explicit arguments for the commands that would reject the placeholder arguments that these tests generate.
+ */
 const argumentsOf: Record<string, string[]> = {
   'access withdraw': ['area-CRD01', '--reason', 'Leaked secret'],
   sql: ['SELECT * FROM gold.envelopes'],

@@ -61,7 +61,6 @@ const statusText = ({ home, database, store, backupStore, up, processes }: Statu
       : []),
   ].join('\n');
 
-/** `lastro status` */
 export const register: RegisterCommands = (program, context) => {
   program
     .command('status')

@@ -33,7 +33,8 @@ export const replayDesk = async (
 ): Promise<Undone[]> => {
   const deps = { ...rest, db: journal.db };
   const rotations = await replayRotations(journal, backlog);
-  // This throws if PERSON_ID_KEY has been replaced, or belongs to another installation.
+  // Loading the keys for person ids throws if PERSON_ID_KEY has been replaced, or belongs to another
+  // installation.
   const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
   await endRestoredSessions(journal.db);
   await replayDeletedSchedules(journal.db, backlog);
@@ -82,8 +83,9 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
     keepDays: recentEntryDays(config.BACKUP_KEEP_DAYS),
     replay: async (backlog) => {
       await replayDesk({ journal, jobs, clock, sqsUrl: config.MESSAGES_SQS_URL }, backlog);
-      // Skip the archived orders table. Only reconciliation may commit to it, because reconciliation must
-      // first recover its commits from after the restore point.
+      // Reapply the read restrictions on lake tables, except on the archived orders table. Only the
+      // reconciliation that follows a restore may commit to that table, because it must first recover the
+      // table's commits from after the restore point.
       await withOpened(openConfiguredLake({ config, pool: db, clock }), ({ lake }) =>
         narrowReaders({ config, db, lake }, archivedOrdersTable),
       );

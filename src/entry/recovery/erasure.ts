@@ -42,7 +42,7 @@ export type PersonErasure = {
    * erased.
    */
   readonly until?: Date;
-  /** Reports that are already known to contain the person. */
+  /** Ids of the generated reports that are already known to contain the person's data. */
   readonly reports: readonly string[];
 };
 
@@ -88,8 +88,8 @@ const eraseFromDatabase = async (
   ];
   if (!dryRun) {
     await expireReports(db, reports, at);
-    // Redact free text before deleting the records, because they hold the names to search for and a rerun
-    // could not find them.
+    // Redact the person's mentions in free text before deleting their orders and mandate records. Those
+    // records hold the names to search for, so a rerun could not find the mentions without them.
     if (!request.isHeld) await eraseFreeText(db, request);
     await rememberFiles(db, personId, erased);
     await eraseOrders(db, erased, { by, at, reference });
@@ -144,13 +144,12 @@ export const erasePerson = async (
   return done;
 };
 
-/** The result of `replayErasures`. */
 export type ErasuresReplayed = {
   readonly references: readonly string[];
   readonly orders: number;
   /**
-   * Request references of the erasures that could not be fully reapplied, because the restore undid the end
-   * of the person's term in a company's mandate.
+   * Request references of the erasures that could not be fully reapplied, because in the restored database a
+   * company's mandate still needs the person: the restore undid the end of their term of office.
    */
   readonly keptByMandates: readonly string[];
 };
@@ -220,7 +219,10 @@ export const replayLakeErasures = async (
   return () => replay(false);
 };
 
-/** Large tables that `findSubjects` skips, because erasures never search them. */
+/**
+ * Large tables that are skipped when looking for the CPFs of erased people, because erasures never search
+ * them.
+ */
 const skippedTables = [
   'archive_receipts',
   'evidencias',

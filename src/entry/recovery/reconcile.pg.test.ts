@@ -210,7 +210,8 @@ describe('restore to before an erasure', () => {
     await api.call('POST', `/v1/orders/${orderKey}/cancel`);
     await api.close();
     await archive({ b1: 'bia', m2: maria });
-    // The compaction keeps the files that it replaces until the recovery window ends.
+    // Compacting the archive keeps the replaced files for the recovery window, the period within which the
+    // database can be restored.
     await site.lastro('archive', 'compact');
     await site.withLake(({ store }) => store.put('reports/rpt_01KAAAAAAAAAAAAAAAAAAAAAAA/1.csv', maria));
     expect(await objectsNaming(site, [maria])).toContainEqual(expect.stringMatching(/^replica.*parquet$/));

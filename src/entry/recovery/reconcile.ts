@@ -41,8 +41,9 @@ import { replayErasures, replayLakeErasures } from './erasure.ts';
 import { type Reconciliation, reconciliationText } from './reconciliation.ts';
 
 /**
- * Brings a restored database and the object store into agreement: reapplies what the journal holds, rolls the archive
- * forward, and checks that every table can be read. Nothing is deleted before it has finished. Safe to kill and to repeat.
+ * Brings a restored database and the object store into agreement: reapplies the recovery journal, recovers
+ * the orders archived after the restore point, and checks that every lake table can be read. Nothing is
+ * deleted before it has finished. Safe to kill and to repeat.
  */
 export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconciliation; text: string }> =>
   withOpened(openConfiguredLake(request), async ({ lake, publish }) => {
@@ -52,8 +53,8 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const journal = openJournal(config, pool, lake.store);
     const backlog = await readBacklog(journal);
     const withdrawals = await replayWithdrawals(pool, backlog);
-    // Replay the order desk's changes first: they may rotate the keys loaded below, and the erasures must see
-    // the changed mandates and orders.
+    // Replay the order desk's changes first: they may rotate the installation's secret keys, which are loaded
+    // below, and the erasures must see the changed mandates and orders.
     const replayed = await replayWithJobs(request, journal, backlog);
     const deps = {
       pool,
@@ -122,7 +123,10 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     return { result, text: reconciliationText(result, mode) };
   });
 
-/** Reapplies the erasures. A company whose only lost change was an erasure is then no longer listed as lost. */
+/**
+ * Reapplies the erasures, and returns the updated list of operations that the restore undid. A company's
+ * mandate is dropped from that list if its only undone change was an erasure.
+ */
 const eraseAgain = async (journal: Journal, backlog: Backlog, replayed: readonly Undone[]) => {
   const unconfirmed = async () => new Set((await listUnconfirmed(journal.db)).map(({ key }) => key));
   const before = await unconfirmed();
@@ -184,16 +188,16 @@ const dropFromCatalog = async (db: Db, tables: readonly string[]): Promise<void>
 };
 
 /**
- * Schedules the files written after the restore point for deletion once the recovery window has passed.
- * Returns the folders of the tables created after the restore point.
+ * Schedules the files written after the restore point for deletion once the recovery window
+ * (BACKUP_KEEP_DAYS) has passed. Returns the folders of the tables created after the restore point.
  */
 const releaseAbandonedFiles = async (db: Db, lake: Lake): Promise<string[]> => {
   await restartRecoveryWindow(lake);
   const { rows } = await db.query<{ since: Date | null }>(
     'SELECT max(created_at) AS since FROM journal_segments',
   );
-  // The newest journal segment dates the restore point. Without one, as in a new database, there is no way to
-  // tell which files are newer.
+  // The newest recovery journal segment that the restored database records gives the time of the restore
+  // point. Without one, as in a new database, there is no way to tell which files are newer.
   const since = rows[0]?.since;
   if (!since) return [];
   const after = new Date(lake.clock().getTime() + (lake.recovery?.windowMs ?? 0));

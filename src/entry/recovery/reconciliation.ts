@@ -8,13 +8,19 @@ export type Reconciliation = Reconciled & {
   readonly withdrawals: number;
   readonly erasures: ErasuresReplayed;
   readonly archive: Omit<ArchiveReconciled, 'problems'>;
-  /** Folders of tables that were created after the restored time. They are deleted after the recovery window. */
+  /**
+   * Folders of tables that were created after the restore point. They are deleted after the recovery window
+   * (BACKUP_KEEP_DAYS).
+   */
   readonly undoneTables: readonly string[];
   /** Unreadable tables that `acceptLoss` removed from the catalog. */
   readonly droppedTables: readonly string[];
   /** The operations made after the restore point, and whether each has been reapplied. */
   readonly undone: readonly Undone[];
-  /** The number of mandate records that block order decisions until they are entered again or confirmed. */
+  /**
+   * The number of mandate records whose changes the restore undid. They block order decisions until someone
+   * enters them again or confirms them.
+   */
   readonly unconfirmedMandates: number;
 };
 

@@ -16,7 +16,10 @@ export type StandbyServer = {
   readonly close: () => Promise<void>;
 };
 
-/** A standby cannot check tokens, so only a collector on the same machine gets its metrics. */
+/**
+ * Whether a request comes directly from this machine. A process in the standby region cannot check tokens, so
+ * it serves its metrics only to such requests.
+ */
 const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
   ['127.0.0.1', '::1', '::ffff:127.0.0.1'].includes(socket.remoteAddress ?? '') &&
   headers['x-forwarded-for'] === undefined &&

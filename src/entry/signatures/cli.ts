@@ -40,8 +40,8 @@ const openAuthority = async (context: CliContext, { company, power, amount }: Op
   const powers = await mandates.listPowerKeys(db);
   if (!powers.includes(power))
     throw new ExpectedError(`--power: expected one of ${powers.join(', ')}, found ${power}`);
-  // If the database was restored from a backup, record that now, so that the signers' authority is reported
-  // as undetermined.
+  // Detect and record any restore of the database from a backup now, so that after one the signers' authority
+  // to sign for the company is reported as undetermined.
   await detectRestore(context);
   const usesStoredPowers = mandates.usesStoredRecords(context.config(), 'powers');
   return async ({ signatures: signers }: PdfCheck): Promise<Authority> => {

@@ -43,7 +43,8 @@ it('exports each credit decision once, and removes deleted ones from the lake', 
   expect(await run()).toBe(2);
   expect(await rows()).toEqual(left);
 
-  // A table from an earlier release gains the review columns, and a review's outcome is exported.
+  // The export adds the review columns that a table from an earlier release lacks, and then writes the
+  // outcome of a credit decision's review.
   await changeSchema(lake, 'gold.decisoes_credito', [{ drop: 'decisao_final' }]);
   await pool.query(`UPDATE decisoes_credito SET encaminhada = true WHERE decisao_id = 'dec_1';
     INSERT INTO revisoes_decisao (decisao_id, pedida_em, pedida_por, pedido, responder_ate) VALUES ('dec_1', now(), 'a', 'b', now())`);

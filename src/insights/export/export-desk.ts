@@ -56,7 +56,10 @@ export const exportDeskChanges = async ({
   }
 };
 
-/** Whether the desk has changed since the last export. Dimensions change only when an order is accepted. */
+/**
+ * Whether any orders, credit decisions or partner call counts await export. The dimension tables need no
+ * check, because they change only when an order is accepted.
+ */
 export const hasPendingChanges = async (pool: Pool): Promise<boolean> => {
   const { rows } = await pool.query<{ news: boolean }>(
     `SELECT EXISTS (SELECT FROM envelopes_a_exportar) OR EXISTS (SELECT FROM decisoes_a_exportar)

@@ -98,8 +98,8 @@ describe('exportOrders', () => {
 
   it('the order export recovers from a crash at any point, and keeps the number of files small across many commits', async () => {
     for (const [index, point] of ['staged', 'written', 'committing', 'committed'].entries()) {
-      // Use distinct times: ids from the same millisecond sort randomly, which would make the file count
-      // random.
+      // Give each order its own creation time: order ids from the same millisecond sort randomly, which would
+      // make the number of data files random.
       const id = await place(noon(10 + index));
       await decide(id, noon(15), true);
       const dying = run({

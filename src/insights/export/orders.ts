@@ -126,7 +126,10 @@ export const exportOrders = async (deps: ExportDeps, lease: ExportLease): Promis
   return sequences.length;
 };
 
-/** Creates missing tables and adds the columns of newer releases. Either way every order is exported again. */
+/**
+ * Creates the lake tables of orders and their stages if they are missing, and adds the columns of newer
+ * releases. After either change, every order is exported again.
+ */
 const openTables = async (
   { lake, pool }: ExportDeps,
   fence: Fence,
@@ -161,8 +164,8 @@ const openTables = async (
 };
 
 /**
- * Queues every order for export. Queued deletions are kept, since only they remove those orders' requesters
- * from the lake.
+ * Queues every order for export. The queue entries of deleted orders are kept, because only their export
+ * removes those orders' requesters from the lake.
  */
 const queueAll = async (tx: Db): Promise<void> => {
   await tx.query('DELETE FROM envelopes_a_exportar f USING envelopes e WHERE e.envelope_id = f.envelope_id');

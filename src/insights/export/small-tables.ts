@@ -17,7 +17,7 @@ import { type LakeTableName, lakeTables } from './tables.ts';
 
 const dimensions = ['areas', 'meios_assinatura', 'plataformas', 'status_envelope'] as const;
 
-/** The snapshot summary key that holds a hash of the dimension's content. */
+/** The key, in an Iceberg snapshot's summary, of the hash of a dimension table's rows. */
 const contentKey = 'lastro.content';
 
 /**
@@ -75,7 +75,8 @@ export const exportPartnerCalls = async (deps: ExportDeps, { fence }: ExportLeas
     { fence },
     [{ table, replacePartitions: partitions, with: add }],
     async (tx) => {
-      // Mark only the counts that were read as exported; calls counted since then remain pending.
+      // Mark as exported only the partner call counts that this export read; calls counted since then remain
+      // pending.
       await tx.query(
         `UPDATE consultas_parceiros c SET exportadas = n.consultas
        FROM json_to_recordset($1) AS n (dia date, parceiro text, fluxo text, area_id text, resultado text, ate_ms bigint, consultas bigint)

@@ -24,8 +24,9 @@ type OrderRow = {
   undecided: number;
 };
 
-// Computes all breakdowns of the dashboard's order figures in one pass over the daily totals. Failure reasons
-// count only orders without quorum; cancelled and timed-out orders are not refusals.
+// Computes all breakdowns of the dashboard's order figures in one pass over the daily totals. The breakdown
+// by failure reason counts only orders decided as having no quorum, and so excludes cancelled and timed-out
+// orders.
 const ordersSql = `
   SELECT g.*, coalesce(a.nome_area, p.nome_plataforma, m.tipo_assinatura) AS name
   FROM (
@@ -57,7 +58,10 @@ const figuresOf = (row: Pick<OrderRow, 'orders' | 'quorum' | 'noQuorum' | 'undec
   };
 };
 
-/** Returns order counts and outcomes, in total and by day, area, platform, method and failure reason. */
+/**
+ * Returns order counts and outcomes, in total and by day, bank area, platform, signature method and failure
+ * reason.
+ */
 export const orderFigures = async (db: Db, period: Period) => {
   const [{ rows }, { rows: earlier }] = await Promise.all([
     db.query<OrderRow>(ordersSql, values(period)),
@@ -186,8 +190,8 @@ export const stageFigures = async (db: Db, period: Period) => {
 };
 
 /**
- * Returns each bank area's first and last day of use and its volume, including areas that are no longer
- * active.
+ * Returns the first and last day on which each bank area placed orders, and its order counts, including areas
+ * that no longer place any.
  */
 export const adoptionFigures = async (db: Db, period: Period) => {
   const before = periodBefore(period);

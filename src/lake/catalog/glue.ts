@@ -25,8 +25,8 @@ export type GlueCatalogOptions = {
   readonly endpoint?: string;
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /**
-   * True if this catalog mirrors another (`mirror.ts`). Each entry then records the metadata location that
-   * was published.
+   * True if Glue only holds a copy of the lake's PostgreSQL catalog (`mirror.ts`). Each Glue entry then
+   * records the metadata location that Lastro last copied to it.
    */
   readonly mirror?: boolean;
   /**
@@ -96,8 +96,9 @@ const listTables = async ({ client, mirror }: Place, namespace: string | undefin
       // database requested by name is always thrown.
       if (namespace !== undefined) throw error;
       if (isDenied(error)) continue;
-      // A mirror may skip a failing database, because it also lists its own databases by name. If Glue is the
-      // lake's only catalog, the list must be complete.
+      // If Glue only mirrors the lake's catalog, a Glue database that fails to list may be skipped, because
+      // the lake's own databases are also listed by name. If Glue is the lake's only catalog, the list must
+      // be complete.
       if (!mirror) throw error;
       process.emitWarning(`skipped the Glue database ${database}: ${messageOf(error)}`);
     }

@@ -25,7 +25,8 @@ export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
     return rows.map((row) => ({ namespace: row.table_namespace, name: row.table_name }));
   },
 
-  // Iceberg has views of its own, but neither Trino nor Athena reads them from this catalog.
+  // Views are stored in Lastro's own `lake_views` table. Iceberg has a view format, but neither Trino nor
+  // Athena reads it from a JDBC catalog.
   views: async () => {
     const { rows } = await db.query<LakeView>('SELECT name, about, sql FROM lake_views ORDER BY name');
     return rows;

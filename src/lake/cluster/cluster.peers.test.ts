@@ -178,7 +178,8 @@ describe.skipIf(!hasSeaweed()).each([
       "a %s table has the expected rows after the cluster or DuckDB merges each day's random changes into it, and after any compaction",
       async (name, more) => {
         const table = changingTable(fixture, name, more);
-        // In a large table DuckDB writes delete files too.
+        // Make one table large, because only in a large table does DuckDB write Iceberg delete files, as the
+        // cluster does.
         const [rows, days] = name === 'plain' ? [22_000, 5] : [300, 2];
         await table.take(load(rows));
         const onDuckDb = { lake: { ...fixture.lake, cluster: undefined } };
@@ -198,7 +199,8 @@ describe.skipIf(!hasSeaweed()).each([
         if (name === 'plain') return;
         statements.length = 0;
         await compact(`silver.${name}`);
-        // Every silver table has a timestamp, which Athena would cut to milliseconds.
+        // Athena does not compact silver tables: each has a timestamp column, which Athena would truncate to
+        // milliseconds.
         expect(statements.some((sql) => sql.startsWith('INSERT'))).toBe(!isAthena);
         const files = await tableFiles(fixture.lake, await loadTable(fixture.lake, `silver.${name}`));
         expect(files.filter(({ content }) => content !== 'data')).toEqual([]);
@@ -344,7 +346,8 @@ describe.skipIf(!hasSeaweed()).each([
       await expire();
       await recover();
 
-      // The coordinator still gives the dead node work, so the statement fails half way.
+      // Kill a Trino worker as the MERGE starts. The coordinator still assigns it work, so the statement
+      // fails half way.
       const killing = watched((sql) => sql.startsWith('MERGE') && cluster.killWorker());
       await expect(table.take(randomChanges(2, 300, 200), { lake: killing })).rejects.toMatchObject({
         fault: 'engine',
@@ -355,7 +358,8 @@ describe.skipIf(!hasSeaweed()).each([
         await sleep(1_000);
       await recover();
 
-      // Days later, maintenance removes the leftovers of the three failed attempts, and nothing else.
+      // Days later, table maintenance removes the temporary tables and files that the three failed writes
+      // left, and nothing else.
       const later = { ...fixture.lake, clock: () => new Date(Date.now() + 6 * 86_400_000) };
       await using session = await openSession(later, { temporaryParent: home });
       const rewriteDeps = async () => ({ ...fixture.deps, lake: later, session });

@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.ts';
 type Catalogs = {
   readonly jdbc: Catalog;
   readonly mirror: CatalogMirror | undefined;
-  /** Opens Glue as a regular catalog, not as a mirror. */
+  /** Opens the Glue catalog for direct commits, rather than as a copy of the PostgreSQL catalog. */
   readonly openGlue: () => Promise<Catalog & { readonly close: () => void }>;
 };
 

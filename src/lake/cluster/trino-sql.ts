@@ -41,8 +41,9 @@ export const quoteTable = (name: string): string => {
 };
 
 /**
- * Expressions over the alias `s` whose values together identify a partition of the table. Sessions are in UTC, as
- * Iceberg's transforms are. Buckets and truncations are left out; see `hasPartitionKeys`.
+ * Returns SQL expressions over the table alias `s` whose values together identify a partition. Dates are
+ * taken in UTC, as in Iceberg's partition transforms, since sessions use UTC. The `bucket` and `truncate`
+ * transforms are left out; see `hasPartitionKeys`.
  */
 export const partitionKeysSql = ({ metadata }: Table): string[] =>
   defaultSpec(metadata).fields.flatMap(({ transform, 'source-id': id }) => {

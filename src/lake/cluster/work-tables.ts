@@ -52,7 +52,7 @@ export type Twin = WorkTable & {
  */
 export type Work = AsyncDisposable & {
   readonly query: (sql: string) => ReturnType<Awaited<ReturnType<Cluster['engine']>>['query']>;
-  /** Runs a statement to its end. For small results only. */
+  /** Runs a SQL statement and returns all of its rows at once. For small results only. */
   readonly rows: (sql: string) => Promise<Record<string, SqlValue>[]>;
   readonly create: (columns: TableDefinition['columns']) => Promise<WorkTable>;
   /** Creates a work table from the rows of a DuckDB relation. */
@@ -62,8 +62,8 @@ export type Work = AsyncDisposable & {
     columns: TableDefinition['columns'],
   ) => Promise<WorkTable>;
   /**
-   * Creates a twin: a work table with the same schema, partitioning and data folder as `table`. With `rows`,
-   * it starts with the rows of the loaded snapshot. No data is copied.
+   * Creates a twin: a temporary table with the same schema, partitioning and data folder as `table`. If
+   * `content` is `rows`, it starts with the rows of `table`'s current snapshot. No data is copied.
    */
   readonly twin: (table: Table, content: 'rows' | 'empty') => Promise<Twin>;
 };
@@ -152,7 +152,8 @@ const twinMetadata = (
     properties: {
       ...metadata.properties,
       'write.data.path': `${metadata.location}/data`,
-      // Without this, DROP TABLE or the expiry of snapshots on the engine would delete files of the real table.
+      // Disable garbage collection, or DROP TABLE or snapshot expiry on this temporary table would delete the
+      // data files that it shares with the real table.
       'gc.enabled': 'false',
     },
     'current-snapshot-id': id ?? null,

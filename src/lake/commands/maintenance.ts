@@ -188,7 +188,7 @@ const maintain = async (
     ({ fence, signal, progress, note }) =>
       maintainTables(lake, {
         signal,
-        // Opened lazily, for the first table that needs compaction.
+        // The DuckDB session and file cache are opened lazily, for the first table that needs compaction.
         rewriteDeps: openOnce(async () => ({
           ...(await openRewriteDeps(context, lake, opened)),
           pool,

@@ -77,7 +77,10 @@ const findMentions = (sql: Buffer, tree: Node): Mention[] => {
 
 type Rewritten = AsyncDisposable & { readonly sql: string; readonly restore: (error: unknown) => unknown };
 
-/** The query with each CSV or XLSX file replaced by a temporary copy that Lastro's reader made. */
+/**
+ * Returns the query with each CSV or XLSX file replaced by a temporary copy, converted by the same parser as
+ * in `lastro load`.
+ */
 const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): Promise<Rewritten> => {
   await using cleanup = new AsyncDisposableStack();
   const edits: { at: number; source: string; replacement: string }[] = [];
@@ -112,7 +115,8 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
   const owned = cleanup.move();
   return {
     sql: bytes.toString(),
-    // DuckDB quotes the query in its errors, and the temporary paths in it would only confuse.
+    // Remove the query text that DuckDB quotes in its errors: it shows the paths of temporary copies instead
+    // of the user's files.
     restore: (error) =>
       edits.length > 0 && error instanceof QueryError
         ? new QueryError(error.message.replace(/\n+LINE \d+:.*$/s, ''), { cause: error, fault: error.fault })

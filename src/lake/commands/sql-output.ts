@@ -4,7 +4,9 @@ import type { Batch, Column, SqlValue } from '../engines/engine.ts';
 /** Writes text, and applies backpressure if the reader is slow. */
 export type Sink = (text: string) => Promise<void>;
 
-/** Builds a batch from objects that all have the same keys. */
+/**
+ * Converts row objects that all have the same keys to a batch of query results, as the output writers expect.
+ */
 export const batchOf = (rows: readonly Record<string, SqlValue>[]): Batch => ({
   columns: Object.entries(rows[0] ?? {}).map(([name, value]) => ({
     name,
@@ -87,7 +89,10 @@ export const writeTable = async (batches: Batches, sink: Sink): Promise<Written>
   return { rows, truncated };
 };
 
-/** The writers, keyed by the names that `--format` and `.format` accept. */
+/**
+ * The functions that write query results, keyed by the format names that `--format` and the SQL shell's
+ * `.format` accept.
+ */
 export const writers = { table: writeTable, json: writeJson, csv: writeCsv };
 
 export type TextFormat = keyof typeof writers;
@@ -131,7 +136,7 @@ const spelled = (char: string): string =>
 
 const width = (text: string): number => [...text].length;
 
-/** Object keys must differ: the second `n` becomes `n_2`. */
+/** Makes column names unique, for use as JSON object keys: a second column named `n` becomes `n_2`. */
 const uniqueNames = (columns: readonly Column[]): string[] => {
   const taken = new Set<string>();
   return columns.map(({ name }) => {

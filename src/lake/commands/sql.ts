@@ -104,7 +104,8 @@ const runSql = async (
       signal,
       localFiles: true,
       timeoutMs: options.timeout && options.timeout * 1_000,
-      // Only DuckDB needs this guard. Trino and Athena have their own access control and audit log.
+      // Only DuckDB queries need this guard, which audits reads of columns with personal data. Trino and
+      // Athena have their own access control and audit log.
       guard: engineName === 'duckdb' ? await terminalGuard(context) : undefined,
     };
     if (isInteractive) {

@@ -62,7 +62,8 @@ const checkManifest = async (
   objects: readonly StoredObject[],
 ): Promise<void> => {
   const key = keyOf(store, execution.Statistics?.DataManifestLocation ?? '');
-  // A workgroup that enforces its own settings writes the manifest outside this store.
+  // An Athena workgroup that enforces its own settings writes the list of exported files (the manifest)
+  // outside Lastro's object store, so it cannot be checked.
   if (key === null) return;
   const manifest = await (await store.get(key)).bytes();
   const named = manifest

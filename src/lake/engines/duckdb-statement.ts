@@ -259,6 +259,6 @@ export const visit = (value: unknown, see: (node: Node) => void): void => {
   }
 };
 
-/** Serialises the tree without source positions, for comparison. */
+/** Serialises a syntax tree without its positions in the query text, so that two trees can be compared. */
 const shape = (tree: Node): string =>
   stringifyJson(tree, (key, value: unknown) => (key === 'query_location' ? undefined : value)) ?? '';

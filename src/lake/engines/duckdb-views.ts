@@ -69,7 +69,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
   const see = async ({ tree, tables: mentions }: Statement, depth: number): Promise<void> => {
     const filters = findFilters(tree);
     for (const mention of mentions) {
-      // DuckDB looks for a name without a namespace in `main`.
+      // DuckDB resolves a table name without a namespace in its default schema, `main`.
       const namespace = mention.namespace || 'main';
       const fullName = resolveTable(namesFor(mention), mention);
       const view = declared.get(fullName);

@@ -165,7 +165,7 @@ const fastParquet =
 
 const copyFormats = {
   parquet: 'FORMAT parquet, COMPRESSION zstd',
-  // RFC 4180 requires CRLF, which DuckDB does not write, but all readers accept LF.
+  // RFC 4180 requires CRLF line endings, which DuckDB does not write, but all CSV parsers accept LF.
   csv: "FORMAT csv, HEADER true, NULLSTR ''",
   ndjson: 'FORMAT json',
 } as const;
@@ -183,7 +183,10 @@ const toQueryError = (error: unknown): unknown => {
   return error;
 };
 
-/** Waits for a concurrency slot, and holds it until `over` resolves. */
+/**
+ * Waits until the limit on concurrent queries allows another one, and holds that slot until the promise
+ * `over` resolves.
+ */
 const acquireSlot = (slots: BulkheadPolicy, over: Promise<void>, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();

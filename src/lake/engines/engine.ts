@@ -22,7 +22,7 @@ export type SqlValue = null | boolean | number | string | SqlValue[] | { [key: s
 
 export type Batch = {
   readonly columns: readonly Column[];
-  /** Values in the columns' order. */
+  /** The result rows, each with its values in column order. */
   readonly rows: readonly SqlValue[][];
   /** Rows were left out because of `maxRows`; only on the last batch. */
   readonly truncated: boolean;

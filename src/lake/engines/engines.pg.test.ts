@@ -56,7 +56,8 @@ const numbers = Array.from({ length: 100 }, (_, n) => n);
 
 const hostileLiteral = `'${hostileValue.replaceAll("'", "''")}'`;
 
-// Responses recorded from Trino for the same table. engines.peers.test.ts queries a real server.
+// Responses recorded from a Trino server for this suite's queries. engines.peers.test.ts queries a real
+// server.
 const trinoAnswers: Record<string, TrinoResult> = {
   [suiteQueries.groups]: {
     columns: [

@@ -25,7 +25,8 @@ export const copyBatches = async (
       if (first && format === 'csv') yield csvHeader(columns);
       first = false;
       rows += batch.rows.length;
-      // Parquet is staged by position: two columns may have the same name.
+      // In the temporary NDJSON for a Parquet export, columns are named by position, because two may have the
+      // same name.
       const names = format === 'parquet' ? columns.map((_, n) => `c${n}`) : columns.map(({ name }) => name);
       yield batch.rows
         .map((row) =>
@@ -87,8 +88,8 @@ const scalars: Record<string, string> = {
 };
 
 /**
- * Returns the DuckDB type for reading a staged value. Nested values and types without an equivalent stay JSON
- * text.
+ * Returns the DuckDB type for reading a column of the temporary NDJSON file. Nested values and types without
+ * an equivalent stay JSON text.
  */
 const duckDbType = (type: string): string => {
   const { name } = parseTrinoType(type);

@@ -3,7 +3,10 @@ import type { TableFacts, TableProperties } from '../iceberg/governance.ts';
 import { type Predicate, predicateSql } from '../iceberg/scan/predicate.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 
-/** Describes a query's read of one table. `columns` is also `all` if the columns cannot be determined. */
+/**
+ * Describes a query's read of one table. `columns` is `all` if the query reads every column, or if its
+ * columns cannot be determined.
+ */
 export type TableRead = {
   readonly table: string;
   /** Schema of the version being read. `current` is the table's latest schema. */

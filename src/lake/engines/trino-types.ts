@@ -106,7 +106,8 @@ const offsetOf = (zone: string, local: number): number => {
   if (fixed) return (fixed[1] === '-' ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
   if (zone === 'Z') return 0;
   const offsetAt = (instant: number): number => offsetMs(new Date(instant), zone);
-  // Try the previous day's offset first, since it predates any transition near this time.
+  // Try the zone's UTC offset of 24 hours earlier first, since it predates any daylight-saving change near
+  // this time.
   const early = offsetAt(local - 86_400_000);
   return offsetAt(local - early) === early ? early : offsetAt(local - offsetAt(local));
 };

@@ -78,8 +78,9 @@ export type LakeErasure = {
 };
 
 /**
- * The result of erasing from one table. `isClear`: the table has erasure settings and none of the person's
- * data remains, so tables that copy its rows may be erased too. `erasedVersions`: see `erasedVersionsSql`.
+ * The result of erasing a person from one table. `isClear`: the table has erasure settings and none of the
+ * person's data remains, so tables that copy its rows may be erased too. `erasedVersions`: a SQL condition
+ * for the erased rows' earlier versions in the history table.
  */
 type Done = TableOutcome &
   RawSource & { readonly isClear: boolean; readonly erasedVersions: string; readonly layout: SourceLayout };
@@ -101,8 +102,8 @@ type Plan = {
   readonly subjects?: readonly Subject[];
   readonly stale?: readonly string[];
   /**
-   * Columns derived from a CPF, which may hold the CPF itself or a hash of it. Unless `rule` finds the
-   * person's rows, these columns are reported as needing a rebuild.
+   * A SQL model's columns that are derived from a CPF, and may hold the CPF itself or a hash of it. Unless
+   * the erasure rule finds the person's rows, these columns are reported as needing a rebuild.
    */
   readonly computed?: readonly string[];
 };
@@ -174,7 +175,10 @@ const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schem
   };
 };
 
-/** Whether the SQL model's table was last erased from no earlier than its source table. */
+/**
+ * Whether the latest erasure that changed the SQL model's table is at least as recent as the latest one that
+ * changed its source table.
+ */
 const wasErasedWith = async ({ lake }: LakeDeps, model: string, source: string): Promise<boolean> => {
   const erasedAt = async (name: string) =>
     (await loadTable(lake, name)).metadata.properties[erasedProperty] ?? '';
@@ -274,8 +278,8 @@ const expireEarlier = async (
 };
 
 /**
- * Erases the person's row versions that lack a CPF from a silver table and its copies, and records the
- * outcomes in `walk`.
+ * Erases, from a silver table and the tables that copy its rows, the versions of the person's rows that lack
+ * a CPF. Records each table's outcome in `walk.versions`.
  */
 const eraseVersionsOf = async (
   walk: Walk,
@@ -309,8 +313,8 @@ const eraseSlices = async ({ deps, request }: Walk, bronze: string): Promise<voi
 };
 
 /**
- * For a bronze table that keeps the CPF, returns the silver tables that may contain the person's other fields
- * without the CPF.
+ * For a bronze table that still holds the CPF after an erasure, returns the silver tables built from it that
+ * may contain the person's other fields without the CPF.
  */
 const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemainder[]> => {
   const found: LakeRemainder[] = [];

@@ -18,7 +18,10 @@ export type ErasureDeps = RewriteDeps & { readonly pool: Pool };
 export type TableRule = RowRule & {
   /** If set, matching bronze rows are not deleted; this function edits the API response stored in each. */
   readonly edit?: ResponseEdit;
-  /** A SQL condition for the rows to look at. Default: those that have the CPF. */
+  /**
+   * A SQL condition that selects the rows to examine for the person's data. Default: the rows that contain
+   * their CPF.
+   */
   readonly finds?: string;
 };
 
@@ -160,7 +163,7 @@ export const eraseTable = (
     return { rows, files: replace.length, columns, left: merged(left) };
   });
 
-/** A CPF, or a SQL condition for a person's rows in a snapshot. */
+/** What to search a snapshot for: a CPF, or a function that builds a SQL condition for the person's rows. */
 type Sought = string | ((plan: ScanPlan) => string);
 
 const soughtSql = (plan: ScanPlan, sought: Sought): string =>

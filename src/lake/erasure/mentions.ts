@@ -83,7 +83,7 @@ export const filesWith = async (
   return found;
 };
 
-/** Counts the plan's rows that match each condition. */
+/** Counts, for each SQL condition, the matching rows in the files of a table scan. */
 export const countRows = async (
   deps: RewriteDeps,
   plan: ScanPlan,

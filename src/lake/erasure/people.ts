@@ -28,8 +28,8 @@ export const withLakeDeps = async <T>(
 };
 
 /**
- * Yields CPF-like values, normalised to eleven digits, from the columns that have an `erase` setting and from
- * the quarantine tables of their tables.
+ * Yields CPF-like values, normalised to eleven digits, from the columns declared for erasure (`erase`
+ * setting), and from the quarantined rows of tables that have such columns.
  */
 export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
   const tables = await governedTables(deps.lake, deps.policies);
@@ -81,7 +81,8 @@ const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: 
         .filter(({ name }) => name.toLowerCase() === column)
         .map((field) => holderSql(field, member, cpf)),
     );
-    // In a row about two people, the remaining columns may belong to the other person.
+    // Columns not declared as this person's are returned only if they are not personal and the row is about
+    // one person. Otherwise they may be someone else's data.
     const isOwn = (name: string): boolean =>
       own.includes(name) || (subjects.length === 1 && !policy.personal.has(name));
     const shown = fields.filter(({ name }) => isOwn(name.toLowerCase()));

@@ -6,8 +6,8 @@ import { type ErasureDeps, isInEarlierSnapshots, pinsOf } from './erase-table.ts
 import { anyOf, countRows } from './mentions.ts';
 
 /**
- * Searches a table's hidden text columns for a person's pseudonymous ids. Such ids occur in tables of batch
- * scores and in SQL models built from them.
+ * Searches for a person's pseudonymous ids in the text columns that a table's access policy hides. Such ids
+ * occur in tables of credit scores computed in batch, and in SQL models built from them.
  */
 export const findPersonIds = async (
   deps: ErasureDeps,

@@ -19,7 +19,10 @@ const cellSql = ({ fields }: Schema, column: string): string => {
   return `CASE WHEN ${memberSql('cells', [fields.length])} IS NULL THEN ${memberSql('cells', [at])} END`;
 };
 
-/** Returns a SQL expression for each location in a raw row that may hold the subject column's value. */
+/**
+ * Returns a SQL expression for each place in a quarantine, change or stream row that may hold the CPF of the
+ * person whom the row is about.
+ */
 const valuesSql = (raw: Schema, source: Schema, { column, field }: Subject): string[] => {
   const [first, ...rest] = field.split('.');
   const written = source.fields.find(({ name }) => name.toLowerCase() === column)?.name ?? column;
@@ -44,8 +47,9 @@ export const isOthersSql = (raw: Schema, { schema, subjects }: RawSource, cpf: s
 };
 
 /**
- * Returns a rule that deletes the raw rows matching `mentions`. It keeps rows about other people, and rows
- * rejected by a file load whose date is still within the retention period.
+ * Returns an erasure rule for a table of raw rows (quarantine, change or stream table), which deletes the
+ * rows that match the SQL condition `mentions`. It keeps rows about other people, and rows rejected by a file
+ * load whose date is still within the retention period.
  */
 export const rawRule = (
   raw: Schema,

@@ -18,7 +18,8 @@ export const textAt = (record: unknown, path: string): string | null => valueTex
 
 /**
  * Returns a JSON response without the records that match `isRemoved`, or undefined if none match.
- * @param records the path of the response's record list, which is kept even if the top-level object matches
+ * @param records the path of the response's list of records. If the top-level object itself matches, only
+ * this list is kept.
  */
 export const editResponse = (
   body: string,
@@ -134,8 +135,8 @@ export async function* responsesIn(
 }
 
 /**
- * Stages edits to the bronze rows that match `condition`. Returns the number of changed rows, and SQL for all
- * rows with the edits applied.
+ * Edits the API responses in the bronze rows that match `condition`, and keeps the edited copies in a DuckDB
+ * working table. Returns the number of changed rows, and SQL for all rows with the edits applied.
  */
 export const stageResponses = async (
   session: DuckSession,

@@ -18,7 +18,7 @@ export const anonymised = 'anonimizado';
 export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly column: string;
   readonly erase: 'delete' | 'anonymise';
-  /** The columns with that person's data. */
+  /** The columns with data of the person whom this column identifies. */
   readonly own: readonly string[];
   /** The column's path in the source API's responses. */
   readonly field: string;
@@ -27,8 +27,8 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
 };
 
 /**
- * Returns the subject columns that a table declares. A column with a mask but no `erase` setting is not a
- * subject.
+ * Returns the columns that identify the person whom a row is about: those that the table declares with an
+ * `erase` setting. A mask alone does not count.
  */
 export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema): Subject[] => {
   const present = fields.flatMap(({ name }) => {
@@ -37,7 +37,8 @@ export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema):
   });
   const count = present.filter(({ erase }) => erase).length;
   return present.flatMap(({ name, erase, retain, field, with: along }) => {
-    // If a row is about two people, the owner of the other columns is unknown.
+    // If several columns identify people, as in a row about two people, the other personal columns belong to
+    // none of them unless the declaration lists them in `with`.
     const others = along ?? (count === 1 ? present.map((each) => each.name) : []);
     const own = [name, ...others].map((each) => each.toLowerCase());
     const path = field?.split('.');
@@ -57,8 +58,8 @@ export const derivedColumns = ({ columns }: Lineage, table: string, sources: rea
 };
 
 /**
- * Returns the columns that identify a person (subjects) that a SQL model inherits from a source table, so
- * that erasing from the model gives the same result as its next build.
+ * Returns the columns of a SQL model that derive from a source table's CPF columns, with those columns'
+ * erasure settings. Erasing a person from the model then gives the same result as its next build.
  */
 export const inheritedSubjects = (lineage: Lineage, table: string, subjects: readonly Subject[]): Subject[] =>
   subjects.flatMap(({ column, erase, own, member }) =>
@@ -85,9 +86,11 @@ export type ErasureRequest = {
 export const isHeld = ({ readers, area }: TablePolicy, { heldAreas }: ErasureRequest): boolean =>
   heldAreas.some((held) => area !== undefined || typeof readers === 'string' || readers.areas.includes(held));
 
-/** How to erase the rows of one table, in SQL. No condition is ever null. */
+/**
+ * The SQL conditions and expressions that erase a person from one table. No condition ever evaluates to null.
+ */
 export type RowRule = {
-  /** The condition for the rows that the erasure deletes or anonymises. */
+  /** The SQL condition for the rows that the erasure deletes or anonymises. */
   readonly erasable: string;
   readonly deleted: string;
   /** The anonymising expressions, as items of `SELECT * REPLACE`. */
@@ -112,9 +115,10 @@ export const deleteRule = (condition: string): RowRule => ({
 });
 
 /**
- * Returns the erasure rule for a table with columns that identify a person (`subjects`). A row is kept if its
- * department (area) or retention date is needed but cannot be read.
- * @param subjects `matches` is a SQL condition for the person's rows. Default: `holderSql`.
+ * Returns the erasure rule for a table with columns that identify a person (`subjects`). A row is kept if a
+ * legal hold or a retention period may apply, but its department (area) or date cannot be read.
+ * @param subjects the identifying columns. Each may have `matches`, a SQL condition for the person's rows; by
+ * default, the column must hold their CPF.
  * @param isReleased a SQL condition for rows whose retention is known to have ended
  */
 export const subjectRule = (

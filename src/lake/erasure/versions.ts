@@ -25,8 +25,8 @@ import {
 // keys when it is rerun.
 
 /**
- * A summary of the rows that share one key and contain the CPF: the person's other values in them, and the
- * time of the latest row (in epoch ms).
+ * A summary of the rows that share one key and contain the CPF being erased: the values of the person's other
+ * columns, such as the name, and the time of the latest row (in epoch ms).
  */
 type Trace = { readonly key: string; readonly values: readonly string[]; readonly last: number };
 
@@ -56,8 +56,8 @@ const valuesSql = (subject: Subject, { text }: Shape): string =>
   `list_filter([${othersOf(subject).map(text)}]::VARCHAR[], lambda v: v NOT IN ('', '${anonymised}'))`;
 
 /**
- * Returns a SQL condition that is true if the row has no document number in the subject column but is a
- * version of one of the person's rows. See `isVersion`.
+ * Returns a SQL condition for rows that have no CPF but are, by their key, versions of the rows of the person
+ * being erased. `isVersion` explains the rule.
  */
 const versionSql = (search: Search, subject: Subject, shape: Shape, traces: readonly Trace[]): string => {
   if (traces.length === 0) return 'false';
@@ -72,10 +72,10 @@ const versionSql = (search: Search, subject: Subject, shape: Shape, traces: read
 };
 
 /**
- * Whether a record without a document number belongs to the person, given that it has the same key as their
- * rows with the CPF. A record older than the last of those rows does, unless it may be only about another
- * person in the row. A newer record does only if all its values are the person's, because the key may have
- * been reassigned.
+ * Whether a record without a CPF belongs to the person being erased, given that it has the same row key as
+ * rows with their CPF. A record older than the last of those rows does, unless it has none of the person's
+ * columns filled and may be about someone else. A newer record does only if all its personal values occur in
+ * those rows, because the key may have been reassigned.
  */
 const isVersion = (search: Search, { values, last }: Trace, own: readonly string[], at: number): boolean =>
   own.length > 0 ? at <= last || own.every((value) => values.includes(value)) : isSole(search) && at < last;
@@ -148,8 +148,9 @@ const readRecord = (search: Search, subject: Subject, record: unknown, { slice }
 };
 
 /**
- * For each column that identifies a person, summarises by row key the records with the CPF in a pipeline's
- * API responses. Values are formatted as the API sent them.
+ * Finds the records with the person's CPF in a pipeline's stored API responses. For each column that
+ * identifies a person, returns the records' row keys, each with the person's other values, formatted as the
+ * API sent them.
  */
 const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[][]> => {
   const { deps, request, subjects, source } = search;
@@ -200,8 +201,8 @@ const responseVersionsRule = (search: Search, traces: readonly Trace[][]): Table
 };
 
 /**
- * Returns the rules that erase row versions from the tables with raw copies of a silver table's rows. The
- * bronze table comes last, because it is needed to find the versions in the other tables.
+ * Returns the rules that erase a person's row versions without a CPF from a silver table's quarantine, change
+ * and bronze tables. The bronze table comes last, because it is needed to find those versions in the others.
  */
 const rawRules = async (
   search: Search,
@@ -243,9 +244,9 @@ const rawRules = async (
 };
 
 /**
- * Erases the CPF-less versions of the rows that `rule` erases from a silver table. Covers the table and its
- * history table and, if neither must retain the person's data, the tables with raw copies of its rows. Yields
- * each table's outcome after its commit.
+ * Erases the row versions that lack the CPF but have the same key as the rows that `rule` erases from a
+ * silver table. Covers the table and its history table and, if neither must retain the person's data, the
+ * tables with raw copies of its rows. Yields each table's outcome after its commit.
  */
 export async function* eraseVersions(
   deps: ErasureDeps,
@@ -306,8 +307,8 @@ export async function* eraseVersions(
     const table = tables.get(each);
     if (!table) continue;
     const outcome = await eraseTable(deps, each, versions, request);
-    // The search in API responses also matches bodies that merely contain a row key's text, so the rows that
-    // still match are not reported as remaining.
+    // Stored API responses are matched if they merely contain the text of a row key, so those that still
+    // match after the erasure are not reported as holding the person's data.
     yield [table, versions.edit ? { ...outcome, left: [] } : outcome];
   }
 }

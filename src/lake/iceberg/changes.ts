@@ -130,7 +130,10 @@ export const rewriteFiles = async (
   return commitChange(lake, name, { operation, add: aged, remove: leaving }, options);
 };
 
-/** The data files of `basis` that new delete files may refer to. They must still be in the table at the commit. */
+/**
+ * The data files that new delete files may refer to: those of the snapshot that the change was computed from
+ * (`basis`). They must still be in the table at the commit.
+ */
 const deleteTargets = async (
   store: Store,
   basis: TableMetadata,

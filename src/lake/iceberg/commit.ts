@@ -79,7 +79,7 @@ export const commitTable = async (
 };
 
 /**
- * Returns the current table if the attempt that wrote `location` was committed, otherwise null. Retries while
+ * Returns the current table if the metadata file at `location` was committed, otherwise null. Retries while
  * the catalog is unavailable.
  */
 const findLanded = async (
@@ -118,8 +118,8 @@ const writeNext = async (
   ];
   const version = Number(/\/v?(\d+)[^/]*$/.exec(entry.metadataLocation)?.[1] ?? 0) + 1;
   const unread = countRetirable(log, minKept, now);
-  // Old metadata files are deleted or shortened before the commit. If it is rolled back, the only effect is
-  // that the metadata log still names them.
+  // Old metadata files are deleted, or rewritten with a shorter snapshot history, before the commit. If the
+  // commit is rolled back, the only effect is that the metadata log still names them.
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});
   return writeMetadata(deps.store, version, {

@@ -31,14 +31,14 @@ export type TableFacts = {
 export const ownerProperty = 'lastro.owner';
 export const readersProperty = 'lastro.readers';
 
-/** Formats a table's readers as the value of the table property `readersProperty`. */
+/** Formats who may read a table as the value of the table property `lastro.readers`. */
 export const formatReaders = (readers: Readers | undefined): string =>
   typeof readers === 'object' ? `areas:${readers.areas.join(',')}` : (readers ?? 'undeclared');
 
 /**
- * Returns the readers that a table's definition declared: `undeclared` if it declared none, and `legacy` if
- * the table was created by release 0.2 or earlier or by another engine. An unparseable value restricts the
- * table to administrators.
+ * Returns who may read a table, as its definition declared: `undeclared` if the definition does not say, and
+ * `legacy` if the table was created by release 0.2 or earlier or by another engine. An unparseable value
+ * restricts the table to administrators.
  */
 export const declaredReaders = (properties: TableProperties): Readers | 'undeclared' | 'legacy' => {
   const value = properties[readersProperty];
@@ -52,13 +52,20 @@ const personalColumnSchema = z.strictObject({
   /** How the column is shown to readers who have not been granted access to personal data. */
   shown: z.enum(['masked', 'hidden', 'clear']).default('masked'),
   /**
-   * The column has the CPF of the person that the row is about, and `lastro erase` may delete the row, or set its
-   * personal columns to null. Without it, `erase` only reports the table.
+   * Declares that the column holds the CPF of the person that the row is about, and whether `lastro erase`
+   * deletes the row or sets its personal columns to null. Without this setting, the command only reports the
+   * table.
    */
   erase: z.enum(['delete', 'anonymise']).optional(),
-  /** The other columns with that person's data. Default: all personal columns, if no other column has `erase`. */
+  /**
+   * The other columns with data of the person whom this column identifies. Default: all personal columns, if
+   * no other column has an `erase` setting.
+   */
   with: z.array(z.string()).readonly().optional(),
-  /** A row is not erased until `days` after the date in its column `from`. */
+  /**
+   * The retention period: a row is not erased until `days` days after the date in the column that `from`
+   * names.
+   */
   retain: z.strictObject({ days: z.int().positive(), from: z.string().min(1) }).optional(),
   /** The legal basis for keeping the data, shown in the record of personal data processing. */
   ground: z.string().min(1).optional(),
@@ -77,23 +84,26 @@ export const personalSchema = z.record(
 export type Personal = Readonly<z.input<typeof personalSchema>>;
 export type PersonalColumn = z.output<typeof personalColumnSchema>;
 
-/** Table property that holds the `Personal` declaration as JSON. */
+/**
+ * Table property that holds, as JSON, the table's personal columns with their masking and erasure settings.
+ */
 export const personalProperty = 'lastro.personal';
 
 /**
- * Prefix of a table property whose name ends with another table's name. A table shared by many writers sets
- * it to declare that it holds raw rows of that other table.
+ * Prefix of a table property whose name ends with another table's name. A shared table, such as the one for
+ * rows that failed quality checks, sets it to declare that it holds unmasked copies of that other table's
+ * rows.
  */
 export const rawRowsProperty = 'lastro.raw-rows-of.';
 
 const sourceLayoutSchema = z.object({
-  /** The stream that the table's records come from, one per event. */
+  /** The name of the event stream that the table is built from. Each event is one record. */
   stream: z.string().optional(),
   /** The path of the list of records in a response. */
   records: z.string().optional(),
   /**
-   * Keyed by lower-case column name: the column's path in a record (`fields`), or the request parameter that
-   * it comes from (`slices`).
+   * Where each silver column's value comes from, keyed by lower-case column name: a path in an API record
+   * (`fields`), or a request parameter (`slices`).
    */
   fields: z.record(z.string(), z.string()).optional(),
   slices: z.record(z.string(), z.string()).optional(),
@@ -110,7 +120,10 @@ const sourceLayoutSchema = z.object({
  */
 export type SourceLayout = z.output<typeof sourceLayoutSchema>;
 
-/** Table property that holds the `SourceLayout` as JSON. */
+/**
+ * Table property that holds, as JSON, where a silver table's columns are found in its bronze table's raw
+ * data.
+ */
 export const sourceProperty = 'lastro.source';
 
 export const declaredSource = (properties: TableProperties): SourceLayout =>

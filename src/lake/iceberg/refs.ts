@@ -35,8 +35,8 @@ export const tableAt = (table: Table, name: string | undefined): Table =>
   name === undefined ? table : { ...table, metadata: metadataAt(table.metadata, name) };
 
 /**
- * Applies `next`, metadata that was built from `base` as seen from a branch, to that branch only. The table's
- * own current snapshot, schema and history are unchanged.
+ * Applies a metadata change to one branch only. `next` is the changed metadata, built from `base` with the
+ * branch's snapshot as the current one. The main branch's snapshot, schema and history are unchanged.
  */
 export const withBranchHead = (
   base: TableMetadata,
@@ -57,7 +57,7 @@ export const withBranchHead = (
 };
 
 /**
- * Builds a change on the given branch, or on main if no branch is given.
+ * Runs `build` to compute a table's next metadata for the given branch, or for main if no branch is given.
  * @throws Error if the name is a tag or does not exist
  */
 export const buildOnBranch = async (

@@ -28,7 +28,9 @@ export type FileToAdd = DataFile & {
 export type StagedFiles = {
   readonly snapshotId: string;
   readonly files: readonly FileToAdd[];
-  /** The staged manifests. Each commit attempt fills in their `sequenceNumber`. */
+  /**
+   * The manifests that were written before the commit. Each commit attempt fills in their `sequenceNumber`.
+   */
   readonly manifests: readonly ManifestFile[];
 };
 
@@ -41,7 +43,10 @@ export type SnapshotChange = {
   readonly remove: ReadonlySet<string>;
   readonly commitId: string;
   readonly summary: Readonly<Record<string, string>>;
-  /** See `CommitOptions.forgetBounds`. */
+  /**
+   * Omits the columns' minimum and maximum values from the manifest entries of removed files; see
+   * `CommitOptions.forgetBounds`.
+   */
   readonly forgetBounds?: boolean;
 };
 
@@ -72,7 +77,8 @@ const writeManifest = async (
     specId,
     content,
     sequenceNumber,
-    // Entries that inherit their sequence number are included in this minimum later, by `commitAs`.
+    // The minimum covers only manifest entries with their own sequence number. The others inherit the
+    // commit's number, which `commitAs` includes later.
     minSequenceNumber: explicit.length === 0 ? sequenceNumber : Math.min(...explicit),
     addedSnapshotId: snapshotId,
     addedFiles: countOf(entries, 'added'),
@@ -314,7 +320,8 @@ const countSummary = (
   count('added-delete-files', addedDeletes);
   count('removed-delete-files', removedDeletes);
   const total = (key: string, change: number): void => {
-    // If another engine wrote the parent snapshot without totals, omit them here too.
+    // If another engine left a total, such as `total-records`, out of the parent snapshot's summary, omit it
+    // here too.
     const old = parent ? parent.summary[key] : '0';
     if (old !== undefined) summary[key] = String(Number(old) + change);
   };

@@ -28,14 +28,14 @@ export type Lake = {
    */
   readonly cluster?: Cluster | undefined;
   /**
-   * The window during which unreferenced files are retained for restores. If absent, they are deleted at
-   * once.
+   * The recovery window: how long unreferenced files are kept so that a restored database can still use them.
+   * If absent, they are deleted at once.
    */
   readonly recovery?: RecoveryWindow;
   /**
-   * Stops earlier Lastro releases from starting. Call it before a table gets masks or row filters that those
-   * releases would ignore. With `sources`, it acts only if one of those tables has protection for a derived
-   * table to inherit.
+   * Prevents a downgrade, by making earlier Lastro releases refuse to start. Call it before a table gets
+   * masks or row filters that those releases would ignore. Given a derived table's source tables (`sources`),
+   * it acts only if one of them has masks or row filters to inherit.
    */
   readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
 };
@@ -113,7 +113,7 @@ export type Committed = {
 };
 
 export type Replacement = {
-  /** The table as it was when the files to remove were read. */
+  /** The table as it was when the caller read the files that this commit replaces. */
   readonly basis: Table;
   readonly remove: readonly LiveFile[];
   readonly add: readonly DataFile[];

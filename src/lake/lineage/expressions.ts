@@ -25,7 +25,8 @@ export type Relation = {
 export type Field = Flow & { readonly alias: string; readonly isShadowed?: boolean };
 
 /**
- * The names visible at one point in a query, plus the subquery tables and windows found in its expressions.
+ * The column names visible at one point in a SQL query, plus what its expressions use: the tables that
+ * subqueries read, and the partitions of window functions.
  */
 export type Scope = {
   readonly fields: readonly Field[];
@@ -35,7 +36,10 @@ export type Scope = {
   readonly subquery: (node: Node, scope: Scope) => Relation;
   /** Collects the tables that subqueries read. */
   readonly otherTables: Set<string>;
-  /** For each window function, the source columns that equal its PARTITION BY columns (their `pins`). */
+  /**
+   * For each window function, the source columns whose values are known to equal one of its PARTITION BY
+   * columns.
+   */
   readonly windows: Origin[][];
 };
 
@@ -115,7 +119,8 @@ export const originsIn = (value: unknown, scope: Scope, parameters: readonly str
     case 'POSITIONAL_REFERENCE':
       throw new UntraceableError('COLUMNS, * or #n in an expression');
     case 'LAMBDA':
-      // DuckDB also parses the JSON operator `->` as a lambda, and its left side is a real column.
+      // DuckDB also parses the JSON operator `->` as a lambda. The left side is then a column, not a
+      // parameter, so it is traced too.
       return originsIn([value.lhs, value.expr], scope, [...parameters, ...lambdaParameters(value.lhs)]);
     case 'SUBQUERY': {
       const query = isNode(value.subquery) && isNode(value.subquery.node) ? value.subquery.node : {};

@@ -19,7 +19,10 @@ const flowSchema = z.object({
   copies: origins,
   /** The source columns that this column is computed from. */
   uses: origins,
-  /** The source columns that equal this column in every source row that contributed to a result row. */
+  /**
+   * The source columns whose value equals this column's value in every source row behind a result row. A
+   * GROUP BY key is an example.
+   */
   pins: origins,
 });
 
@@ -31,7 +34,7 @@ const lineageSchema = z.object({
   columns: z.array(flowSchema).readonly(),
   /** The source columns used in conditions that select the result's rows. */
   conditions: origins,
-  /** Pairs of columns that are only compared with each other, as in a join. */
+  /** Pairs of source columns that a condition tests for equality with each other, as in a join. */
   matches: z.array(z.tuple([origins, origins])).readonly(),
   /** Why the columns could not be traced. Only `tables` is known then. */
   unknown: z.string().optional(),

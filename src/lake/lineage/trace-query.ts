@@ -47,8 +47,9 @@ const addConditions = ({ trace }: Place, origins: readonly Origin[]): void => {
 };
 
 /**
- * Filters a column's `pins` (source columns equal to it in every contributing row) to those that still hold
- * after the scope's window functions and subqueries, which read other rows.
+ * Filters a column's `pins`: the source columns that equal it in every source row behind a result row. Window
+ * functions and subqueries read other rows, so a pin is kept only if every window is partitioned by it and no
+ * subquery reads its table.
  */
 const survivingPins = (pins: readonly Origin[], { otherTables, windows }: Scope): Origin[] =>
   pins.filter(
@@ -56,8 +57,9 @@ const survivingPins = (pins: readonly Origin[], { otherTables, windows }: Scope)
   );
 
 /**
- * Merges the `pins` (source columns equal to it in every contributing row) of a column whose value is in both
- * relations. If both relations read a table, a column of that table is kept only if both list it.
+ * Merges two relations' `pins` for a column that has its value in both. Pins are the source columns that
+ * equal the column in every source row behind a result row. If both relations read a source table, a pin of
+ * that table is kept only if both have it.
  */
 const sharedPins = (
   [a, aTables]: readonly [readonly Origin[], ReadonlySet<string>],
@@ -68,7 +70,10 @@ const sharedPins = (
     return (a.includes(pin) || !aTables.has(table)) && (b.includes(pin) || !bTables.has(table));
   });
 
-/** Records a condition, and returns the pairs of columns that it requires to be equal. */
+/**
+ * Adds the columns of a SQL condition, such as a WHERE clause, to the lineage. Returns the pairs of columns
+ * that the condition requires to be equal.
+ */
 const traceCondition = (condition: unknown, scope: Scope, place: Place): [Field, Field][] => {
   if (!isNode(condition)) return [];
   if (condition.type === 'CONJUNCTION_AND')
@@ -234,8 +239,8 @@ const finish = (node: Node, scope: Scope, tables: Iterable<string>, place: Place
 };
 
 /**
- * Aggregation needs no special handling: a plain column of an aggregate query is a group key, so it still
- * equals the same source columns (`pins`) in every contributing row.
+ * Traces the columns of one SELECT. GROUP BY needs no special handling: a selected column outside an
+ * aggregate is a group key, so it still equals the same source columns in every row of its group.
  */
 const selectRelation = (node: Node, place: Place): Relation => {
   const { fields, tables, mayShift = false } = fromOf(node.from_table, place);
@@ -300,8 +305,8 @@ const queryRelation = (node: unknown, given: Place): Relation => {
 };
 
 /**
- * Traces the columns of a parsed statement to its tables.
- * @param given relations that the statement reads by name
+ * Traces each result column of a parsed SQL statement to the table columns that it comes from.
+ * @param given already traced relations that the statement may read by name, like CTEs
  * @throws UntraceableError
  */
 export const traceQuery = (

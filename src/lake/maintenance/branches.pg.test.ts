@@ -100,7 +100,8 @@ describe('branches', () => {
       { nota: 7 },
     ]);
     expect(Object.keys((await desk.rows(name))[0] ?? {})).toEqual(['id', 'area']);
-    // Meanwhile main gains a different column with the same name and its own field id.
+    // While the branch exists, main gains a column with the same name as the branch's new column, but with
+    // its own field id.
     const { metadata } = await changeSchema(desk.lake, name, [{ add: { name: 'nota', type: 'string' } }]);
     await desk.write(name, "(SELECT 20::BIGINT AS id, 'C' AS area, 'x' AS nota)");
     expect(await desk.rows(name, { ref: 'ensaio' }, 'SELECT nota FROM t WHERE id = 10')).toEqual([

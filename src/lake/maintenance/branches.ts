@@ -26,7 +26,8 @@ export type NewBranch = {
 };
 
 const requireBranchName = (branch: string): void => {
-  // A name cannot start with a digit, because an all-digit version is read as a snapshot id.
+  // A branch name cannot start with a digit, because where a table version is expected, an all-digit name is
+  // read as a snapshot id.
   if (!/^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/.test(branch) || branch === mainBranch) {
     throw new Error(
       `expected a branch name other than ${mainBranch} that starts with a letter or _ and contains only letters, digits, _, - and ., found ${JSON.stringify(branch)}`,

@@ -135,8 +135,8 @@ export const compactTable = (
     const add: DataFile[] = [];
     for (const [at, group] of groups.entries()) {
       options.signal?.throwIfAborted();
-      // Files of an older partition spec are rewritten locally if their rows could fill more bucket
-      // partitions than one Trino or Athena statement can write.
+      // Files of an older partition spec are compacted by DuckDB instead of Trino or Athena if their rows
+      // could fill more bucket partitions than one statement of those engines can write.
       const remote = hasPartitionKeys(basis) || !group.some(isOfOlderSpec(basis)) ? work : undefined;
       for (const files of batchesOf(group, remote ? Number.POSITIVE_INFINITY : maxBatchBytes)) {
         const written = remote
@@ -216,7 +216,10 @@ const maxBatchBytes = 512 * 1024 * 1024;
 
 const maxBatchFiles = 1_000;
 
-/** Athena accepts statements of up to 262,144 bytes, and an insert into many partitions lists each file twice. */
+/**
+ * Maximum total length of the file paths in one compaction batch. Athena accepts statements of up to 262,144
+ * bytes, and an insert into many partitions lists each file twice.
+ */
 const maxPathBytes = 100_000;
 
 const batchesOf = (files: readonly ScanFile[], maxBytes: number): ScanFile[][] => {

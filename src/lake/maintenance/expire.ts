@@ -25,8 +25,8 @@ import {
 } from './expired-files.ts';
 
 /**
- * `files`: how many files were deleted. `retained`: how many unreferenced files are kept for the recovery
- * window; absent if the lake has no such window.
+ * The result of expiring snapshots. `files`: how many files were deleted. `retained`: how many unreferenced
+ * files are kept in case of a database restore; absent if the lake keeps no files for restores.
  */
 export type Expired = { readonly snapshots: number; readonly files: number; readonly retained?: number };
 
@@ -79,7 +79,8 @@ export const removeSnapshots = async (
   const live = await liveKeys(lake, { ...done.entry, metadata: done.metadata });
   const locations = [...(await reachable(lake, before, gone)), ...statisticsFiles(before)];
   const folder = folderKey(lake, before);
-  // Files that another engine added from outside the folder belong to whoever put them there.
+  // Delete only files inside the table's folder. Files that another engine added from elsewhere belong to
+  // whoever put them there.
   const keys = locations
     .flatMap((location) => keyOf(lake.store, location) ?? [])
     .filter((key) => key.startsWith(folder) && !live.has(key));
@@ -134,7 +135,10 @@ export type Orphans = {
   readonly files: number;
   readonly bytes: number;
   readonly keys: readonly string[];
-  /** Unreferenced files that stay for the recovery window; absent if the lake has none. */
+  /**
+   * The number of unreferenced files that are still kept in case of a database restore. Absent if the lake
+   * keeps no files for restores.
+   */
   readonly retained?: number;
 };
 
@@ -180,8 +184,9 @@ export const removeOrphans = async (
 };
 
 /**
- * An unreferenced file. `new`: not yet recorded as unreferenced, so it may belong to a commit in progress.
- * `released`: recorded, and within the recovery window. `due`: past that window.
+ * A file that its table no longer refers to, with its state. `new`: not yet recorded as unreferenced, so it
+ * may belong to a commit in progress. `released`: recorded, and still kept in case of a database restore.
+ * `due`: no longer needed for a restore.
  */
 export type UnreferencedFile = StoredObject & { readonly state: 'new' | 'released' | 'due' };
 

@@ -47,7 +47,10 @@ export const clearReleased = (lake: Lake, folder: string, keys: readonly string[
     ]),
   );
 
-/** Deletes files in `folder` now, whatever the recovery window. @throws DatabaseBehindError */
+/**
+ * Deletes files in `folder` now, without keeping them for a database restore.
+ * @throws DatabaseBehindError
+ */
 export const deleteFiles = async (lake: Lake, folder: string, keys: readonly string[]): Promise<void> => {
   if (keys.length === 0) return;
   await requireCurrentCatalog(lake);
@@ -70,8 +73,8 @@ const metadataKeys = async (lake: Lake): Promise<string[]> => {
 };
 
 /**
- * Returns the folders that contain files recorded as unreferenced but no table of the catalog, each with the
- * end of its recovery window.
+ * Returns the folders of dropped tables: they have files recorded as unreferenced, but no table in the
+ * catalog. Each comes with the time until which its files are kept for a database restore.
  */
 export const droppedFolders = async (lake: Lake): Promise<{ folder: string; until: Date }[]> => {
   if (!lake.recovery) return [];

@@ -35,8 +35,8 @@ const maxDeletedShare = 0.05;
 export const autoCompactionProperty = 'lastro.join-small-files';
 
 /**
- * `metadata` expires old snapshots and the files that only they use. `files` also removes orphan data files,
- * and compacts small files if the table allows it.
+ * How much table maintenance does. `metadata` expires old snapshots and the files that only they use. `files`
+ * also removes orphan data files, and compacts small files if the table allows it.
  */
 export type MaintenanceScope = 'metadata' | 'files';
 

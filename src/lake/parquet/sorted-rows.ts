@@ -78,8 +78,8 @@ export const sortRows = async (
       `SELECT piece, min(id) AS first, max(id) AS last FROM ${places} GROUP BY piece ORDER BY piece`,
     );
     for (const { piece, first, last } of pieces) {
-      // The `rowid` range lets DuckDB skip row groups that hold only other pieces of the sort, so nearly
-      // sorted input is read only about once.
+      // The rows are sorted in memory-sized pieces. The `rowid` range lets DuckDB skip row groups with no
+      // rows of this piece, so nearly sorted input is read only about once.
       await connection.run(
         `INSERT INTO ${table} SELECT * FROM ${staged.table}
          WHERE rowid BETWEEN ${first} AND ${last} AND rowid IN (SELECT id FROM ${places} WHERE piece = ${piece}) ${orderBy}`,

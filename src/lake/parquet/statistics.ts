@@ -21,9 +21,11 @@ export type FileStats = {
 /** The parts of a Parquet footer that are used here. Fields are named by their numbers in parquet.thrift. */
 type Footer = {
   readonly field_2: readonly SchemaElement[];
-  /** Thrift field `num_rows`. */
+  /** Thrift field `num_rows`: the number of rows in the Parquet file. */
   readonly field_3: bigint;
-  /** `row_groups`: their `columns`, each with its `meta_data`. */
+  /**
+   * Thrift field `row_groups`: the Parquet file's row groups, each with the metadata of its column chunks.
+   */
   readonly field_4: readonly { readonly field_1: readonly { readonly field_3: Chunk }[] }[];
 };
 

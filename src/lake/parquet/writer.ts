@@ -212,7 +212,7 @@ const requireSafeCast = (field: Field, given: string): void => {
     given === 'NULL' ||
     widerDecimal ||
     safeCasts[wanted]?.includes(given);
-  // Nested types are compared by DuckDB's own cast, member by member.
+  // Structs, lists and maps are not checked here: DuckDB's own cast checks them member by member.
   if (!isSafe && childrenOf(field.type).length === 0) {
     throw new Error(
       `column ${field.name} is ${given} but the table has ${wanted}: add an explicit cast to the query, because the conversion may change values`,
@@ -359,7 +359,7 @@ const partitionFolder = (
   const encoded = parts.map((part) =>
     encodeURIComponent(part.normalize('NFC').toWellFormed()).replaceAll('%3D', '='),
   );
-  // File systems limit names to 255 bytes, so the folder is omitted for long values. The manifest still has
-  // them.
+  // File systems limit names to 255 bytes, so the partition folder is omitted if a partition value is long.
+  // The manifest still records the values.
   return encoded.some((part) => part.length > 120) ? '' : encoded.map((part) => `${part}/`).join('');
 };

@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 type Entries = Record<string, Partial<PolicyEntry>>;
 
-/** Returns a table's effective policy, given an operator's policy file with these entries. */
+/** Returns a table's effective access policy, given a custom policy file with these entries. */
 const policyOf = (name: string, entries: Entries, tables: Record<string, TableFacts>) => {
   const listed = Object.entries<Partial<PolicyEntry>>({
     'silver.*': {},
@@ -118,8 +118,8 @@ describe('a history, quarantine or bronze table', () => {
 
 describe('a SQL model whose source table has changed since the model was built', () => {
   /**
-   * Returns the readers of a SQL model, and the protection of its column `x`, which copies the source column
-   * `origin`.
+   * Returns who may read a SQL model, and how its column `x`, a copy of the source column `origin`, is
+   * masked.
    */
   const copyOf = (
     origin: string,

@@ -26,12 +26,15 @@ import {
 } from './table-policy.ts';
 
 /**
- * Each table's schema and properties, by name. Must include every existing table from which the table whose
- * policy is being decided is derived.
+ * Tables' schemas and properties, by table name. To decide a table's access policy, this must include every
+ * existing table that it is derived from.
  */
 export type KnownTables = ReadonlyMap<string, TableFacts>;
 
-/** `all`: the reader can reach older snapshots, which an earlier definition of a model may have produced. */
+/**
+ * Which snapshots of a table a user can read: only the `current` one, or `all`, including those that an
+ * earlier definition of a SQL model produced.
+ */
 export type Versions = 'current' | 'all';
 
 export const factsOf = ({ metadata }: Table, versions: Versions = 'current'): TableFacts => ({
@@ -44,7 +47,8 @@ export const factsOf = ({ metadata }: Table, versions: Versions = 'current'): Ta
 });
 
 /**
- * Returns the lineage of each definition of a SQL model that produced a snapshot that the reader can reach.
+ * Returns a SQL model's column lineages: one for each of its current and earlier definitions that produced a
+ * snapshot that the user can query.
  */
 export const lineagesOf = (
   policies: Policies,
@@ -189,8 +193,8 @@ const inheritMasks = (
 ): TablePolicy => {
   const why = whyNotMaskable(lineage, sources);
   const hidden = { shown: 'hidden' } as const;
-  // If the masks cannot be inherited, hide all columns: even administrators need an access grant to see
-  // personal columns in the source table.
+  // If the SQL model cannot inherit its source tables' masks, hide all its columns. Restricting it to
+  // administrators is not enough, because they too need an access grant to see the sources' personal columns.
   if (why)
     return close(
       withPersonal(
@@ -248,8 +252,8 @@ const inheritFilter = (policy: TablePolicy, lineage: Lineage, sources: Sources):
 };
 
 /**
- * Access to a SQL model's personal columns may be granted only for a purpose that all of its masked source
- * tables allow.
+ * A request to see a SQL model's personal columns may be granted only for a purpose that is allowed by every
+ * source table that has masked columns.
  */
 const inheritPurposes = (policy: TablePolicy, sources: Sources): TablePolicy => {
   const allowed = [...sources.values()].flatMap((each) =>
@@ -260,8 +264,8 @@ const inheritPurposes = (policy: TablePolicy, sources: Sources): TablePolicy => 
 };
 
 /**
- * Decides the effective access policy of a table. Combines its declared readers, the policy entries, the
- * defaults, and the masks and row filters of all tables that it is derived from.
+ * Decides the effective access policy of a table. Combines who may read it by its definition, the policy
+ * file's entries, the defaults, and the masks and row filters of all tables that it is derived from.
  */
 export const decidePolicy = (policies: Policies, table: string, known: KnownTables): TablePolicy => {
   const decided = new Map<string, TablePolicy>();
@@ -270,7 +274,8 @@ export const decidePolicy = (policies: Policies, table: string, known: KnownTabl
     if (earlier) return earlier;
     const facts = known.get(name);
     const own = ownPolicy(policies, name, facts?.properties);
-    // This provisional entry ends the recursion if a model reads its own table.
+    // Store the table's policy without inheritance first, so that the recursion ends if a SQL model reads its
+    // own table.
     decided.set(name, own);
     const policy = facts ? hideRowHash(inherit(own, name, facts), name, facts) : own;
     decided.set(name, policy);
@@ -296,7 +301,9 @@ export const decidePolicy = (policies: Policies, table: string, known: KnownTabl
   return decide(table);
 };
 
-/** `decidePolicy` for one table, with the tables that it is derived from loaded through `find`. */
+/**
+ * Decides one table's effective access policy, after loading the tables that it is derived from with `find`.
+ */
 export const loadPolicy = async (
   policies: Policies,
   [table, facts]: readonly [string, TableFacts],
@@ -320,7 +327,7 @@ export const factsFinder =
     return table && factsOf(table, versions);
   };
 
-/** `decidePolicy` for a table of a lake. */
+/** Decides the effective access policy of a lake table, including what it inherits from its source tables. */
 export const policyOfTable = (
   lake: Lake,
   policies: Policies,

@@ -80,7 +80,7 @@ describe('a table that only some areas may read', () => {
     schema: schema('area'),
     properties: { [readersProperty]: 'areas:CRD01' },
   }));
-  /** Policies in which `silver.vendas` is also filtered by row. */
+  /** Returns access policies that give `silver.vendas` a row filter by bank department (area). */
   const filtering = async (): Promise<Policies> => {
     const builtIn = await readPolicies();
     const entry = { about: '', source: '', personal: {}, purposes: [], area: 'area' };

@@ -16,7 +16,10 @@ export type GovernedTable = {
   readonly properties?: TableProperties;
   /** Sequence number of the table's oldest snapshot, which Trino and Athena can also read. */
   readonly sequence?: number | undefined;
-  /** The schemas of its snapshots, whose column names Trino uses for `FOR VERSION AS OF`. */
+  /**
+   * The schemas of the table's snapshots. Trino uses their column names in time-travel queries (`FOR VERSION
+   * AS OF`).
+   */
   readonly snapshotSchemas?: readonly Schema[];
 };
 

@@ -12,7 +12,7 @@ const entrySchema = z.strictObject({
   about: z.string(),
   /** A description of where the table's rows come from. */
   source: z.string().default(''),
-  /** Who may read the table. If absent, the table keeps its declared or built-in readers. */
+  /** Who may read the table. If absent, the table's own definition or Lastro's built-in policy decides. */
   readers: z.enum(['lake', 'admin']).optional(),
   /**
    * The column with the id of each row's bank department (area). If set, a reader sees only the rows of their
@@ -44,9 +44,12 @@ export type PolicyEntry = z.output<typeof entrySchema>;
 type PolicyFile = z.output<typeof policiesSchema>;
 
 export type Policies = PolicyFile & {
-  /** Who may read a table whose definition declares no readers. */
+  /** Who may read a table if its definition does not say. */
   readonly defaultReaders: 'admin' | 'lake';
-  /** The built-in policies. Set only if these policies come from an operator's file. */
+  /**
+   * Lastro's built-in policies, kept beside those read from a custom policy file (`LAKE_POLICIES`). Absent if
+   * there is no such file.
+   */
   readonly builtIn?: PolicyFile;
   /** The tables that each SQL model reads, for models that an earlier release built without recording their lineage. */
   readonly modelSources?: ReadonlyMap<string, readonly string[]>;
@@ -102,8 +105,8 @@ export const entriesOf = ({ tables }: PolicyFile, table: string): [name: string,
   });
 
 /**
- * Returns the entries of an operator's policy file that match none of these tables. Entries for Lastro's
- * built-in tables are left out, because those tables may not exist yet.
+ * Returns the entries of a custom policy file (`LAKE_POLICIES`) that match none of the existing tables.
+ * Entries for Lastro's built-in tables are left out, because those tables may not exist yet.
  */
 export const unmatchedEntries = ({ tables, builtIn }: Policies, existing: readonly string[]): string[] => {
   const matched = new Set(existing.flatMap(entryNames));

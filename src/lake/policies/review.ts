@@ -12,7 +12,10 @@ export type PolicyReview = {
    * says so.
    */
   readonly open: readonly string[];
-  /** Models that cannot inherit the protection of their sources. */
+  /**
+   * SQL models that cannot inherit the masks or row filters of their source tables, so that only
+   * administrators may read them.
+   */
   readonly closed: readonly string[];
   /** Entries of LAKE_POLICIES that match no table. */
   readonly unmatched: readonly string[];

@@ -20,8 +20,9 @@ export const isAnyProtected = async (
 };
 
 /**
- * Whether release 0.3.0 would expose the table. That release applies only a table's most specific policy
- * entry, and treats an entry without `readers` as readable by everyone.
+ * Whether a downgrade to release 0.3.0 would show the table without its masks or row filter. That release
+ * applies only a table's most specific policy entry, and treats an entry without `readers` as readable by
+ * everyone.
  */
 const isExposed = (policies: Policies, { name, table, policy }: GovernedTable): boolean => {
   const { properties } = table.metadata;

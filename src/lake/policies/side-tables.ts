@@ -26,7 +26,8 @@ export const sideTableOf = (name: string, properties: TableProperties): SideTabl
   if (!pattern) return undefined;
   const of = name.replace(pattern, replacement);
   const owner = properties[ownerProperty];
-  // A user's unrelated table may match one of the name patterns, so check the owner too.
+  // An unrelated table may be named like a history, quarantine, change or bronze table, so check its recorded
+  // owner too.
   const owners = [undefined, `pipeline ${of.slice('silver.'.length)}`, 'load quarantine', 'consolidation'];
   return owners.includes(owner) ? { of, kind } : undefined;
 };

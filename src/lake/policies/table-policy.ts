@@ -13,7 +13,7 @@ import { entriesOf, type Policies } from './policies.ts';
 
 export type Shown = 'masked' | 'hidden';
 
-/** The access policy of one table: its readers, row filter and column masks. */
+/** The access policy of one table: who may read it, its row filter and its column masks. */
 export type TablePolicy = {
   readonly about: string;
   readonly source: string;
@@ -33,13 +33,19 @@ export type TablePolicy = {
    */
   readonly isOpenByDefault: boolean;
   /**
-   * If set, the reason why the table cannot inherit its sources' protection. Only administrators can then
-   * read it, whatever it declares.
+   * If set, the reason why the table cannot inherit the masks or row filters of its source tables. Only
+   * administrators can then read it, whatever its definition declares.
    */
   readonly closed?: string;
-  /** Whether the table stores raw rows of a protected table, which cannot be masked. */
+  /**
+   * Whether the table stores rows of a masked or row-filtered table as unparsed text, as a quarantine table
+   * does. Such rows cannot be masked.
+   */
   readonly isRaw?: boolean;
-  /** Why the table has these readers, masks and row filter, for `lastro access explain`. */
+  /**
+   * The reasons for who may read the table and for its masks and row filter, as `lastro access explain` shows
+   * them.
+   */
   readonly reasons: readonly string[];
 };
 
@@ -52,7 +58,7 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   const [name, entry] = entries.find(([each]) => each !== table) ?? [];
   const own = isNamed ? entries[0]?.[1].readers : undefined;
   if (own) return { readers: own, why: `the entry ${table} says so` };
-  // The `*` entry applies only to tables without their own entry.
+  // The catch-all policy entry `*` decides who may read a table only if no entry names that table.
   const general = isNamed && name === '*' ? undefined : entry?.readers;
   if (general === 'admin') return { readers: general, why: `the entry ${name} says so` };
   if (table in builtIn.tables) return { readers: 'lake', why: "it is one of Lastro's own tables" };
@@ -74,7 +80,9 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
 
 const strictness = { clear: 0, masked: 1, hidden: 2 };
 
-/** Merges declarations of columns. Names match without case, as in SQL; the strictest mask wins. */
+/**
+ * Merges declarations of personal columns. Names are case-insensitive, as in SQL; the strictest mask wins.
+ */
 export const mergePersonal = (
   columns: Iterable<readonly [string, PersonalColumn]>,
 ): Map<string, PersonalColumn> => {
@@ -88,8 +96,9 @@ export const mergePersonal = (
 };
 
 /**
- * Returns the policy given by a table's own definition, the policy entries and the defaults. It omits
- * inherited protection, so call `decidePolicy` before showing any row.
+ * Returns the access policy given by a table's own definition, the policy file's entries and the defaults. It
+ * omits the masks and row filters inherited from source tables, so call `decidePolicy` before showing any
+ * row.
  */
 export const ownPolicy = (
   policies: Policies,

@@ -34,7 +34,7 @@ import { builtHashes, markModel } from './staleness.ts';
  * `recordBuild` in the same transaction.
  */
 export type Build = {
-  /** Empty if the table has exactly these rows already. */
+  /** The table changes to commit. Empty if the table already has exactly the model's rows. */
   readonly changes: readonly Change[];
   readonly rows: number;
 };

@@ -54,8 +54,8 @@ export type SqlModel = {
         /** The result's column that partitions the table. A partition is always replaced as a whole. */
         readonly column: string;
         /**
-         * The key in `Change.groups` under which a commit to a source table lists the values of `column` that
-         * it affects.
+         * When a commit to a source table lists the values of `column` that it affects, it does so under this
+         * key of `Change.groups`.
          */
         readonly grouping: string;
       }

@@ -46,6 +46,6 @@ export type ModelResult = AsyncDisposable & {
   readonly previous: (table: Table) => Promise<string>;
   /** The rows as a relation of this process's DuckDB. */
   readonly local: () => Promise<string>;
-  /** Writes the rows as files of the table. */
+  /** Writes the model's result as data files for the table, without committing them. */
   readonly write: (table: Table) => Promise<DataFile[]>;
 };

@@ -13,7 +13,8 @@ export type ChangedGroups = Readonly<Record<string, readonly string[]>>;
 
 /** Marks the models that read a table as stale, in the transaction that changes it. */
 export const markStale = async (tx: Tx, table: string, groups: ChangedGroups = {}): Promise<void> => {
-  // The INSERT takes its table lock even if no model reads the table: `registerModel` relies on that.
+  // The INSERT locks `sql_model_stale` even if no model reads the changed table. `registerModel` relies on
+  // that lock to wait for commits in progress.
   await tx.query(
     `INSERT INTO sql_model_stale (table_name, group_key)
      SELECT DISTINCT table_name, g::text

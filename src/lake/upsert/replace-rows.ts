@@ -29,7 +29,7 @@ export type ReplaceRequest = {
   readonly add: string;
   /** Files of the table to rewrite, whether or not they lose a row. */
   readonly rewrite?: readonly ScanFile[];
-  /** Write with `streamDataFiles`. */
+  /** Stream the rows to Parquet (`streamDataFiles`) instead of first holding them all in DuckDB. */
   readonly streaming?: boolean;
 };
 
@@ -72,7 +72,7 @@ export const replaceRows = async (deps: RewriteDeps, request: ReplaceRequest): P
   const replace = rewritten.map(({ file }) => file);
   const deletes: DataFile[] = [];
   for (const hit of hits.filter((each) => !rewritten.includes(each))) {
-    // One delete file per data file: a reader's work does not grow with the number of merges.
+    // Keep one delete file per data file, so that scanning the table does not get slower with each upsert.
     const earlier = hit.deletes.filter((file) => targetOf(file) !== undefined);
     const positions = `SELECT ${rowColumn} AS pos FROM ${remove} WHERE ${fileColumn} = ${hit.at}`;
     deletes.push(await writeDeleteFile(deps, table, hit.file, { positions, earlier }));

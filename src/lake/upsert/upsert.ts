@@ -24,7 +24,10 @@ export type UpsertKeys = {
 export type UpsertRows = Pick<ReplaceRequest, 'add' | 'streaming'> & {
   /** The table to write to, if it has gained columns since the upsert was opened. */
   readonly table?: Table;
-  /** The rows of `matched` to remove, with `fileColumn` and `rowColumn`. Default: all of them. */
+  /**
+   * A relation with the existing rows to remove, each identified by its data file (`fileColumn`) and position
+   * (`rowColumn`). Default: all rows that match the upsert's keys (`matched`).
+   */
   readonly remove?: string;
   /**
    * A relation with the keys whose old values must be removed from disk. Every file that contains such a key

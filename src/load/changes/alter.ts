@@ -41,7 +41,7 @@ export type AlterRequest = {
    * whose type changes. The conventions also replace those in the table's recipe.
    */
   readonly reader: Pick<InspectOptions, 'types' | 'decimal' | 'dateOrder' | 'timeZone'>;
-  /** New names, by old name. */
+  /** The columns to rename: maps each old name to its new name. */
   readonly rename?: Readonly<Record<string, string>>;
   readonly drop?: readonly string[];
   readonly recipe?: Recipe;
@@ -107,8 +107,8 @@ const namingChanges = (table: Table, { rename = {}, drop = [] }: AlterRequest) =
 };
 
 /**
- * Applies the request's types and conventions to the recipe. A convention given for all columns overrides the
- * per-column ones.
+ * Applies the request's column types and conventions (decimal mark, date order, time zone) to the recipe. A
+ * convention given for all columns overrides the per-column ones.
  */
 const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
   const forAll = statedConventions(reader, '*');

@@ -49,7 +49,8 @@ export const dropLoadedTable = (
       const gone: Table[] = [];
       for (const name of tables) gone.push(await dropTable(lake, name, { tx }));
       await tx.query('DELETE FROM loaded_files WHERE table_uuid = $1', [table.metadata['table-uuid']]);
-      // Release the files in the same transaction, so that a killed process cannot leave orphaned files.
+      // Schedule the table's files for deletion in the same transaction, so that a killed process cannot
+      // leave orphaned files.
       const catalog: Lake['catalog'] = { ...lake.catalog, load: (name) => lake.catalog.load(name, tx) };
       if (recovery)
         for (const one of gone)

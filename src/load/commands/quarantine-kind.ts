@@ -1,7 +1,8 @@
 import type { QuarantineKind } from '../../platform/cli/quarantine-kind.ts';
 
 /**
- * The quarantine of rows that did not fit their table. Its columns are defined in `writing/quarantine.ts`.
+ * Describes the quarantine tables that hold the rows that a load rejected. Their columns are defined in
+ * `writing/quarantine.ts`.
  */
 export const loadQuarantine: QuarantineKind = {
   name: 'load',

@@ -38,7 +38,8 @@ export const namerOf = (
     ? []
     : known.flatMap(([name, { titles = [] }]) => titles.map((title) => [title, name] as const));
   const exact = new Map(mapped);
-  // Titles that differ only in punctuation, such as `Valor` and `Valor (R$)`, match only as they are written.
+  // If known column headers differ only in punctuation, such as `Valor` and `Valor (R$)`, a file's header
+  // must match one of them exactly.
   const similar = Map.groupBy(mapped, ([title]) => titleKey(title));
   return (titles) => {
     if (titles.length === known.length && titles.every((title, at) => title === `column_${at + 1}`))

@@ -1,6 +1,6 @@
-// Adds to a recipe the conventions that a load detected or was given. Existing conventions are never
-// overwritten: one unusual file, or an option for one load, must not change how the next ordinary file is
-// read.
+// Adds to a recipe the conventions (decimal mark, date order, time zone) that a load detected or was given.
+// Existing conventions are never overwritten: one unusual file, or an option for one load, must not change
+// how the next ordinary file is read.
 
 import { titleKey } from '../../platform/columns/names.ts';
 import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
@@ -19,7 +19,8 @@ const markName = (mark: Column['decimal']): Conventions['decimal'] =>
   mark && (mark === ',' ? 'comma' : 'point');
 
 /**
- * Returns the conventions that the options set for the named column, or for all columns if `title` is `*`.
+ * Returns the decimal mark, date order and time zone that the options set for the named column, or for all
+ * columns if `title` is `*`.
  */
 export const statedConventions = (options: InspectOptions, title: string, name = title): Conventions => {
   const of = <Value extends string>(option: PerColumn<Value> | undefined): Value | undefined => {
@@ -34,7 +35,7 @@ export const statedConventions = (options: InspectOptions, title: string, name =
   };
 };
 
-/** Returns `known` with its missing conventions filled in from `found`. */
+/** Returns `known` with any missing decimal mark, date order or time zone taken from `found`. */
 export const completed = <Known extends Conventions>(known: Known, found: Conventions): Known => ({
   ...known,
   decimal: known.decimal ?? found.decimal,

@@ -30,7 +30,10 @@ const partColumn = ({ columns }: Recipe, title: string): string =>
     ([, { from, titles }]) => from === 'name' && titles?.includes(columnName(title)),
   )?.[0] ?? columnName(title);
 
-/** The recipe with the columns that the request adds. @throws ExpectedError */
+/**
+ * Returns the recipe plus the extra columns that the load request asks for: each row's file, line and run,
+ * parts of the file name, and constants. @throws ExpectedError
+ */
 export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }: LoadRequest): Recipe => {
   const fileName = fromName ?? recipe.fileName;
   const parts = [...(fileName ?? '').matchAll(placeholder)];
@@ -81,7 +84,10 @@ const partsOfName = (recipe: Recipe, pattern: string, file: string): Map<string,
   );
 };
 
-/** The values of the recipe's added columns for one file. @throws ExpectedError if one cannot be known */
+/**
+ * Returns one file's values for the columns that the load adds: its name, line and run, parts of its name,
+ * and constants. @throws ExpectedError if a value cannot be determined
+ */
 export const originOf = (
   recipe: Recipe,
   { constants = {} }: LoadRequest,

@@ -29,7 +29,7 @@ const conventions = {
 };
 
 const columnSchema = z.strictObject({
-  /** Absent while the column has only been empty. */
+  /** The column's type. Absent as long as no loaded file has had a value in the column. */
   type: type.optional(),
   /** True if the type was inferred and may widen. Otherwise a value that does not fit is quarantined. */
   widens: z.boolean().optional(),
@@ -38,7 +38,10 @@ const columnSchema = z.strictObject({
   ...conventions,
   /** Whether files write the values with a percent sign. A file that differs stops the load. */
   percent: z.boolean().optional(),
-  /** The origin of a column that is not in the file. */
+  /**
+   * For a column that the load adds, where its value comes from: the file, the line number, the run id, a
+   * part of the file's name, or a constant.
+   */
   from: z.enum(['file', 'line', 'run', 'name', 'constant']).optional(),
   /** The value of a constant column. If absent, each load must state one. */
   value: z.string().optional(),
@@ -82,7 +85,7 @@ export const columnIn = ({ columns }: Recipe, name: string): RecipeColumn | unde
 export const readRecipe = (path: string): Recipe =>
   readYamlSetting({ setting: '--recipe', value: path, docs: 'docs/data/load.md' }, recipeSchema);
 
-/** The recipe with its keys in their usual order. */
+/** Returns the recipe with its properties in the order in which the schema declares them. */
 export const orderedRecipe = (recipe: Recipe): Recipe => recipeSchema.parse(recipe);
 
 export type NamedColumn = { readonly name: string; readonly type: PrimitiveType };

@@ -121,7 +121,10 @@ const withWritten = async (
   };
 };
 
-/** The types that the table needs for a file, and the file with its text converted to them. @throws FileError */
+/**
+ * Returns the column types that the table needs for a file that declares its own types, and the file with its
+ * text values converted to those types. @throws FileError
+ */
 export const typedColumns = async (
   session: DuckSession,
   file: { readonly name: string },

@@ -7,7 +7,7 @@ import { tableLimits } from '../../platform/files/tables/rows.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { PostgresFile } from './postgres.ts';
 
-/** A file that declares its types. */
+/** A file that declares its own column types, such as a Parquet file. */
 export type TypedFile = {
   readonly columns: readonly {
     readonly title: string;

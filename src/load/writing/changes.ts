@@ -23,7 +23,7 @@ export type TableChanges = {
   readonly changes: Change[];
   /** The data files that contain the load's rows. */
   readonly written: readonly DataFile[];
-  /** The number of rows written, for a load with a key. */
+  /** The number of rows written. Set only for an upsert (a load with key columns). */
   readonly rows?: number;
   readonly updated?: number;
 };

@@ -34,7 +34,10 @@ const spellingIn = async ({ session }: Work, values: string, shape: Shape): Prom
   return found?.['punctuated'] ? 'punctuated' : undefined;
 };
 
-/** Detects how the table spells a CPF or CNPJ column, from the first rows of its first and last file. */
+/**
+ * Detects whether the table stores a CPF or CNPJ column with or without punctuation, from the first rows of
+ * its first and last data file.
+ */
 const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<Spelling | undefined> => {
   const { deps, request, target } = work;
   if (request.replace || !target.columns.some((column) => column.name === name)) return undefined;

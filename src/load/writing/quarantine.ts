@@ -7,10 +7,10 @@ import type { Part } from './relations.ts';
 
 export type Reject = { readonly line: number; readonly reason: string; readonly message: string };
 
-/** The rows of one file that do not fit: how many, and the first few. */
+/** The rows of one file that go to quarantine: their count, and the first few. */
 export type Rejects = { readonly count: number; readonly first: readonly Reject[] };
 
-/** The table that holds the rows that did not fit a table. */
+/** Returns the name of the quarantine table that holds the rows rejected by loads into `table`. */
 export const quarantineOf = (table: string): string => `${table}_quarantine`;
 
 export const quarantineOwner = `${loadKind} quarantine`;

@@ -21,8 +21,8 @@ const readersOf = async (table: string): Promise<string | undefined> => {
 };
 
 /**
- * Returns the table's readers while a load is blocked inside its commit: the state that a crash there would
- * leave.
+ * Returns who may read the table while a load is blocked inside its commit: the state that a crash there
+ * would leave.
  */
 const readersDuringCommit = async (table: string, ...args: string[]): Promise<string | undefined> => {
   const { pool } = t.database;

@@ -1,5 +1,5 @@
-// A commit cannot change a table's readers atomically with its rows. A load therefore removes readers before
-// its commit and adds them afterwards, so a crash at any point never exposes rows to the wrong readers.
+// A commit cannot change who may read a table atomically with its rows. A load therefore revokes read access
+// before its commit and grants it afterwards, so a crash at any point never exposes rows to the wrong people.
 
 import { isDeepStrictEqual } from 'node:util';
 import { claimTable, commit, declaredReaders, loadTable, type Readers, type Table } from '../../lake/lake.ts';
@@ -8,15 +8,18 @@ import { loadKind } from '../journal.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
 
 /**
- * Returns a table's declared readers. Undefined if it declares none, so that the installation's policies
- * decide.
+ * Returns who may read a table, as declared in its properties. Undefined if it declares nothing, so that the
+ * installation's access policies decide.
  */
 export const readersOf = ({ metadata }: Table): Readers | undefined => {
   const declared = declaredReaders(metadata.properties);
   return declared === 'undeclared' || declared === 'legacy' ? undefined : declared;
 };
 
-/** Returns the intersection of the current and requested readers. */
+/**
+ * Returns the read permission that admits only those whom both the table's current permission and the
+ * requested one admit.
+ */
 const commonReaders = (current: Readers | undefined, requested: Readers): Readers | undefined => {
   if (requested === 'lake') return current;
   if (current === 'lake') return requested;
@@ -35,15 +38,18 @@ const changeReaders = async (
   const current = readersOf(table);
   const readers = choose(current);
   if (isDeepStrictEqual(readers, current)) return false;
-  // The empty commit checks the fencing token, so that a run that lost its lease cannot overwrite the readers
-  // set by a later run.
+  // The empty commit checks the fencing token, so that a run that lost its lease cannot overwrite the read
+  // permissions set by a later run.
   await commit(deps, { fence }, [], () =>
     claimTable(deps.lake, table, { owner: loadKind, readers, adopts: () => false }),
   );
   return true;
 };
 
-/** Before a load's commit: removes the readers that the request does not name. @throws FenceLostError */
+/**
+ * Before a load's commit: revokes read access to the table from anyone whom the request's `readers` does not
+ * include. @throws FenceLostError
+ */
 export const narrowReaders = async (
   deps: LoadDeps,
   { table, readers }: LoadRequest,
@@ -52,13 +58,16 @@ export const narrowReaders = async (
   if (readers) await changeReaders(deps, table, fence, (current) => commonReaders(current, readers));
 };
 
-/** Once a load has succeeded: sets the requested readers, and returns whether they changed. @throws FenceLostError */
+/**
+ * Once a load has succeeded: sets who may read the table to the request's `readers`, and returns whether that
+ * changed anything. @throws FenceLostError
+ */
 export const applyReaders = async (
   deps: LoadDeps,
   { table, readers }: LoadRequest,
   fence: Fence,
 ): Promise<boolean> => readers !== undefined && changeReaders(deps, table, fence, () => readers);
 
-/** Formats readers in the syntax of `--readers`. */
+/** Formats a table's read permission in the syntax of the `--readers` option. */
 export const readersText = (readers: Readers): string =>
   typeof readers === 'string' ? readers : `areas:${readers.areas.join(',')}`;

@@ -31,7 +31,10 @@ export type Part = {
 /** A column of a relation, with its type in the relation and its type in the table. */
 type Converted = Conversion & { readonly name: string; readonly isAdded: boolean };
 
-/** Splits a relation into the rows that fit the table and the rest. */
+/**
+ * Splits a relation into the rows to load and the rejected rows: those with a value that does not fit its
+ * column's type, or with an empty or repeated key.
+ */
 const splitRows = async (
   session: DuckSession,
   relation: string,

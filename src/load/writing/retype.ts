@@ -19,7 +19,7 @@ export type SchemaPlan = {
   readonly changes: readonly SchemaChange[];
   /** The table with the schema changes applied. New files are written for this schema. */
   readonly table: Table;
-  /** The columns whose values must be written again. */
+  /** The columns whose type change requires their existing values to be rewritten. */
   readonly retyped: readonly Retyped[];
 };
 
@@ -56,8 +56,8 @@ export const planColumns = (
 };
 
 /**
- * The rows of `relation` in the new types. Words for "no value" become null, and a CPF or CNPJ that was a number
- * gets its leading zeros back.
+ * Returns the rows of `relation` converted to the new column types. Text that stands for a missing value
+ * becomes null, and a CPF or CNPJ that was a number gets its leading zeros back.
  * @throws ExpectedError if a value would change
  */
 export const retypedRows = async (

@@ -18,7 +18,7 @@ export type Schema = {
   readonly key: readonly string[];
   /** The columns that have never had a value. */
   readonly empty: ReadonlySet<string>;
-  /** The columns whose types were stated, and so do not widen. */
+  /** The columns whose types were set explicitly rather than inferred, and so do not widen. */
   readonly stated: ReadonlySet<string>;
   readonly notices: readonly string[];
 };
@@ -51,7 +51,10 @@ export const matchColumns = (
   });
 };
 
-/** The zone of a column's times that have no offset. @throws ExpectedError if none was stated */
+/**
+ * Returns the time zone in which to read a column's timestamps that have no UTC offset. @throws ExpectedError
+ * if neither the options nor the recipe give one
+ */
 export const zoneIn = (recipe: Recipe, { timeZone }: InspectOptions, name: string): string => {
   const zone = optionFor(timeZone, name) ?? columnIn(recipe, name)?.timeZone ?? recipe.timeZone;
   if (zone !== undefined) return zone;

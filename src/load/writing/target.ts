@@ -13,7 +13,7 @@ import {
 import type { LoadDeps, LoadRequest } from '../request.ts';
 import { readersOf } from './readers.ts';
 
-/** The table before a load. */
+/** The state of the destination table before a load. */
 export type Target = {
   /**
    * The table's columns. Empty if the table is new, or if a failed or rolled-back load left it without rows,
@@ -23,11 +23,14 @@ export type Target = {
   readonly loaded: readonly LoadedFile[];
   /** The recipe stored in the table's properties. */
   readonly stored: Recipe;
-  /** The recipe that this load starts from. */
+  /**
+   * The recipe that this load starts from: the request's or else the stored one, plus any extra columns that
+   * the request adds.
+   */
   readonly recipe: Recipe;
   /** True if the load may not change any column's type. */
   readonly keepsTypes: boolean;
-  /** The readers that the table declares, as opposed to those that the load requests. */
+  /** Who may read the table according to its current metadata, as opposed to what the load requests. */
   readonly readers: LoadRequest['readers'];
 };
 
@@ -64,7 +67,7 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
   };
 };
 
-/** Creates the table if it does not exist. The columns and readers of an existing one stay as they are. */
+/** Creates the table if it does not exist. An existing table keeps its columns and read permissions. */
 export const prepareTable = (
   { lake }: LoadDeps,
   name: string,

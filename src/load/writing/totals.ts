@@ -13,8 +13,8 @@ const adviceFor = ({ isData, rowBelow }: TotalCheck): string => {
 };
 
 /**
- * Fails the load if a file's total suggests that rows are missing or would count twice. Quarantined rows explain a
- * difference, since their amounts may be unreadable.
+ * Fails the load if a file's totals line disagrees with its rows in a way that suggests that rows are missing
+ * or would count twice. Quarantined rows explain a difference, since their amounts may be unreadable.
  * @throws ExpectedError
  */
 export const checkTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileSummary[]): void => {

@@ -9,7 +9,7 @@ export type ActKind = {
   power: string | null;
   channel: string | null;
   product: string | null;
-  /** Inclusive cents; null for acts without an amount. */
+  /** The range of amounts in cents, with both bounds inclusive; null for acts without an amount. */
   amount: { from: number; upTo: number | null } | null;
 };
 
@@ -53,7 +53,8 @@ export function* actsOf(
   const [channels = [], products = []] = ['channels', 'products'].map((field) => namesIn(all, [field]));
   for (const power of [...namedPowers([all]), '*'])
     for (const { channel, product, range } of actClassesOf(all, power)) {
-      // An unnamed product behaves like no product: no product list matches either, so skip it.
+      // Skip a product that no rule names: it is decided like an act without a product, since neither matches
+      // any rule's product list.
       if (product !== undefined && !products.includes(product)) continue;
       yield {
         kind: {

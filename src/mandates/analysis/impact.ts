@@ -14,8 +14,9 @@ export type ImpactRow = ActKind & {
 };
 
 /**
- * `gains`: people who can sign something that they could not, or with fewer others. `loses`: the reverse.
- * `losesCosigner`: those of `loses` who lose only because somebody else's grant changes.
+ * The effect of a mandate change on who can sign. `gains`: people who can sign a new kind of act, or need
+ * fewer cosigners. `loses`: the reverse. `losesCosigner`: those in `loses` who are affected only because
+ * another person's signing rights change.
  */
 export type Impact = {
   rows: ImpactRow[];

@@ -40,7 +40,10 @@ const compiled = async (own: Company, others: readonly Company[] = []) => {
   return { input: caseOf(mandate, now, idOf), ...namesOf([mandate], idOf) };
 };
 
-/** Who signs the largest amounts: the outcome, the combinations, and in brackets those that need an approval. */
+/**
+ * Formats who can sign the highest amounts: the outcome, then the signer combinations, with those that need
+ * an approval in parentheses.
+ */
 const whoSigns = async (own: Company, others: readonly Company[] = []): Promise<string> => {
   const { input, named } = await compiled(own, others);
   const row = signingTable(input, openBudget(Infinity)).findLast(({ amount }) => amount?.upTo === null);

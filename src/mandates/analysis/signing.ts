@@ -59,8 +59,8 @@ export const signingTable = (input: QuorumInput, budget: Budget): SigningRow[] =
 const prospects = { no_quorum: 0, undetermined: 1, quorum: 2 };
 
 /**
- * Returns the instants among `ends` at which some act loses its quorum, or loses the chance of a quorum
- * through a review.
+ * Returns the instants among `ends` at which the quorum verdict for some act gets worse: from quorum to
+ * undetermined (needs review), or from either to no quorum.
  */
 export const quorumLosses = (input: QuorumInput, ends: readonly string[], budget: Budget): string[] => {
   const approved = withAllFacts(input);

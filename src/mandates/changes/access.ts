@@ -8,7 +8,7 @@ import { Problem } from '../../platform/http/problem.ts';
 export const isStaff = ({ areas, clients }: Principal): boolean =>
   areas.size > 0 && !isLimitedToCustomers({ clients });
 
-/** @throws Problem `forbidden` */
+/** Requires the caller to be one of the bank's own people or systems. @throws Problem `forbidden` */
 export const requireStaff = (principal: Principal): void => {
   if (!isStaff(principal)) throw new Problem('forbidden', "This needs a token of one of the bank's areas.");
 };

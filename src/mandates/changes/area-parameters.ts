@@ -58,7 +58,7 @@ const valuesOf = (parameters: AreaParameters): Values => {
 type Loosens = (before: unknown, after: unknown) => boolean;
 
 const never: Loosens = () => false;
-/** Whether a ceiling was raised. null means no ceiling. */
+/** Whether an upper limit was raised. null means no limit. */
 const raised: Loosens = (before, after) => Number(after ?? Infinity) > Number(before ?? Infinity);
 const lowered: Loosens = (before, after) => Number(after ?? 0) < Number(before ?? 0);
 const extended: Loosens = (before, after) =>
@@ -95,7 +95,9 @@ const loosening: Readonly<Record<string, Loosens>> = {
   evidenceRetentionDays: lowered,
 };
 
-/** The values that differ, by name. A missing value is null. */
+/**
+ * Returns the parameters whose values differ between `before` and `after`. A missing value counts as null.
+ */
 export const changedValues = (
   before: Values,
   after: Values,

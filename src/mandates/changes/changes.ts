@@ -54,7 +54,7 @@ export const visibleChangeSql = (areas: string, approvesOutside: string): string
      SELECT FROM unnest(chaves) c WHERE split_part(c, ' ', 1) NOT IN ('companies', 'people') AND c <> ALL (${areas})
        AND NOT (${approvesOutside} AND afrouxa_area AND c LIKE 'areas %')))`;
 
-/** The summaries of changes. The caller checks that the reader may see them. */
+/** Returns the summaries of these mandate changes. It checks no permissions: the calling code must. */
 export const readChangeSummaries = async (db: Db, ids: readonly string[]): Promise<ChangeSummary[]> =>
   (
     await db.query<Row>(`SELECT ${summaryColumns} FROM alteracoes_mandato WHERE alteracao_id = ANY ($1)`, [
@@ -142,7 +142,7 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
 
 const pageSize = 50;
 
-/** The changes that the caller may see, newest first. */
+/** Lists the proposed mandate changes with this status that the caller may see, newest first. */
 export const listChanges = async (
   db: Db,
   principal: Principal,

@@ -22,7 +22,7 @@ import { changedParameters, changedValues } from './area-parameters.ts';
 export type InForceDeps = {
   db: Pool;
   partners: Pick<Partners, 'parameters' | 'domains' | 'powers' | 'civilRecords'>;
-  /** Whether orders read stored records in place of this partner. */
+  /** Whether orders use Lastro's stored mandates instead of querying this partner system. */
   usesStored: (partner: PartnerName) => boolean;
 };
 
@@ -71,8 +71,8 @@ export const compareKey = (kind: keyof Catalog, stored: object | null, after: { 
 };
 
 /**
- * Returns what a record was compared with, given the result of looking it up in the partner system. `found`
- * is null if that system did not respond, and undefined if it was not queried.
+ * Returns the baseline that a change preview reports for a record with no stored version. `found` says
+ * whether the partner system has the record: null if it did not respond, undefined if it was not queried.
  */
 const sourceOf = (found: boolean | null | undefined): Preview['comparedWith'] =>
   found === null ? 'unavailable' : found ? 'source' : 'nothing';

@@ -326,7 +326,10 @@ const unchecked = {
   message: 'the rules are too large to check',
 } as const;
 
-/** Maps a JSON Pointer into the compiled case back to the record field that it came from. */
+/**
+ * Maps a JSON Pointer into the quorum engine's input back to the field of the company record that it was
+ * compiled from.
+ */
 const fieldAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): string => {
   const [, list, index, , member] = pointer.split('/');
   if (list === 'people') {

@@ -59,7 +59,7 @@ const read = <Schema extends z.ZodType>(schema: Schema, body: unknown): z.output
   return data as z.output<Schema>;
 };
 
-/** Proposing, previewing and deciding changes. */
+/** Registers the routes that propose, preview, list, approve and reject mandate changes. */
 export const addChangeRoutes = (app: App, deps: ChangeDeps): void => {
   addProposing(app, deps);
   addDraftRoutes(app, deps);

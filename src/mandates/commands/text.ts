@@ -16,8 +16,8 @@ const amountText = (amount: ActKind['amount']): string => {
 };
 
 /**
- * Formats a kind of act. `rest` is the label for a null power, which stands for all powers without their own
- * row.
+ * Formats a kind of act as its power, channel, product and amount range. `rest` is the label for a null
+ * power, which stands for all powers that are not listed separately.
  */
 const actText = (act: ActKind, rest: string): string =>
   [

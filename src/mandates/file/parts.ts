@@ -41,7 +41,10 @@ type Splitter = {
   line: () => number;
 };
 
-/** Cuts before a section, and before a "- " at the indentation of the section's first entry. */
+/**
+ * Splits a YAML mandates file before each top-level section, and before each "- " at the indentation of the
+ * section's first entry.
+ */
 const splitYaml = (): Splitter => {
   let rest = '';
   let text = '';
@@ -81,7 +84,10 @@ const splitYaml = (): Splitter => {
   };
 };
 
-/** Cuts at the commas between the entries of a top-level list, and closes and reopens the list there. */
+/**
+ * Splits a JSON mandates file at the commas between the entries of a top-level list. The list is closed and
+ * reopened at each cut, so that every part is valid JSON.
+ */
 const splitJson = (): Splitter => {
   let text = '';
   let offset = 0;

@@ -20,7 +20,10 @@ const sharedPower = (one: Rule, other: Rule): Pick<Rule, 'power' | 'exceptPowers
 const sharedList = (one?: string[], other?: string[]): string[] | undefined =>
   one && other ? one.filter((key) => other.includes(key)) : (one ?? other);
 
-/** The acts that two rules both cover, apart from their dates; null if there are none. */
+/**
+ * Returns the power, channels, products and amount range that two signing rules both cover. Null if they have
+ * none in common, or are never in force at the same time.
+ */
 export const sharedScope = (one: Rule, other: Rule): Scope | null => {
   const power = one.for === other.for && sharedPower(one, other);
   const channels = sharedList(one.channels, other.channels);
@@ -39,8 +42,8 @@ export const sharedScope = (one: Rule, other: Rule): Scope | null => {
 };
 
 /**
- * A number (`count`) of interchangeable seats, where a seat is one required signer. A requirement by capital
- * share is a single seat with `weight` set.
+ * A requirement for `count` signers, who may be any of the `holders`. Each required signer is called a seat.
+ * A requirement for a share of the capital is a single seat with `weight` set.
  */
 type Seats = { role: string | null; holders: string[]; count: number; isAll: boolean; weight?: number };
 

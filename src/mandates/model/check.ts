@@ -90,7 +90,10 @@ const keyFields: Readonly<Record<string, keyof Catalog>> = {
   signatureMethods: 'signatureMethods',
 };
 
-/** Every text of a record with its path and the name of the field that holds it. Maps with free keys are skipped. */
+/**
+ * Yields every string in a mandates record, with its path and field name. Skips `signers` and `facts`, whose
+ * keys are chosen by the user and are not field names.
+ */
 export function* textsOf(
   value: unknown,
   path: Path = [],
@@ -110,7 +113,10 @@ export const keysUsed = (content: object): KeyUse[] =>
     return kind && text !== '*' ? [{ kind, key: text, path }] : [];
   });
 
-/** The message for a key that the catalog lacks, or undefined. */
+/**
+ * Returns an error message if a power, platform or signature method is not in the catalog; otherwise
+ * undefined.
+ */
 export const unknownKey = (catalog: Catalog, { kind, key }: KeyUse): string | undefined =>
   catalog[kind].some((one) => one.key === key)
     ? undefined
@@ -119,6 +125,6 @@ export const unknownKey = (catalog: Catalog, { kind, key }: KeyUse): string | un
         .map((one) => one.key)
         .join(', ')}); to add it, list it under "${kind}:" with a key and a name`;
 
-/** The supporting documents that a record names, parsed or not. */
+/** Returns a record's references to supporting documents. The record need not have been validated. */
 export const documentsUsed = (content: unknown): { text: string; path: Path }[] =>
   [...textsOf(content)].filter(({ field }) => field === 'document' || field === 'documents');

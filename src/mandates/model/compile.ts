@@ -17,7 +17,9 @@ import { type TemplateTarget, templateRules } from './templates.ts';
 import { isEmpty, type Office, officesOf, spanOf, united } from './terms.ts';
 import { type OfficesOf, ofWholeCapital, weighedGroups, withRoleVariants } from './whole-pools.ts';
 
-/** One company's mandate in the quorum contract's form, for every power. People are named by CPF. */
+/**
+ * One company's mandate in the quorum engine's input format, for every power. People are identified by CPF.
+ */
 export type Compiled = {
   groups: Group[];
   groupNames: [id: string, name: string][];
@@ -29,7 +31,7 @@ export type Compiled = {
    * (`needs`).
    */
   binding: Rule[];
-  /** Shareholders whose role is not counted by weight in any rule. */
+  /** Shareholders in roles that no rule counts by share of the capital (`weight`). */
   otherHolders: Office[];
   /** Returns the ids of the single-role groups that a group combines. */
   rolesOf: (group: string) => string[];
@@ -50,7 +52,10 @@ export type CompileOptions = {
   limitsPerson: (entry: Representative) => boolean;
 };
 
-/** The groups of a company: one per role, and those that rules add. */
+/**
+ * Builds a company's groups of signers: one per role, plus any that a rule's template defines for its own
+ * use.
+ */
 const openGroups = (
   company: Company,
   { prefix, limitsPerson }: CompileOptions,
@@ -141,7 +146,10 @@ const delegatorsOf = (
     return naming.length === 0 ? [] : [...naming, ...unread.map(({ id }) => ({ group, rule: id }))];
   });
 
-/** Compiles a company that has passed `checkEntry`. */
+/**
+ * Compiles a company's record into groups and rules for the quorum engine. The record must have passed
+ * validation (`checkEntry`).
+ */
 export const compile = (company: Company, options: CompileOptions): Compiled => {
   const { version, prefix } = options;
   const origins = new Map<object, Path>();
@@ -268,7 +276,10 @@ const alternativeOf = (
   ...(needs.length + own.length > 0 && { needs: [...new Set([...needs, ...own])] }),
 });
 
-/** A company's approvals on record. Their ids name the version, so that a decision can be traced to it. */
+/**
+ * Converts the approvals in a company's record, such as board decisions, for the quorum engine. Their ids
+ * include the record's version, so that a quorum decision can be traced to that version.
+ */
 export const approvalsOf = (
   company: Company,
   { version, prefix }: Pick<CompileOptions, 'version' | 'prefix'>,

@@ -25,7 +25,10 @@ export const cpfOrCnpj = z
 export const text = (max: number) =>
   z.string().trim().min(1).max(max).refine(isStorableText, 'expected text without U+0000');
 
-/** One line. Names end up in mail headers and terminals. */
+/**
+ * A name must be a single line without control characters, because names appear in e-mail headers and
+ * terminal output.
+ */
 export const name = text(200).refine(
   (given) => !/\p{Cc}/u.test(given),
   'expected one line without control characters',
@@ -48,7 +51,7 @@ export const day = z
 const isInstant = (given: string): boolean =>
   z.iso.datetime({ offset: true }).safeParse(given).success && given >= '1900' && given < '9999';
 
-/** Normalised to UTC with milliseconds, so that instants compare as text. */
+/** A timestamp, normalised to UTC with milliseconds so that timestamps can be compared as text. */
 export const instant = z
   .string()
   .overwrite((given) => (isInstant(given) ? new Date(given).toISOString() : given))

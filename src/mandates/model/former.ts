@@ -2,7 +2,10 @@ import type { CompanyPowers } from '../../partners/partners.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { officesOf } from './terms.ts';
 
-/** How long orders still list an expired term (one year), because renewing it may be the way to a quorum. */
+/**
+ * How long a representative whose term of office has expired is still listed in orders (one year), because
+ * renewing that term may give the order a quorum.
+ */
 const keptMs = 365 * 86_400_000;
 
 /** Leaves out the people who left office long ago, so that new orders do not extend the retention of their data. */

@@ -48,15 +48,15 @@ export const addDays = (day: string, days: number): string =>
   new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
 
 /**
- * Returns the days that a term occupies, which other terms of the same grant must not overlap. The day of a
- * revocation is excluded.
+ * Returns the days that a term of office covers, which other terms of the same person and role must not
+ * overlap. The day of a revocation is excluded.
  */
 export const daysOf = ({ from, until, revokedAt }: Term): Pick<Term, 'from' | 'until'> => ({
   from,
   until: earliest(until, revokedAt && addDays(dayInBrazil(new Date(revokedAt)), -1)),
 });
 
-/** Returns the powers of attorney that are held by this person alone. */
+/** Returns the powers of attorney that were granted to this person and to nobody else. */
 export const personalInstruments = (company: Company, cpf: string): Instrument[] => {
   const { instruments = [], people = [] } = company;
   return instruments.filter(({ id, kind }) => {

@@ -54,7 +54,7 @@ export const sourceRoles = ({ people = [] }: Company, { delegatedBy }: Represent
   ),
 ];
 
-/** The delegator's terms in the role that a sub-delegation names, earliest first. */
+/** Returns the delegator's terms of office in the role that a sub-delegation names, earliest first. */
 export const grantsOf = (company: Company, { delegatedBy }: Representative): Representative[] => {
   if (!delegatedBy) return [];
   const orderOf = (grant: Representative): string => {
@@ -102,13 +102,19 @@ const delegationOf = (company: Company, entry: Representative): Representative[]
   return [...chain];
 };
 
-/** Returns a representative's effective term. A sub-delegation is revoked with the grant that it depends on. */
+/**
+ * Returns a representative's effective term of office. A sub-delegation counts as revoked as soon as the
+ * delegator's term is revoked.
+ */
 export const grantTermOf = (company: Company, entry: Representative): Term => ({
   ...termOf(company, entry),
   revokedAt: earliest(...delegationOf(company, entry).map((one) => termOf(company, one).revokedAt)),
 });
 
-/** Returns the days that a grant occupies. Another term of the same person and role must not overlap them. */
+/**
+ * Returns the days that a representative's term of office covers. Another term of the same person and role
+ * must not overlap them.
+ */
 export const grantDaysOf = (company: Company, entry: Representative): Pick<Term, 'from' | 'until'> =>
   daysOf(grantTermOf(company, entry));
 
@@ -121,7 +127,8 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
   const validity = validityOf(term);
   if (term.from === undefined) return validity;
   const { from } = term;
-  // Seller and buyer must never hold the same quotas at once.
+  // When company shares change hands, the seller and the buyer must never hold them at the same instant, or
+  // they would count twice.
   const handsOverQuotas = (other: Representative): boolean =>
     entry.weight !== undefined && other.weight !== undefined && (termOf(company, other).from ?? '') < from;
   const handovers = (company.people ?? [])
@@ -140,14 +147,17 @@ const renewalOf = (company: Company, entry: Representative): string | null => {
   return next ? grantValidityOf(company, next).from : null;
 };
 
-/** Whether a grant ends before it begins, or depends on one that does. The engine has no empty memberships. */
+/**
+ * Whether a representative's term of office ends before it begins, or is delegated from such a term. The
+ * quorum engine does not accept a group membership with an empty period.
+ */
 export const isNeverInForce = (company: Company, entry: Representative): boolean =>
   delegationOf(company, entry).some((one) => {
     const { from, to } = grantValidityOf(company, one);
     return [to, renewalOf(company, one)].some((end) => isEmpty(spanOf({ from, to: end })));
   });
 
-/** People whom a rule names in `mandatory`. */
+/** Returns the people whom any of the company's rules names as mandatory signers. */
 export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
   new Set(rules.flatMap(({ signers = [] }) => signers.flatMap((one) => signersOf(one).mandatory ?? [])));
 

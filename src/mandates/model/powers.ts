@@ -22,8 +22,8 @@ export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors
   Omit<Compiled, 'stated' | 'binding' | 'otherHolders' | 'rolesOf'> & { parts: CompiledPart[] };
 
 /**
- * Builds a rule that sends the order to review if a holding's mandate is missing or circular, since that
- * neither proves nor rules out a quorum.
+ * Builds a rule that sends the order to review if the mandate of a holding company that represents this one
+ * is missing or circular, since that neither proves nor rules out a quorum.
  */
 const unreadFor = (cnpj: string, index: number, text: string): Rule => ({
   id: `representacao-${index + 1}`,
@@ -41,7 +41,10 @@ const revocationsOf = (
   return revokedAt.length > 0 ? { revokedAt } : {};
 };
 
-/** Compiles a company with the `stored` mandates of the companies that represent it. */
+/**
+ * Compiles a company's record into quorum rules and groups, together with the `stored` records of the
+ * companies that represent it.
+ */
 export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned> = new Map()): Mandate => {
   const { parts, unread } = partsOf(own, stored);
   const listed = parts.flatMap(({ content, aliases }) =>
@@ -59,8 +62,8 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       return (content.people ?? []).filter((entry) => named.has(documentOf(entry)));
     }),
   );
-  // If a person has one role, their limits attach to the person instead of the group membership. Not so for
-  // delegators, because a sub-delegate inherits only the limits of a membership.
+  // If a person is listed only once, their signing limits attach to the person instead of their group
+  // membership. A delegator's limits stay on the membership, because a sub-delegate inherits only those.
   const isSingle = (entry: Representative): boolean =>
     entries.get(documentOf(entry))?.length === 1 && !(entry.cpf !== undefined && delegators.has(entry.cpf));
   const records = parts.map((part, index) => {
@@ -110,7 +113,8 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
 };
 
 /**
- * Adapts a holding's compiled mandate so that its rules describe how the holding signs as a representative.
+ * Adapts a holding company's compiled mandate so that its rules say who signs for it when it represents
+ * another company.
  */
 const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): Compiled => {
   if (id === null) return compiled;
@@ -123,14 +127,18 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
     rules: rules.map((rule) => ({
       for: id,
       ...rule,
-      // The quorum contract does not let one signer count for several requirements of a representative
-      // company. Requiring distinct signers is safe: it never needs fewer people.
+      // Drop `counting`: in the rules of a company that acts as a representative, the quorum engine does not
+      // let one signer satisfy several requirements. Requiring distinct signers is safe, because it never
+      // lowers the number of people needed.
       ...(rule.alternatives && { alternatives: rule.alternatives.map(({ counting: _, ...rest }) => rest) }),
     })),
   };
 };
 
-/** A mandate as the powers partner would return it for one power. */
+/**
+ * Returns a stored mandate's rules for one power, in the response format of the partner system that serves
+ * signing powers.
+ */
 export const powersFor = (company: Company, mandate: Mandate, power: string): CompanyPowers => {
   const base = { company: company.cnpj, power, name: company.name, unavailable: [] };
   if (company.active === false) return { ...base, representatives: [], groups: [], rules: [] };

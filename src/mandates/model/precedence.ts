@@ -33,8 +33,9 @@ const withinGrant = (member: Membership, input: QuorumInput, { delegators }: Pre
 };
 
 /**
- * Applies the rules of a stored mandate that the engine cannot express, for one act. Call it after applying any
- * review.
+ * Adjusts the quorum input for one act in two ways that the engine cannot express: free-text clauses override
+ * other permitting rules, and sub-delegates are limited to what their delegator may do. Call it after
+ * applying any review.
  */
 export const withPrecedence = (input: QuorumInput, precedence: Precedence | undefined): QuorumInput =>
   precedence

@@ -49,7 +49,10 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
   };
 };
 
-/** Returns a quorum input from `caseOf`, adapted to one act in the same way as for a real order. */
+/**
+ * Sets the act and instant of a quorum input built by `caseOf`, with the same adjustments as for a real order
+ * (see `withPrecedence`).
+ */
 export const caseFor = (input: QuorumInput, act: QuorumInput['act'], at: string = input.at): QuorumInput => {
   const isOpen = act.amountCents === null && hasAmount({ key: act.power });
   return withPrecedence(

@@ -2,7 +2,10 @@ import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
 import { centsOf } from './fields.ts';
 import type { Area, Content } from './schema.ts';
 
-/** The keys that orders can use. A mandates file adds to the built-in ones or renames them. */
+/**
+ * The powers, platforms and signature methods that orders can name. A mandates file adds to the built-in ones
+ * or renames them.
+ */
 export type Catalog = { [K in 'powers' | 'platforms' | 'signatureMethods']: Content<K>[] };
 
 export const catalogKinds = ['powers', 'platforms', 'signatureMethods'] as const;
@@ -50,7 +53,10 @@ export const withBuiltIn = (stored: Catalog): Catalog => ({
   signatureMethods: overlaid(builtIn.signatureMethods, stored.signatureMethods),
 });
 
-/** A catalog as the `domains` partner would return it. */
+/**
+ * Converts the catalog of powers, platforms and signature methods to the response format of the `domains`
+ * partner system.
+ */
 export const referenceDataOf = ({ platforms, signatureMethods, powers }: Catalog): ReferenceData => ({
   platforms: platforms.map(({ key, name, kind = 'internet', requiresAccess = false }) => ({
     key,

@@ -242,7 +242,10 @@ export type Kind = keyof typeof sections;
 export const kinds = Object.keys(sections) as Kind[];
 export type Content<K extends Kind> = z.output<(typeof sections)[K]>;
 
-/** One record with its kind. */
+/**
+ * One record of a mandates file, tagged with the section that lists it, such as `companies`, `people` or
+ * `areas`.
+ */
 export type Entry = { [K in Kind]: { kind: K; content: Content<K> } }[Kind];
 
 export type Area = Content<'areas'>;

@@ -6,7 +6,10 @@ import { united } from './terms.ts';
 
 type Values = Record<string, readonly string[] | number>;
 
-/** A template's parameters as the rule gives them. People are named by their index in `people`. */
+/**
+ * The parameter values that a rule passes to its clause template. People are identified by their index in the
+ * company's `people` list.
+ */
 type Bound = { values: Values; roles: Map<string, string>; issues: Issue[] };
 
 /**
@@ -79,7 +82,9 @@ export type TemplateTarget = {
    * true if the rule adds limits to the members.
    */
   addGroup: (id: string, of: { roles: string[]; isLimited: boolean }, members: Membership[]) => string;
-  /** Returns a representative's group membership, or an empty list if their grant is never in force. */
+  /**
+   * Returns a representative's group membership, or an empty list if their term of office is never in force.
+   */
   membership: (entry: Representative) => Membership[];
 };
 

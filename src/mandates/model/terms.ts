@@ -31,8 +31,8 @@ export const contains = ({ start, end }: Span, time: number): boolean => start <
 export type Office = Span & { member: Membership };
 
 /**
- * Returns the time in office of each membership of a group. An extended term ends when the person's next term
- * begins.
+ * Returns the time in office for each membership of a group. A term of office that is extended past its end
+ * date stops when the same person's next term begins.
  */
 export const officesOf = (members: readonly Membership[]): Office[] =>
   [...Map.groupBy(members, ({ person }) => person).values()].flatMap((own) =>
@@ -45,7 +45,8 @@ export const officesOf = (members: readonly Membership[]): Office[] =>
   );
 
 /**
- * Whether a person was revoked at or before `at`, and has no term of office that ends after that revocation.
+ * Whether a person's signing powers were revoked at or before `at`, and they have no term of office that ends
+ * after that revocation.
  */
 export const isRevoked = (
   { person, revokedAt = [] }: { person: string; revokedAt?: readonly string[] | undefined },

@@ -27,7 +27,8 @@ const requirementsOf = ({ alternatives = [] }: Rule): Requirement[] =>
   alternatives.flatMap(({ requires = [] }) => requires);
 
 /**
- * Makes a rule's "all" and "majority" requirements count every spelling of their roles.
+ * Makes a rule's "all" and "majority" requirements also count people whose role is spelt differently, such as
+ * `diretora` for `diretor`.
  * @param widened returns the group that also includes a role's other spellings, except those in `named`
  */
 export const withRoleVariants = (
@@ -57,15 +58,18 @@ export const poolOf = (
  */
 export type Holders = { officesOf: OfficesOf; otherHolders: readonly Office[] };
 
-/** The groups that rules count by weight. */
+/**
+ * Returns the groups whose signers a rule counts by their shares of the capital (`weight`) rather than by
+ * head.
+ */
 export const weighedGroups = (rules: readonly Rule[]): string[] =>
   rules.flatMap(requirementsOf).flatMap(({ by, group }) => (by === 'weight' ? [group] : []));
 
 type Capital = { pool: readonly Office[]; others: readonly Office[] };
 
 /**
- * Returns the capital that a requirement is measured against. In a rule for a representative company, only
- * the capital held in the required role counts.
+ * Returns the shareholdings that make up the capital against which a signing requirement is measured. In a
+ * rule for a company that acts as a representative, only the shares held in the required role count.
  */
 export const capitalOf = (
   { officesOf, otherHolders }: Holders,
@@ -81,8 +85,8 @@ const weightAt = (pool: readonly Office[], time: number): number =>
   pool.reduce((sum, office) => sum + (contains(office, time) ? (office.member.weight ?? 0) : 0), 0);
 
 /**
- * Returns the total capital at an instant. A spreadsheet may repeat a person's quotas for each of their
- * roles, so roles outside the pool count each person once.
+ * Returns a company's total capital, in shares, at an instant. A spreadsheet may repeat a person's shares for
+ * each of their roles, so a person counts only once across the roles that the requirement does not name.
  */
 const totalAt = ({ pool, others }: Capital, time: number): number => {
   const inOffice = (offices: readonly Office[]) => offices.filter((office) => contains(office, time));
@@ -102,7 +106,10 @@ const capitalAt = (capital: Capital, time: number): number => {
   return Math.max(0, ...totals);
 };
 
-/** The weight that a requirement asks for at an instant. */
+/**
+ * Returns the number of shares (`weight`) that the signers must hold together to meet a requirement at an
+ * instant.
+ */
 export const weightNeeded = ({ min }: Requirement, capital: Capital, time: number): number => {
   if (typeof min === 'number') return min;
   const whole = capitalAt(capital, time);
@@ -121,14 +128,18 @@ const capitalsOf = (rule: Rule, holders: Holders): Capital[] =>
     (one.requires ?? []).filter(isOfCapital).map((required) => capitalOf(holders, rule, required, one)),
   );
 
-/** Whether part of the capital that a rule counts has no holder in the rule's roles at an instant. */
+/**
+ * Whether, at an instant, a rule counts signers by their share of the capital, but the people in office in
+ * its roles hold less than the whole capital.
+ */
 export const lacksCapital = (rule: Rule, holders: Holders, time: number): boolean =>
   contains(spanOf(rule), time) && capitalsOf(rule, holders).some((capital) => isShortAt(capital, time));
 
 /**
- * Rewrites a rule so that its proportions refer to the whole capital, since the quorum engine counts only
- * current members. If they hold less than the whole, the rule requires a fixed weight instead, and is split
- * into a separate period at each increase in capital.
+ * Rewrites a rule so that "all" and "majority" of the capital refer to the company's whole capital, since the
+ * quorum engine counts only the shares of current members. If they hold less than the whole, the rule
+ * requires a fixed number of shares (`weight`) instead, and is split into a separate period at each increase
+ * in capital.
  */
 export const ofWholeCapital = (rule: Rule, holders: Holders): Rule[] => {
   const capitals = capitalsOf(rule, holders);

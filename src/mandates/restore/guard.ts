@@ -26,9 +26,9 @@ const documentsIn = (json: string): string[] =>
 const withHeadOffice = (key: string): string[] => (isCnpj(key) ? [key, headOfficeOf(key)] : [key]);
 
 /**
- * Wraps a source so that a response counts as unavailable if it involves an unconfirmed area, company or
- * person, including a holding or representative that it names. The order then waits, and no signature can
- * complete it.
+ * Wraps the partner queries so that a response counts as unavailable if it involves an unconfirmed record: an
+ * area, company or person whose latest change a restore undid. This includes the holding companies and
+ * representatives that the response names. The order then waits, and no signature can complete it.
  */
 export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source): Source => {
   let known: { readonly until: number; readonly exists: Promise<boolean> } | undefined;

@@ -15,8 +15,8 @@ import { guardDelayMs } from './guard.ts';
 import { isSubject, recheckOrdersOf } from './unconfirmed.ts';
 
 /**
- * A journal entry that lists records. `subject` identifies a person by the keyed hash of their CPF. `sha256`
- * is null if a record was confirmed as absent.
+ * A journal entry that lists changed or confirmed mandates records. `subject` identifies a person by the
+ * keyed hash of their CPF. `sha256` is null if an operator confirmed that the record should not exist.
  */
 const recordsEntry = z.object({
   records: z.array(

@@ -10,7 +10,7 @@ export type Unconfirmed = {
   readonly kind: string;
   /** The record's key, or the keyed hash of a person's CPF if the restore also lost the CPF. */
   readonly key: string;
-  /** When the lost change was made. */
+  /** When the change that the restore undid was originally made. */
   readonly changedAt: Date;
   /** The version that is stored; null if the restore lost the whole record. */
   readonly version: number | null;

@@ -148,7 +148,7 @@ const restrictingWords = words(
   'somente apenas so$ exceto salvo nao$ sim$ sem$ ate$ acima veda proib impedi restri suspen bloq revog destitu exonerad deslig demiti renunc afastad licenc saiu falec inativ cancelad encerrad vencid expir ex$ conjunt junto$ com_outr com_mais only except not$ yes$ revok inactive joint',
 );
 
-/** A month and year, a year, or a range of years. */
+/** Matches an incomplete date: a month and year, a year, or a range of years. */
 const partialDate =
   /\b\d{1,2}\/\d{2,4}\b|^(19|20)\d\d(\s*[-–/a]\s*(19|20)?\d\d)?$|\b(jan|fev|mar|abr|mai|jun|jul|ago|set|out|nov|dez)\p{L}*\.?( de |[/-])(19|20)?\d\d\b/iu;
 

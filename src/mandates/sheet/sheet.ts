@@ -18,13 +18,16 @@ import { isUnreadable } from './values.ts';
 
 export const noticeCodes = ['renamed', 'cleared', 'revoked'] as const;
 
-/** A row that is applied but may be a mistake. */
+/** A warning about a spreadsheet row that is imported but may be a mistake. */
 export type SheetNotice = { line: number; code: (typeof noticeCodes)[number]; field: Field; message: string };
 
 export type Sheet = Omit<SheetRows, 'rows'> & {
   /** One entry per company in the sheet, with its people from the sheet and its other fields as stored. */
   entries: RawEntry[];
-  /** The stored version that each entry extends, by CNPJ; 0 for a new company. */
+  /**
+   * By CNPJ, the version of the stored company record that the sheet's rows were applied to; 0 for a new
+   * company.
+   */
   basedOn: Record<string, number>;
   notices: SheetNotice[];
 };
@@ -67,7 +70,7 @@ export const assumedTexts = ({ assumptions, mergedColumns, dayFirstColumns }: Sh
   ...dayFirstColumns.map((title) => `column ${quoted(title)}: dates are read day first; see --date-order`),
 ];
 
-/** The sheet's field for a path in a company's record. */
+/** Returns the spreadsheet field that corresponds to a path in a company's record. */
 export const fieldAt = (path: Path): string =>
   path[0] === 'name' ? 'company' : String((path[0] === 'people' ? path[2] : undefined) ?? path.at(-1) ?? '');
 

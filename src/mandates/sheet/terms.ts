@@ -59,7 +59,10 @@ export const matchTerms = (
   );
   const candidates = ({ values }: TermRow): Representative[] =>
     termsOf(stored, rows, values).filter((entry) => !taken.has(entry) && isAbout(entry, values as Term));
-  /** Matches the first unmatched row for which `choose` returns exactly one entry. */
+  /**
+   * Finds the first unmatched spreadsheet row for which `choose` returns exactly one stored term of office,
+   * and pairs the two. Returns whether there was such a row.
+   */
   const matchOne = (choose: (row: TermRow) => Representative[], among: readonly TermRow[]): boolean =>
     among.some((row) => {
       const [entry, another] = open.has(row) ? choose(row) : [];

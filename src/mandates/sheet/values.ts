@@ -9,7 +9,10 @@ import type { Field } from './columns.ts';
 
 export type ValueOptions = Pick<ColumnOptions, 'decimal' | 'dateOrder' | 'centuryStart'>;
 
-/** A cell that could not be read. The schema of every field refuses it. */
+/**
+ * Stands in for a cell that could not be parsed, and holds the error message. No field's schema accepts it,
+ * so validation fails.
+ */
 export type Unreadable = { readonly unreadable: string };
 
 export const isUnreadable = (value: unknown): value is Unreadable =>

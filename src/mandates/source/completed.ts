@@ -11,8 +11,8 @@ type Asked<T> = { partner: PartnerName; at: Date; documents: readonly string[]; 
 type AskRest<T> = ((documents: readonly string[]) => Promise<PartnerResult<T[]>>) | undefined;
 
 /**
- * Defines which stored items are incomplete (`isOpen`), and how to merge the partner system's item into an
- * incomplete one.
+ * Defines which stored records of people or companies lack data (`isOpen`), and how to fill one in from the
+ * partner system's record.
  */
 type Completion<T> = { isOpen: (stored: T) => boolean; merge: (stored: T, theirs: T) => T };
 
@@ -44,8 +44,9 @@ export const completed = async <T extends { document: string }>(
 };
 
 /**
- * Completes stored people with data from the people system, unless they have their own stored record. A
- * company's entry gives only a name and contact details, and nothing about death, capacity or marriage.
+ * Fills in stored representatives with data from the partner system for people, unless they have their own
+ * stored person record. Their entry in a company's record gives only a name and contact details, and nothing
+ * about death, legal capacity or marriage.
  */
 export const completedPeople = <T extends PersonContact>(
   asked: Asked<T>,

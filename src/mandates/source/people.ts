@@ -50,7 +50,10 @@ const readCurrentContacts = batched<Pool, Asked, PersonContact[]>(async (db, ask
   );
 });
 
-/** The contacts of the people who are stored; others are absent. With `asOf`, death and capacity are those on record then. */
+/**
+ * Returns the contact details of those of these people who are stored. With `asOf`, whether each is alive and
+ * legally capable is taken from their record at that instant.
+ */
 export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise<PersonContact[]> => {
   const contacts = await readCurrentContacts(db, asked);
   if (!asOf) return contacts;
@@ -114,7 +117,10 @@ const recordsOf = async (db: Pool, documents: readonly string[], asOf?: Date): P
   );
 };
 
-/** The civil records of the people who are stored, with those of their spouses and assistants. */
+/**
+ * Returns the civil records (death, legal capacity, marriage) of those of these people who are stored, and of
+ * their spouses and legal assistants.
+ */
 export const readCivilRecords = async (
   db: Pool,
   documents: readonly string[],

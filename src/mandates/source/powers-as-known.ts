@@ -23,7 +23,10 @@ export type KnownPowers = {
   isUnconfirmed: boolean;
 };
 
-/** A stored company's powers at an instant, as known today. Null if the company is not stored. */
+/**
+ * Returns who could sign for a stored company at an instant, taking later corrections into account. Null if
+ * the company is not stored.
+ */
 export const readPowersAsKnown = async (
   db: Pool,
   { company, power, at }: { company: string; power: string; at: Date },

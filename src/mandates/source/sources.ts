@@ -307,6 +307,6 @@ const servesAlone = (config: Config, partner: PartnerName): boolean =>
 /** Whether all keys of powers and platforms are known without calling a partner system. */
 export const ownsReferenceData = (config: Config): boolean => servesAlone(config, 'domains');
 
-/** Whether orders read stored records in place of a partner. */
+/** Whether orders use Lastro's stored mandates instead of querying this partner system. */
 export const usesStoredRecords = (config: Config, partner: PartnerName): boolean =>
   config.MANDATES_FIRST || servesAlone(config, partner);

@@ -76,9 +76,9 @@ const citationOf = (
 };
 
 /**
- * Describes each entry's status in words, or gives null if its term had not begun. For a day before the first
- * stored version, an entry without a start date is reported as unproven if its instrument was issued after
- * that day.
+ * Describes the status of each representative, rule and approval in words, or gives null if it had not yet
+ * taken effect. For a day before the first stored version, one without a start date is reported as unproven
+ * if its instrument was issued after that day.
  */
 const termsOf = (company: Company, { moment, records }: Input) => {
   const states = statesOf(company, moment.at);
@@ -211,7 +211,10 @@ const notesOf = ({ cnpj, records, overview, versions }: Input): string[] =>
     'Esta declaração reproduz o cadastro do banco e não autoriza nenhum ato. Não considera o uso de limites por período, o acesso a canais nem as respostas de revisores.',
   ].filter((note) => note !== false);
 
-/** Builds the text of a statement. Each company that represents this one gets its own tables. */
+/**
+ * Builds the text of a statement of powers. Each company that acts as a representative of the requested
+ * company gets its own tables.
+ */
 export const statementOf = (input: Input): Statement => {
   const { records, moment, overview, names } = input;
   const company = records.own.content;

@@ -30,7 +30,10 @@ const readGoverningRecords = async (db: Pool, cnpj: string, moment: Moment): Pro
   (await readRecordsAt(db, cnpj, moment)) ??
   (headOfficeOf(cnpj) === cnpj ? null : readRecordsAt(db, headOfficeOf(cnpj), moment));
 
-/** A statement must not rest on a record whose last change a restore undid, or ignore one that a restore removed. */
+/**
+ * Fails if a restore undid the last change to a record that the statement of powers depends on, or removed
+ * such a record altogether.
+ */
 const requireConfirmed = async (db: Pool, cnpj: string, { own, holdings }: Records): Promise<void> => {
   const keys = [own, ...holdings.values()].flatMap(({ content }) => [
     content.cnpj,
@@ -45,8 +48,8 @@ const requireConfirmed = async (db: Pool, cnpj: string, { own, holdings }: Recor
 };
 
 /**
- * Returns the version that each record was read from. For the `known` view of a past day, it also returns
- * later versions, which may correct dates.
+ * Returns the version of each company record that the statement of powers was built from. For a past day
+ * shown as it is known today (the `known` view), it also returns later versions, which may correct dates.
  */
 const readCitedVersions = async (
   db: Pool,

@@ -27,7 +27,7 @@ const placed: Record<string, string> = {
   'Registrada por': 'Aprovada por',
 };
 
-/** Returns a statement as one sheet, which can be filtered by section. */
+/** Renders a statement of powers as a workbook with a single sheet, which can be filtered by section. */
 export const statementWorkbook = ({ title, facts, sections, notes }: Statement): Promise<Buffer> => {
   const rows: Record<string, string | undefined>[] = [
     ...facts.map(([name, text]) => ({ Seção: title, Item: name, Alcance: text })),

@@ -2,8 +2,8 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { awaitsSecondPersonSql, reviewedCentsSql } from './answers.ts';
 
 /**
- * The stored answers of one review, if the reviewer asked to reuse them up to a ceiling above the reviewed
- * order's amount. That ceiling awaits a second person's approval.
+ * The stored answers of a review whose reviewer asked to reuse them for amounts above that of the reviewed
+ * order. That higher limit (the ceiling) awaits a second person's approval.
  */
 export type OpenCeiling = {
   reviewId: string;
@@ -11,7 +11,10 @@ export type OpenCeiling = {
   areaId: string;
   reviewer: { id: string; name: string | null };
   reviewedCents: number;
-  /** The requested ceiling in cents; null for no limit. */
+  /**
+   * The maximum order amount, in cents, up to which the reviewer asked to reuse the answers; null for no
+   * limit.
+   */
   upToCents: number | null;
   validTo: string;
   contractId: string | null;
@@ -31,7 +34,10 @@ export type OpenCeiling = {
 
 const maxListed = 200;
 
-/** Lists the ceilings that await a second person's approval in `areas` (null for all areas), oldest first. */
+/**
+ * Lists the reviews in `areas` (null for all areas) whose amount limit for reusing their answers awaits a
+ * second person's approval, oldest first.
+ */
 export const listOpenCeilings = async (
   db: Db,
   { areas, at }: { areas: readonly string[] | null; at: Date },
@@ -54,9 +60,9 @@ export const listOpenCeilings = async (
 };
 
 /**
- * Approves the amount ceiling up to which a review's stored answers may be reused. The caller must roll back
- * if `by` is the reviewer. Returns undefined if the review has no valid stored answer in `areas`. `changed`
- * is false if there was nothing left to approve.
+ * Records a second person's approval of the maximum order amount up to which a review's stored answers may be
+ * reused. The caller must roll back if the approver (`by`) is the reviewer. Returns undefined if the review
+ * has no valid stored answer in `areas`. `changed` is false if there was nothing left to approve.
  */
 export const approveCeiling = async (
   tx: Tx,

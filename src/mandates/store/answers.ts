@@ -75,7 +75,10 @@ const approvalOf = (row: Row): Approval => ({
   }),
 });
 
-/** A party's reviewer answers that were stored as approvals and have neither expired nor been revoked, newest first. */
+/**
+ * Returns the reviewers' answers about a party that later orders may reuse as approvals, newest first.
+ * Expired and revoked answers are left out.
+ */
 export const readStoredAnswers = batched<Pool, { party: string; at: Date }, Approval[]>(async (db, asked) => {
   const { rows } = await db.query<Row>(keptSql([asked.map(({ party }) => party), asked[0]?.at, null]));
   return asked.map(({ party }) => rows.filter(({ parte }) => parte === party).map(approvalOf));
@@ -94,8 +97,8 @@ export type ReviewAnswers = {
   document: Approval['document'];
   answers: readonly { party: string; power: string; settlement: object }[];
   /**
-   * The limits for reuse. If set, later orders reuse the answers as approvals. If null, the answers are only
-   * suggested to later reviewers.
+   * The expiry date, maximum amount and contract that limit the reuse of the answers. If set, later orders
+   * reuse the answers as approvals. If null, the answers are only suggested to later reviewers.
    */
   terms: { to: string; maxCents: number | null; contractId: string | null } | null;
 };

@@ -10,10 +10,10 @@ import { readVersionAt } from './records.ts';
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
 
 /**
- * Returns the entries of a company's first stored version that have no start date, as they apply to a day
- * before that version. Rules and refused approvals are assumed to have been in force; granted approvals are
- * not. A representative is marked uncertain unless their instrument was already issued. Omitting them instead
- * would lower the number of signers that `all` and `majority` require.
+ * Estimates a company's record for a day before its first stored version, from that version's entries that
+ * have no start date. Rules and refused approvals are assumed to have been in force; granted approvals are
+ * not. A representative is marked uncertain unless their instrument was already issued. Omitting such a
+ * representative would lower the number of signers that `all` and `majority` require.
  */
 const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
   const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;
@@ -36,9 +36,9 @@ const undatedPart = (first: Company, day: string, assumesAll: boolean): Company 
 };
 
 /**
- * A company's terms at an instant, as known today ("Past days" in `docs/desk/statements.md`). Unlike `readRecord`,
- * it also answers for an instant before the oldest stored version, and then sets `isBeforeRecord`. Null if the company
- * is not stored.
+ * Returns a company's record as it applied at an instant, taking later corrections into account ("Past days"
+ * in `docs/desk/statements.md`). Unlike `readRecord`, it also answers for an instant before the oldest stored
+ * version, and then sets `isBeforeRecord`. Null if the company is not stored.
  * @param undated how a representative without a start date counts before the oldest version
  */
 export const readCompanyAsKnown = async (

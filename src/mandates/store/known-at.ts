@@ -8,17 +8,21 @@ import { withDistinctInstruments } from './instrument-ids.ts';
 type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
 
 /**
- * The representatives, rules or approvals of a later version. `isDated` returns whether a newly added entry
- * has a start date.
+ * The representatives, rules or approvals in a later version of a company's record. `isDated` returns whether
+ * a newly added one has a start date.
  */
 type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
 
-/** Predicates that match an entry to the same entry in a later version, most reliable first. */
+/**
+ * Predicates that recognise the same representative, rule or approval in a later version of a company's
+ * record, most reliable first.
+ */
 type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
 
 /**
- * An entry followed through the versions. `known` is the entry as it applies at the requested past instant.
- * `original` is absent if a later version added it.
+ * A representative, rule or approval, followed through the versions of a company's record. `known` is the
+ * entry as it applies at the requested past instant. `original` is the entry as stored at that instant, and
+ * is absent if a later version added it.
  */
 type Tracked<T> = { known: T; latest: T; original?: T; removedIn?: Version<T> };
 
@@ -60,8 +64,9 @@ const sameClause: Matchers<Item> = [
 ];
 
 /**
- * Returns `known` with the dates of `later`. If `later` only removes `afterTerm` (staying in office after the
- * term), that is a dismissal without a date, so it is not applied retroactively.
+ * Returns the entry `known` with the start and end dates of `later`, the same entry in a later version. If
+ * `later` only removes `afterTerm` (staying in office after the term of office ends), that is a dismissal
+ * without a date, so it is not applied retroactively.
  */
 const redated = <T extends Item>(known: T, later: T): T => {
   const { from, until, afterTerm, afterTermUntil } = later;
@@ -71,8 +76,8 @@ const redated = <T extends Item>(known: T, later: T): T => {
 };
 
 /**
- * Applies a revocation from its own instant, regardless of when it was entered. A revocation already in the
- * original version is never undone.
+ * Applies a revocation from the instant at which it takes effect, regardless of when it was entered. A
+ * revocation that was already stored at the requested past instant is never undone.
  */
 const revoked = <T extends Term>(known: T, original: Term | undefined, later: Term): T => {
   const { revokedAt: _, ...rest } = known;
@@ -86,7 +91,8 @@ const follow = <T extends Item>(
   { isDated }: Version<T>,
 ): Tracked<T>[] => {
   const tracked = (entry: T): Tracked<T>[] => {
-    // If an entry without an instrument was later linked to one, that instrument's dates apply to it.
+    // If a representative, rule or approval cited no legal instrument and a later version links it to one,
+    // that instrument's dates apply to it.
     const instrument = entry.instrument ?? later.instrument;
     const filed = { ...revoked(entry, original, later), ...(instrument && { instrument }) };
     return [{ known: filed, latest: later, ...(original && { original }) }];
@@ -104,8 +110,8 @@ const advance = <T extends Item>(
 ): Tracked<T>[] => {
   const unmatched = new Set(version.items);
   const successors = new Map<Tracked<T>, T>();
-  // Match the entries that are still listed first, so that a removed entry cannot take their counterparts in
-  // the next version.
+  // Representatives, rules or approvals that are still in the record are matched to the next version first,
+  // so that a removed one cannot take their counterparts.
   const rounds = [
     tracked.filter(({ removedIn }) => !removedIn),
     tracked.filter(({ removedIn }) => removedIn),
@@ -121,8 +127,9 @@ const advance = <T extends Item>(
     ...tracked.flatMap((entry) => {
       const later = successors.get(entry);
       if (later) return follow(entry, later, version);
-      // A removal has no effective date, so an entry of the original version still applies at the past
-      // instant after it is removed. An entry that was both added and removed later does not.
+      // Removing a representative, rule or approval has no effective date, so one that was stored at the
+      // requested past instant still applies then. One that was both added and removed after that instant
+      // does not.
       return entry.original ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
@@ -160,8 +167,9 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
   });
 
 /**
- * Returns a version's representatives, each with its effective revocation, which may be inherited from an
- * instrument or delegator added later.
+ * Returns the representatives in one version of a company's record, each with its effective revocation time.
+ * That time may come from its legal instrument or from the person who delegated the powers, even if they were
+ * added later.
  */
 const withRevocations = (company: Company): Representative[] =>
   (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
@@ -182,8 +190,9 @@ const outside = (
 };
 
 /**
- * Trims overlapping terms of the same grant, which can occur if a term's dates were moved over a removed one.
- * The earlier entry in the list keeps the shared days; entries from the original version come first.
+ * Trims overlapping terms of office of the same representative in the same role. They can occur if a later
+ * version moved a term's dates onto those of a removed term. The earlier entry in the list keeps the shared
+ * days; entries from the original version come first.
  */
 const withoutOverlaps = (
   company: Pick<Company, 'instruments'>,
@@ -209,8 +218,8 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
   if (since.length === 0) return base;
   const later = withDistinctInstruments(base, since);
   const instruments = instrumentsAsKnown(base, later);
-  // An entry without its own start date that is added to an existing instrument takes effect when it is
-  // stored, not from the instrument's date.
+  // A representative, rule or approval that has no start date of its own and is added to an existing legal
+  // instrument takes effect when it is stored, not from the instrument's date.
   const isDatedIn =
     (version: Company) =>
     (item: Item): boolean =>
@@ -219,7 +228,8 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
         termOf(version, item).from !== undefined);
   const each = <T>(listOf: (version: Company) => readonly T[] | undefined): Version<T>[] =>
     later.map((version) => ({ items: listOf(version) ?? [], isDated: isDatedIn(version) }));
-  // Extending an instrument does not extend the term of a person who had already been removed from it.
+  // Extending a legal instrument does not extend the term of office of a person who had already been removed
+  // from it.
   const asWhenRemoved = (entry: Representative, version: number): Representative => {
     const then = termOf({ instruments: instrumentsAsKnown(base, later.slice(0, version)) }, entry);
     if (canonicalJson(datesOf(then)) === canonicalJson(datesOf(termOf({ instruments }, entry)))) return entry;

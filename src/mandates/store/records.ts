@@ -12,7 +12,10 @@ import { readRecordAsOf } from './history.ts';
 
 export type Stored<K extends Kind> = { content: Content<K>; version: number };
 
-/** A record as `activate` takes it. */
+/**
+ * A mandate record (of a company or person, for example) in the form in which `activate` stores it as a new
+ * version.
+ */
 export type RecordRow = {
   tipo: Kind;
   chave: string;
@@ -20,7 +23,7 @@ export type RecordRow = {
   palavras: string;
   conteudo: string;
   hash_sha256: string;
-  /** Rows of `pessoas_mandato`. */
+  /** The people whom this record names, as rows for the table `pessoas_mandato`. */
   pessoas: object[];
 };
 
@@ -75,7 +78,7 @@ export type Provenance = {
   author: string;
   approver: string | null;
   reason: string | null;
-  /** The SHA-256 of the supporting document. */
+  /** The SHA-256 of the document that supports the change. */
   document: string | null;
   requestId?: string;
 };
@@ -177,7 +180,10 @@ export const readRecord = <K extends Kind>(
     ? readRecordAsOf(db, { kind, key, at: asOf })
     : (readBatched(db, { kind, key }) as Promise<Stored<K> | null>);
 
-/** A company's version that was in force at an instant, or the current one. */
+/**
+ * Returns the version of a company's record that was in force at an instant, or the current version if `at`
+ * is null.
+ */
 export const readVersionAt = async (db: Db, cnpj: string, at: Date | null): Promise<Versioned | null> => {
   const { rows } = await db.query<Versioned>(
     `SELECT versao AS version, conteudo::json AS content FROM versoes_mandato
@@ -203,8 +209,8 @@ export const readOwnOrHeadOffice = async (cnpj: string, read: ReadCompany): Prom
 };
 
 /**
- * Maximum number of holding companies whose mandates are followed. An order that depends on further ones goes
- * to a reviewer.
+ * Maximum number of holding companies (companies that represent another) whose mandates are read to find the
+ * signers. An order that depends on further ones goes to a reviewer.
  */
 const maxHoldings = 20;
 
@@ -215,8 +221,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
   const signByOwnMandate = new Set<string>();
   for (const { content } of followed) {
     const byOwnMandate = holdingsOf(content);
-    // Also read a listed company for which this record says who signs: its own record may show that it is
-    // closed, or forbid the act.
+    // The record of a company that represents this one is read even if this company's own rules say who signs
+    // for it: that record may show that the representing company is closed, or may forbid the act.
     for (const cnpj of listedCompanies(content)) {
       if (byOwnMandate.includes(cnpj)) {
         signByOwnMandate.add(cnpj);
@@ -225,8 +231,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
       const holding = found.get(cnpj) ?? (await readOwnOrHeadOffice(cnpj, read));
       if (!holding) continue;
       found.set(cnpj, holding);
-      // Follow a record that was read even beyond `maxHoldings`, because the companies that it lists may be
-      // closed.
+      // Once a holding company's record has been read, the companies that represent it are considered even
+      // beyond `maxHoldings`, because they may be closed.
       if (signByOwnMandate.has(cnpj)) followed.add(holding);
     }
   }

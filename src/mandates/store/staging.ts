@@ -62,7 +62,7 @@ export const openStaging = async (pool: Pool) => {
   };
 };
 
-/** Records that the file lists more than once. */
+/** Mandate records that the imported file lists more than once. */
 export const stagedDuplicates = async (db: Db): Promise<{ line: number; first: number }[]> =>
   (
     await db.query<{ line: number; first: number }>(

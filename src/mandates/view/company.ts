@@ -32,7 +32,10 @@ export const readKeyNames = async (db: Db): Promise<Record<string, string>> => {
   );
 };
 
-/** Returns functions that map the person ids used in a signing analysis to the representatives' names. */
+/**
+ * Returns functions that map the person ids in a quorum analysis (who may sign with whom) to the
+ * representatives' names.
+ */
 export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) => string) => {
   const names = new Map(
     mandates
@@ -59,7 +62,8 @@ const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['stat
 
 /**
  * Returns a company's mandate now or at the end of `day`, or null if there is none. `reading` selects the
- * version stored on that day (`stored`) or that day's terms as known today (`known`).
+ * version that was stored on that day (`stored`), or that version corrected by the start, end and revocation
+ * dates entered since (`known`).
  */
 export const readCompanyView = async (
   { db, clock, caller = '' }: { db: Pool; clock: () => Date; caller?: string },
@@ -147,7 +151,10 @@ const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => 
   return inForce.some((one) => one.holds && !inForce.some((other) => !other.holds && covers(other, one)));
 };
 
-/** Who signs what at an instant, and what expires in the 90 days after it. */
+/**
+ * Returns who may sign which acts for a company at an instant, and what in its mandate expires in the
+ * following 90 days.
+ */
 export const overviewOf = async (
   own: Versioned,
   holdings: ReadonlyMap<string, Versioned>,

@@ -15,9 +15,9 @@ export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
 export type End = {
   kind: (typeof endKinds)[number];
   index: number;
-  /** The first instant at which the entry is no longer in force. */
+  /** The first instant at which the term of office, instrument, rule or approval is no longer in force. */
   at: string;
-  /** The last day on which the entry is in force. */
+  /** The last day on which the term of office, instrument, rule or approval is in force. */
   day: string;
   isRevocation: boolean;
 };
@@ -73,8 +73,8 @@ export const endsOf = (company: Company): End[] => {
 };
 
 /**
- * Returns the start of each prohibition and free-text clause as an `End`, because signing powers that other
- * rules grant may end at that moment.
+ * Returns the start of each prohibition, and of each free-text clause that needs a reviewer, in the same form
+ * as an expiry (`End`), because signing powers that other rules grant may end at that moment.
  */
 export const restrictionStartsOf = (company: Company): End[] =>
   (company.rules ?? []).flatMap((rule, index): End[] => {
@@ -84,7 +84,10 @@ export const restrictionStartsOf = (company: Company): End[] =>
     return [{ kind: 'rule', index, at, day: lastDayOf(at), isRevocation: false }];
   });
 
-/** Returns the display name and role of the entry that ends. */
+/**
+ * Returns the display name and role of the representative, instrument, rule or approval that expires or is
+ * revoked.
+ */
 export const subjectOf = (
   { people, instruments, rules, approvals, facts }: Company,
   { kind, index }: Pick<End, 'kind' | 'index'>,
@@ -110,7 +113,10 @@ const stateOf = (term: Term, last: string | undefined, at: Date): EntryState => 
   return { state: term.afterTerm === 'stays' ? 'extended' : 'unconfirmed', ...dates };
 };
 
-/** The state of each entry of a record at an instant, in the order of the record's lists. */
+/**
+ * Returns the state (in force, expired, …) at an instant of each representative, instrument, rule and
+ * approval of a company, in the order in which its record lists them.
+ */
 export const statesOf = (company: Company, at: Date) => {
   const { people = [], instruments = [], rules = [], approvals = [] } = company;
   const plain = (term: Term): EntryState => stateOf(term, term.until, at);

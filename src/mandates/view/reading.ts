@@ -8,7 +8,10 @@ import { readCompanyAsKnown } from '../store/as-known.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readVersionAt } from '../store/records.ts';
 import type { Reading } from './schema.ts';
 
-/** The instant that a view of a day shows: the end of that day, or now if it is today. */
+/**
+ * The instant at which a mandate is shown when a user asks for a day: the end of that day, or now if it is
+ * today.
+ */
 export type Moment = { at: Date; isToday: boolean; reading: Reading };
 
 export const momentOf = (now: Date, day: string | undefined, reading: Reading): Moment =>
@@ -25,7 +28,10 @@ export type Records = {
    */
   own: Versioned;
   holdings: ReadonlyMap<string, Versioned>;
-  /** True if one of these records was first stored after the requested time. */
+  /**
+   * True if the record of the company, or of a company that represents it, was first stored after the
+   * requested time.
+   */
   isBeforeRecord: boolean;
 };
 

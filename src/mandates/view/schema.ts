@@ -162,7 +162,7 @@ export const searchSchema = z.object({
 
 export const maxChangeRecords = 100;
 
-/** The sections of a mandates file. */
+/** Mandate records grouped by kind (companies, people, powers, …), as in the sections of a mandates file. */
 export const recordsSchema = z
   .strictObject({
     powers: z.array(sections.powers),

@@ -5,7 +5,9 @@ import { companyWarnings, type Warning } from '../model/warnings.ts';
 
 type Warned = { cnpj: string; name: string; codes: Warning['code'][] };
 
-/** The active stored companies that have warnings, and how many were checked. */
+/**
+ * Returns the active companies whose stored mandates raise warnings, and the number of companies examined.
+ */
 export const findWarnings = async (db: Db, now: Date): Promise<{ checked: number; companies: Warned[] }> => {
   const companies: Warned[] = [];
   let checked = 0;

@@ -1,7 +1,7 @@
 import { documentSpellings } from '../../shared/written/document.ts';
 import type { Instrument } from '../model/schema.ts';
 
-/** Portuguese wording that the statement of powers and the work list share. */
+/** Portuguese wording shared by the work list and the statement of a company's signing powers. */
 
 export const dayWords = (day: string): string => day.split('-').reverse().join('/');
 

@@ -28,14 +28,14 @@ type Outlook = { items: Item[]; due: string | undefined };
 const batchSize = 200;
 
 /**
- * An analysis looks 30 days beyond the work list's range, so that its result stays valid for at least a
- * month.
+ * A company's analysis covers 30 days more than the work list looks ahead, so that its result stays valid for
+ * at least a month.
  */
 const horizonDays = lookAheadDays + 30;
 
 /**
- * Returns a function that reports whether any act loses its quorum at an instant, or null if the analysis was
- * inconclusive.
+ * Returns a function that reports whether, at a given instant, any act of the company is left without enough
+ * representatives to sign it. That function returns null if the analysis was inconclusive.
  */
 const findLosses = async (
   { onFailure }: AnalysisDeps,
@@ -65,11 +65,13 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const all = [...own, ...restrictionStartsOf(records.own.content), ...ofHoldings];
   const next = earliest(...all.filter(({ day }) => day > horizon).map(({ day }) => day));
   const due = next && addDays(next, -lookAheadDays);
-  // An expired approval only sends orders to review, so it does not count as a loss of signing quorum.
+  // When a corporate approval expires, orders only go to a reviewer, so the expiry does not count as a loss
+  // of signing quorum.
   const decisive = all.filter((end) => isNear(end) && end.kind !== 'approval');
   const ends = [...new Set(decisive.map(({ at }) => at))];
   const loses = ends.length > 0 ? await findLosses(deps, records, { ends, now }) : () => false;
-  // Skip entries revoked earlier today, which would otherwise appear valid until the end of the day.
+  // Skips terms of office, instruments, rules and approvals that were revoked earlier today, which would
+  // otherwise appear valid until the end of the day.
   const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
   const lapses = ahead.map(({ day, kind, index, at }) => ({
     list: 'lapses',
@@ -133,8 +135,9 @@ const store = (db: Pool, analysed: readonly Analysed[]): Promise<number> =>
   });
 
 /**
- * Updates the work list for companies that changed, or whose next lapse enters the look-ahead window by
- * tomorrow. Returns the number analysed. It is safe to interrupt, and to run in several processes.
+ * Updates the work list for companies whose records changed, or whose next expiry (of a term of office, for
+ * example) comes within the list's 90 days by tomorrow. Returns the number analysed. It is safe to interrupt,
+ * and to run in several processes.
  */
 export const analyseCompanies = async (
   deps: AnalysisDeps,

@@ -23,8 +23,8 @@ export const afterWords = ({ kind, losesQuorum }: WorkItem): string => {
 };
 
 /**
- * Exports the work list's three sections (lapses, quorum losses, waiting items) as one table. Warnings that
- * it may be incomplete come first.
+ * Exports the work list's three sections (upcoming expiries, losses of quorum, items that await someone's
+ * action) as one table. Warnings that it may be incomplete come first.
  */
 export const exportWorkList = async (workList: WorkList, format: 'csv' | 'xlsx'): Promise<Buffer> => {
   const caveats = caveatsOf(await workList.summary());

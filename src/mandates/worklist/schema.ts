@@ -8,7 +8,9 @@ export const periods = ['30', '60', '90'] as const;
 
 export const periodSchema = z.enum(periods).default('30').describe('How many days ahead to look.');
 
-/** The day, CNPJ, kind and reference of the last item of a page. */
+/**
+ * A pagination cursor for the work list: the day, CNPJ, kind and `ref` of the last item on the previous page.
+ */
 export const cursorSchema = z
   .string()
   .max(200)

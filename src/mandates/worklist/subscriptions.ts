@@ -40,8 +40,8 @@ export const readSubscription = async (
 };
 
 /**
- * Creates or renews the caller's subscription to the weekly e-mail, and stores the permissions of their
- * access token with it.
+ * Creates or renews the caller's subscription to the weekly e-mail of the work list, and stores the
+ * permissions of their access token with it.
  */
 export const subscribe = async (
   db: Db,

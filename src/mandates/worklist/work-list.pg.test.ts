@@ -51,7 +51,8 @@ const losers = async (days: number) =>
 
 beforeAll(async () => {
   desk = await openMandatesDesk();
-  // The tests decide when an analysis runs.
+  // Turns off the scheduled job that updates the work list, so that the tests decide when companies are
+  // analysed.
   await desk.parts.jobs.unschedule('mandate-work-list', '');
   staff = await desk.own('orders:read mandates:read mandates:write');
   const attorney = person(4, 'Davi Reis', { role: 'procurador', instrument: 'pr' });

@@ -27,9 +27,9 @@ export const readerOf = (principal: Principal): Reader => ({
 const localDay = (instant: string): string => `(${instant} AT TIME ZONE 'America/Sao_Paulo')::date`;
 
 /**
- * SQL for the items of a list, with the parameters from `parametersOf`. The `paging` clause is repeated in
- * the inner query, because the planner would otherwise sort every stored item instead of scanning the primary
- * key.
+ * SQL for the items of one section of the work list, with the parameters from `parametersOf`. The `paging`
+ * clause is repeated in the inner query, because the planner would otherwise sort every stored item instead
+ * of scanning the primary key.
  */
 const itemsSql = (paging = ''): string => `
   (SELECT list, day, cnpj, kind, ref, loses_quorum FROM mandate_work_items i
@@ -51,7 +51,7 @@ const itemsSql = (paging = ''): string => `
 const pagingSql =
   '(i.day, cnpj, kind, ref) > ($9::date, $10, $11, $12) ORDER BY i.day, cnpj, kind, ref LIMIT $13';
 
-/** The work list as one reader sees it at one instant. */
+/** The work list of mandates as one user may see it at one instant. */
 export type WorkList = {
   summary: () => Promise<WorkSummary>;
   page: (

@@ -17,7 +17,7 @@ export type Assessment = {
   /** Estimated total row count. */
   readonly rows: number;
   readonly findings: readonly Finding[];
-  /** Every object of the source. */
+  /** Every object of the source database, and whether it is migrated, needs manual work or is left behind. */
   readonly inventory: readonly Pick<Item, 'kind' | 'name' | 'status'>[];
   /** Counts of the statements, expressions and views tested on the target; null if there is no target. */
   readonly rehearsal: {

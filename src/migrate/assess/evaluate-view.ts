@@ -84,7 +84,10 @@ const probeOf = (input: ViewInput, definition: string, body: readonly Token[]): 
   return { input, columns, rows: combine(values) };
 };
 
-/** Returns the sample rows of one view input from index `from` to `to`, wrapping around at the end. */
+/**
+ * Returns the sample rows of a table or view that the tested view reads, from index `from` to `to`, wrapping
+ * around at the end.
+ */
 const rowsOf = ({ rows }: Probe, from: number, to: number): Row[] =>
   Array.from({ length: Math.min(to - from, rows.length) }, (_, at) => rows[(from + at) % rows.length] ?? []);
 
@@ -166,8 +169,8 @@ export const evaluateView = async (
   if (attempt(() => queries(0, 1)) instanceof Error) return undefined;
   const has = (...words: string[]): boolean =>
     body.some((token) => words.some((word) => isKeyword(token, word)));
-  // Grouped strings may come back in any of their spellings (case, trailing blanks), and tied rows in any
-  // order.
+  // A view that groups strings may return any of their spellings (case, trailing blanks), and rows that tie
+  // in a sort may come in any order.
   const isGrouped = has('group', 'distinct', 'union', 'except', 'intersect', 'min', 'max');
   const size = has('top', 'over', 'string_agg') ? 1 : inputs.length > 4 ? 3 : 12;
   const lines = (rows: readonly Row[]): string[] =>

@@ -87,7 +87,8 @@ export const targetRowsSql = (
     });
     return `SELECT ${[`${number} AS number`, ...values].join(', ')}`;
   });
-  // OFFSET keeps the planner from evaluating branches that the rows never reach.
+  // OFFSET 0 keeps PostgreSQL's planner from evaluating conditional branches of the tested expression that no
+  // sample row reaches.
   return `${selects.join(' UNION ALL ')} OFFSET 0`;
 };
 
@@ -149,14 +150,18 @@ const sampleRows = async (
   const rows = await server
     .query(`SELECT TOP (20) ${list} FROM ${bracketedPath(table.source)}`)
     .catch((error: unknown) => {
-      // Ignored here, because the full scan of the table's rows reports the same error.
+      // A SQL Server error while reading sample rows is ignored here, because the full scan of the table
+      // reports the same error.
       if (error instanceof SqlServerError) return [];
       throw error;
     });
   return rows.filter((row) => row.every((value) => (value?.length ?? 0) <= 1_000));
 };
 
-/** `target` is a PostgreSQL transaction in which the plan's collations exist. */
+/**
+ * The two databases that evaluate an expression. `target` is a PostgreSQL transaction in which the plan's
+ * collations exist.
+ */
 export type Evaluators = {
   readonly server: SqlServer;
   readonly target: Db;

@@ -12,11 +12,11 @@ import { evaluateBoth } from './evaluate.ts';
 import { evaluateView } from './evaluate-view.ts';
 
 export type Rehearsal = {
-  /** DDL statements that were tried. */
+  /** Number of DDL statements that were tried on the target database. */
   readonly statements: number;
   /** Expressions that both databases evaluated. */
   readonly expressions: number;
-  /** Views that both databases evaluated on boundary rows. */
+  /** Number of views that both databases evaluated on made-up rows of boundary values. */
   readonly views: number;
   readonly findings: Finding[];
 };
@@ -120,7 +120,8 @@ export const rehearse = async (
 ): Promise<Rehearsal> => {
   const client = await pool.connect();
   try {
-    // The transaction is idle while the source evaluates.
+    // The idle timeout is turned off, because this transaction waits while SQL Server evaluates expressions
+    // and views.
     await client.query(`BEGIN; ${printSettings}; SET idle_in_transaction_session_timeout = 0`);
     const rehearsal = await rehearseIn(client, server, model, design);
     await client.query('ROLLBACK');

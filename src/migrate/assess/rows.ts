@@ -144,7 +144,10 @@ const largestValue = async (server: SqlServer, { table }: TableDesign): Promise<
   return Math.max(...row.map(Number));
 };
 
-/** Scans the rows of a table for findings. `lobBytes` is the size of its largest large-object value. */
+/**
+ * Scans the rows of a source table for migration obstacles. `lobBytes` is the size of its largest
+ * large-object value.
+ */
 export const assessRows = async (
   server: SqlServer,
   design: TableDesign,

@@ -52,7 +52,10 @@ const dateValues = (type: string, constants: readonly string[]): string[] => {
   return days.flatMap((day) => [`${day} 00:00:00`, `${day} ${last}`]);
 };
 
-/** Boundary values of a type, including those that the constants of an expression make interesting. */
+/**
+ * Returns test values for a type: its boundary values, and values derived from the constants in the
+ * expression `definition`.
+ */
 export const boundaryValues = (type: string, definition: string): string[] => {
   const tokens = tokenize(definition);
   const numbers = tokens

@@ -7,7 +7,10 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { MigrateDeps } from '../copy/deps.ts';
 import { type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
 
-/** Command-line addresses, which take precedence over the settings. */
+/**
+ * The source and target database addresses given on the command line, which take precedence over the
+ * settings.
+ */
 export type AddressOptions = { source?: string; target?: string };
 
 export const sourceOf = (config: Config, given: string | undefined): string => {

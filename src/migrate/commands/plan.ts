@@ -104,7 +104,7 @@ export const planCommand = (
     const design = designMigration(model, designOptions(model, options));
     const { plan, items } = design;
     // Only missing database-wide permissions stop the command, because a plan from a partial catalog would be
-    // wrong. Other access findings can be resolved by editing the plan.
+    // wrong. The login's other access problems can be resolved by editing the plan.
     requireNone(
       accessFindings(plan, model).filter(({ id }) => id === `permission:${model.database}`),
       plan,

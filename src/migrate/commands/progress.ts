@@ -9,7 +9,7 @@ const clockText = (seconds: number): string =>
       ? `${Math.ceil(seconds / 60)} min`
       : `${(seconds / 3_600).toFixed(1)} h`;
 
-/** Shows rows, rate and time left. */
+/** Shows a migration's progress: the rows processed, their rate and the time left. */
 export const openRowProgress = (stream: CliContext['stderr']) => {
   const line = openProgressLine(stream);
   const began = performance.now();

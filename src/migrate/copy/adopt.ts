@@ -153,7 +153,8 @@ export const adoptRows = async (
     await advance(held, 'copy');
     await pairJournal(held);
     for (const table of plan.tables) {
-      // Change tracking does not cover these rows. If adoption is interrupted, the next run copies the rest.
+      // Another tool copied these rows, so no change tracking version is known for them. If adopting them is
+      // interrupted, the next migration run copies the rest.
       await recordTrackingVersion(held.journal, table, null);
       await markUnstaged(held.target, table);
       await deleteRanges(held.journal, table, 1);

@@ -44,7 +44,8 @@ export const readChanges = async (server: SqlServer, table: PlanTable, since: st
   for await (const block of server.read(sql, reading, { unstorable: unstorableRules(table) }))
     for (const text of block.toString().split('\n').slice(0, -1)) {
       const fields = text.split('\t');
-      // Change tracking may spell a key in another case than the row does.
+      // Change tracking may report a key in a different letter case from the row's, so the reported key
+      // counts as deleted unless a row has exactly that spelling.
       const tracked = fieldsOf(fields.slice(width).join('\t')).map(String);
       if (!rows.has(JSON.stringify(tracked)))
         rows.set(JSON.stringify(tracked), { key: tracked, line: undefined });
@@ -77,7 +78,7 @@ export const hasRespelledKey = async (
   return (await linesOf(textOf(target, sql))).some((line) => !known.has(JSON.stringify(fieldsOf(line))));
 };
 
-/** Yields the COPY text of a range with the changed rows replaced, removed or inserted. */
+/** Yields the COPY text of a key range with the changed rows replaced, removed or inserted. */
 export async function* patchText(
   table: PlanTable,
   text: AsyncIterable<Buffer>,

@@ -81,7 +81,10 @@ export const countChanges = async (
 export const changedKeyNames = ({ key }: PlanTable): string[] =>
   key.map((_, at) => `[changed key ${at + 1}]`);
 
-/** A FROM clause for the rows that changed after a version. FORCESEEK keeps the optimizer from scanning the table. */
+/**
+ * A FROM clause for the rows that changed after a change tracking version. FORCESEEK keeps the optimizer from
+ * scanning the table.
+ */
 export const changedRowsSql = (table: PlanTable, since: string, join: 'JOIN' | 'LEFT JOIN'): string => {
   const names = changedKeyNames(table);
   const keys = keyColumns(table).map(({ column }) => bracketed(column.source));
@@ -90,7 +93,7 @@ export const changedRowsSql = (table: PlanTable, since: string, join: 'JOIN' | '
   return `(${changed}) AS changed ${join} ${bracketedPath(table.source)} WITH (FORCESEEK) ON ${equal}`;
 };
 
-/** Returns a function that finds the position in `ranges` of the range that a key belongs to. */
+/** Returns a function that finds the index of the key range in `ranges` that contains a row's key. */
 export const rangeFinder = (
   table: PlanTable,
   ranges: readonly StagedRange[],
@@ -109,7 +112,7 @@ export const rangeFinder = (
   };
 };
 
-/** Returns the indexes of the ranges that contain a row that changed after a version. */
+/** Returns the indexes of the key ranges that contain a row that changed after a change tracking version. */
 export const changedRanges = async (
   server: SqlServer,
   table: PlanTable,

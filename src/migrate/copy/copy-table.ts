@@ -28,7 +28,7 @@ export type CopyDeps = {
   readonly target: Target;
   readonly store: Store;
   readonly plan: Plan;
-  /** Target size of a range, in bytes of COPY text. */
+  /** Approximate size of each key range into which a table is split, in bytes of COPY text. */
   readonly rangeBytes: number;
   /** Drops a table's foreign keys in the target. Called before its rows are changed. */
   readonly dropConstraints: (table: PlanTable) => Promise<unknown>;
@@ -106,7 +106,7 @@ const stageAgain = async (
   }
 };
 
-/** Loads the staged ranges that the target lacks or has with a different hash. */
+/** Loads from the object store the key ranges that the target lacks, or has with a different hash. */
 export const loadMissing = async (deps: CopyDeps, table: PlanTable): Promise<void> => {
   const { journal, target, store } = deps;
   const { ranges } = await readTableJournal(journal, table);
@@ -130,8 +130,9 @@ export const loadMissing = async (deps: CopyDeps, table: PlanTable): Promise<voi
 };
 
 /**
- * Maximum ranges in memory besides the one being read: one is being stored and two are being loaded, since
- * loading is slower than reading.
+ * Maximum number of key ranges whose rows are in memory, besides the one being read from the source. One is
+ * being written to the object store and two are being loaded into the target, since loading is slower than
+ * reading.
  */
 const rangesAtOnce = 3;
 
@@ -173,7 +174,8 @@ export const stageRest = async (
   try {
     for await (const blocks of coalesceBlocks(text, rangeBytes)) {
       const losses = newLosses();
-      // Chained so that, if recording one range fails, no later range is recorded.
+      // Key ranges are recorded in the journal one after another, so that if one fails, no later range is
+      // recorded.
       const next = recorded.then((before) => stageAndRecord(blocks, { before: before?.range, losses }));
       recorded = next;
       const loaded = next.then(load);
@@ -190,7 +192,10 @@ export const stageRest = async (
   await failpoint?.('complete');
 };
 
-/** Copies the rows after the last staged range, loading them into the target while reading. */
+/**
+ * Copies the source rows after the last key range already in the object store, loading them into the target
+ * while reading.
+ */
 const copyRest = async (deps: CopyDeps, server: SqlServer, table: PlanTable): Promise<void> => {
   const last = (await readTableJournal(deps.journal, table)).ranges.at(-1);
   await stageRest(deps, table, {

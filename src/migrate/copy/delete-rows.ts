@@ -14,8 +14,8 @@ const columnsOf = (relation: string, numbers: string): string =>
     FROM pg_attribute WHERE attrelid = ${relation} AND attnum = ANY (${numbers}))`;
 
 /**
- * Finds the outside tables that a DELETE can affect. Deferred NO ACTION foreign keys are skipped, because
- * they are checked only after the rows are reloaded.
+ * Finds the tables outside the migration that a DELETE can affect through foreign keys or inheritance.
+ * Deferred NO ACTION foreign keys are skipped, because they are checked only after the rows are reloaded.
  */
 const reachedSql = `
   SELECT i.identity AS name, link, own, referenced FROM (

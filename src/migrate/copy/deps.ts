@@ -15,7 +15,7 @@ export type MigrateDeps = {
   readonly target: Pool;
   /** The target's host, port and database, without credentials. */
   readonly targetName: string;
-  /** The size of one range of COPY text, in bytes. */
+  /** Approximate size of each key range into which a table is split, in bytes of COPY text. */
   readonly rangeBytes: number;
   readonly report?: (progress: Progress) => void;
   readonly failpoint?: (point: Failpoint) => Promise<void>;
@@ -24,7 +24,7 @@ export type MigrateDeps = {
 export type MigrateRequest = {
   readonly plan: Plan;
   readonly files: PlanFiles;
-  /** The input needed to restart the run. */
+  /** The plan's name and folder, from which the migration run can be restarted. */
   readonly input?: { readonly name: string; readonly plan: string } | undefined;
   readonly signal?: AbortSignal | undefined;
 };

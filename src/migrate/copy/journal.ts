@@ -24,7 +24,7 @@ export type StagedRange = {
   readonly losses: LossesByColumn;
 };
 
-/** Returns the total rows and bytes of the ranges. */
+/** Returns the total number of rows and bytes in these staged key ranges of a table. */
 export const sizeOf = (ranges: readonly StagedRange[]): { rows: number; bytes: number } => ({
   rows: ranges.reduce((sum, { rows }) => sum + rows, 0),
   bytes: ranges.reduce((sum, { bytes }) => sum + bytes, 0),
@@ -40,7 +40,8 @@ export type TableJournal = {
 export type Journal = { readonly pool: Pool; readonly migration: string; readonly fence: Fence };
 
 /**
- * Runs `work` in a journal transaction, unless another run has taken over the lease. @throws FenceLostError
+ * Runs `work` in a transaction on the migration's copy journal, unless another run has taken over the lease.
+ * @throws FenceLostError
  */
 export const changeJournal = <Result>(
   { pool, fence }: Journal,
@@ -60,7 +61,8 @@ export const openJournal = async (
   { plan, source, target }: { plan: Plan; source: string; target: string },
 ): Promise<void> =>
   changeJournal(journal, async (tx) => {
-    // A change tracking version is valid only for the same server and the same columns.
+    // Clears a table's recorded change tracking version if the source's address or the table's plan has
+    // changed: it is valid only for the same server and the same columns.
     await tx.query(
       `UPDATE migration_tables t SET version = NULL FROM migrations m, jsonb_array_elements(m.plan->'tables') AS planned
        WHERE m.name = $1 AND t.migration = m.name AND planned->>'source' = t.source
@@ -113,7 +115,7 @@ export const readTableJournal = async (
   return found;
 };
 
-/** Records a range, replacing the one with the same number. */
+/** Records a copied key range of a table in the journal, replacing the one with the same number. */
 export const recordRange = (journal: Journal, table: PlanTable, range: StagedRange): Promise<unknown> =>
   changeJournal(journal, (tx) =>
     tx.query(
@@ -135,7 +137,10 @@ export const recordRange = (journal: Journal, table: PlanTable, range: StagedRan
     ),
   );
 
-/** Deletes the ranges numbered `from` and above, so that the table is read again from there. */
+/**
+ * Deletes the journal's records of a table's key ranges numbered `from` and above, so that the source table
+ * is read again from there.
+ */
 export const deleteRanges = (journal: Journal, { source }: PlanTable, from: number): Promise<void> =>
   changeJournal(journal, async (tx) => {
     const of = [journal.migration, source];

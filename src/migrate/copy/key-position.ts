@@ -90,8 +90,8 @@ export const sourceColumns = ({ columns }: PlanTable): string =>
   columns.map(({ source, read }) => read ?? bracketed(source)).join(', ');
 
 /**
- * Whether SQL Server can seek a span through the table's index. It cannot for string and GUID keys, which are
- * queried in a different order.
+ * Whether SQL Server can read a key range with an index seek. It cannot for string and GUID keys, because the
+ * copy sorts them differently from the index.
  */
 export const isSeekable = (table: PlanTable): boolean =>
   keyColumns(table).every(({ column }) => sourceOrder(column) === bracketed(column.source));

@@ -22,8 +22,8 @@ export const endsOf = (ranges: readonly StagedRange[]): KeyPosition[] =>
   ranges.slice(0, -1).map(({ upTo }) => upTo ?? []);
 
 /**
- * Splits COPY text into key ranges whose upper bounds are `ends`, and yields each chunk with the index of its
- * range.
+ * Splits a table's COPY text into key ranges whose upper bounds are `ends`, and yields each chunk with the
+ * index of its range.
  */
 export async function* splitAt(
   table: PlanTable,
@@ -64,7 +64,9 @@ const differingRanges = async (
   return hashes.flatMap((each, at) => (each.digest('hex') === (ranges[at]?.sha256 ?? emptyHash) ? [] : [at]));
 };
 
-/** Returns the indexes of the ranges whose rows in the source differ from the staged copy. */
+/**
+ * Returns the indexes of the key ranges whose rows in the source differ from their copy in the object store.
+ */
 export const differingInSource = (
   server: SqlServer,
   table: PlanTable,

@@ -56,7 +56,7 @@ const openProgress = ({ report }: MigrateDeps, run: LeasedRun, total: number) =>
   let done = 0;
   return (rows: number): void => {
     done += rows;
-    // The total comes from the server's statistics and is only an estimate.
+    // The total row count comes from SQL Server's statistics and is only an estimate.
     const progress: Progress = { done, total: Math.max(total, done), unit: 'rows' };
     run.progress(progress);
     report?.(progress);
@@ -123,8 +123,8 @@ const transform = (target: Target, files: readonly PlanSql[]): Promise<void> =>
   });
 
 /**
- * Records in the `intervals` table that the target has the source's data up to the start of this migration
- * run.
+ * Records in the ledger (the `intervals` table) that the target has the source's data up to the start of this
+ * migration run.
  */
 const recordWindow = async (
   tx: Tx,
@@ -151,7 +151,10 @@ const recordWindow = async (
  */
 export type Conflict = { readonly message: string; readonly detail: string };
 
-/** The rows violate a key although the source has not changed, so copying again will not help. */
+/**
+ * The copied rows violate a key constraint although the source has not changed, so copying again will not
+ * help.
+ */
 export class ConflictError extends ExpectedError {
   readonly conflict: Conflict;
 
@@ -183,12 +186,12 @@ const finishTarget = async (
 };
 
 /**
- * The result of copying all tables: the source's structure, counters and changes, and any constraint
- * conflict.
+ * The result of copying all tables: the source's structure, its identity and sequence values, the changed
+ * rows, and any key constraint that the copied rows violate.
  */
 export type Copied = {
   readonly model: SourceModel;
-  /** The change tracking version, taken before the first row was read. */
+  /** The source's change tracking version, taken before the first row was read. */
   readonly version: string | null;
   readonly counters: Counters;
   /** The changed rows, by table, for tables that were copied incrementally. */
@@ -236,8 +239,8 @@ export const copyAll = async (
 };
 
 /**
- * Removes staged objects that the journal does not reference, left by crashed runs or by ranges that were
- * staged again.
+ * Deletes the staged row files in the object store that the copy journal does not reference. They are left by
+ * crashed runs, or by key ranges that were copied again.
  */
 const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise<void> => {
   const journal = await readJournal(pool, name);

@@ -46,8 +46,8 @@ export const stageText = async (
 };
 
 /**
- * Streams the staged COPY text of ranges. @throws ExpectedError if an object's SHA-256 differs from the
- * recorded one
+ * Streams the COPY text of key ranges from the object store.
+ * @throws ExpectedError if an object's SHA-256 differs from the recorded one
  */
 export async function* stagedText(store: Store, ...ranges: readonly StagedRange[]): AsyncGenerator<Buffer> {
   for (const { objectKey, sha256: expected } of ranges) {

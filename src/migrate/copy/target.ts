@@ -49,7 +49,10 @@ export const changeTarget = <Result>(
     return work(tx);
   });
 
-/** Returns the SHA-256 of each range of a table that is loaded in the target, by range number. */
+/**
+ * Returns the SHA-256 that the target recorded for each key range of a table that it has loaded, by range
+ * number.
+ */
 export const loadedRanges = async (
   { pool, migration }: Pick<Target, 'pool' | 'migration'>,
   { source }: PlanTable,
@@ -61,19 +64,24 @@ export const loadedRanges = async (
   return new Map(rows.map(({ number, sha256 }) => [number, sha256]));
 };
 
-/** A staged range with its key span and its rows, ready to be loaded. */
+/**
+ * A key range that is staged in the object store, with its key bounds and its rows, ready to be loaded into
+ * the target.
+ */
 export type LoadableRange = {
   readonly range: StagedRange;
   readonly span: Span;
-  /** The target may have rows in the span although it has no record of the range. */
+  /**
+   * True if the target may have rows with keys in this range, although it has no record of loading the range.
+   */
   readonly mayHaveRows?: boolean;
   readonly text: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 };
 
 /**
- * Replaces the target's rows in these ranges in one transaction, since a unique value may have moved between
- * ranges. If it moved while they were being read, the violated constraint is dropped until the copy ends and
- * the load is retried.
+ * Replaces the target's rows in these key ranges in one transaction, since a value of a unique column may
+ * have moved to a row in another range. If it moved while the source was being read, the violated constraint
+ * is dropped until the copy ends and the load is retried.
  */
 export const loadRanges = async (
   target: Target,
@@ -143,11 +151,14 @@ const recordRangeIn = (
     [migration, source, range.number, range.sha256],
   );
 
-/** Records that the target has a range that another tool loaded. */
+/**
+ * Records a key range as loaded without loading it, because the target already has its rows, for example from
+ * another tool.
+ */
 export const markLoaded = (target: Target, table: PlanTable, range: StagedRange): Promise<unknown> =>
   changeTarget(target, (tx) => recordRangeIn(tx, target, table, range));
 
-/** Makes the next run load these ranges again. */
+/** Makes the next migration run load these key ranges of a table into the target again. */
 export const markForReload = (
   target: Target,
   { source }: PlanTable,
@@ -162,8 +173,8 @@ export const markForReload = (
   );
 
 /**
- * Replaces the rows with these keys and records `ranges` as loaded. On a constraint violation, changes
- * nothing and returns false.
+ * Replaces the target's rows that have these keys, and records the key ranges in `ranges` as loaded. On a
+ * constraint violation, changes nothing and returns false.
  */
 export const replaceRows = async (
   target: Target,
@@ -195,7 +206,10 @@ export const replaceRows = async (
 export const markUnstaged = (target: Target, table: PlanTable): Promise<unknown> =>
   markForReload(target, table, [2 ** 31 - 1]);
 
-/** Deletes the target's records of a table's ranges numbered above `last`, and keeps their rows. */
+/**
+ * Makes the target forget that it loaded a table's key ranges numbered above `last`. The table's rows are not
+ * deleted.
+ */
 export const clearLoaded = (target: Target, { source }: PlanTable, last: number): Promise<unknown> =>
   changeTarget(target, (tx) =>
     tx.query('DELETE FROM lastro_migrate.ranges WHERE migration = $1 AND source = $2 AND number > $3', [

@@ -20,10 +20,16 @@ import { addLosses, sourceText } from './source-text.ts';
 import { stagedText, stageText } from './stage.ts';
 import { clearLoaded, markLoaded, markUnstaged, replaceRows } from './target.ts';
 
-/** Limits on the changed rows held in memory. Above them, the affected ranges are read again instead. */
+/**
+ * Limits on the changed rows held in memory. Above them, the key ranges that contain those rows are read from
+ * the source again instead.
+ */
 const maxChanges = { rows: 100_000, bytes: 256 << 20 };
 
-/** Splits the last range once it exceeds twice the range size, since new rows are usually appended to it. */
+/**
+ * Splits a table's last key range once it exceeds twice the configured size, since new rows are usually
+ * appended to it.
+ */
 const splitLastRange = async (deps: CopyDeps, table: PlanTable): Promise<void> => {
   const { ranges } = await readTableJournal(deps.journal, table);
   const last = ranges.at(-1);
@@ -40,7 +46,10 @@ const splitLastRange = async (deps: CopyDeps, table: PlanTable): Promise<void> =
   await clearLoaded(deps.target, table, (await readTableJournal(deps.journal, table)).ranges.length);
 };
 
-/** Applies changed rows to the staged text and then to the target, which must have all of `ranges`. */
+/**
+ * Applies changed rows to the table's copy in the object store, and then to the target. The target must
+ * already have loaded every key range in `ranges`.
+ */
 const applyChanges = async (
   deps: CopyDeps,
   table: PlanTable,
@@ -105,7 +114,8 @@ const catchUp = async (
   }
   changed ??= new Set(await differingInSource(server, table, ranges));
   if (changed.size === 0) await loadMissing(deps, table);
-  // The last range is unbounded, so it is copied again and may split into several.
+  // The last key range has no upper bound, so if it changed, the table is copied again from that range's
+  // start. This may produce several ranges.
   else
     await copyFrom(deps, server, table, {
       ranges,
@@ -115,7 +125,7 @@ const catchUp = async (
   return undefined;
 };
 
-/** Whether the source has the rows that were staged, in any order. */
+/** Whether the source table has the same rows as its copy in the object store, in any order. */
 const hasSameRows = async (
   { store }: CopyDeps,
   server: SqlServer,

@@ -205,7 +205,7 @@ export const copyFile = async (
   const lines = isParquet
     ? linesOfParquet(file, files.folder, nullMarker)
     : linesOf(/\.gz$/i.test(key) ? pipeline(file, createGunzip(), () => {}) : file);
-  // A Parquet file has no header line, so its rows are counted instead.
+  // Errors in a Parquet file cite row numbers instead of line numbers, so its header is not counted.
   const at: Position = { line: isParquet ? 0 : 1, rows: 0, starts: [] };
   await copyInto(tx, statement, copyTextOf(lines, layout, at)).catch((error: unknown) => {
     const [line, words] = describeFileError(error, layout, at) ?? [];

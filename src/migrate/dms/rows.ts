@@ -84,15 +84,15 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
         `the header has no column ${missing}. Make DMS write every column of the plan under its own name`,
       );
     const places = table.columns.map(({ source }) => first.lastIndexOf(source));
-    // DMS leaves the operation out if it writes only new rows.
+    // DMS omits the operation column (I, U or D) if it writes only new rows.
     return { hasHeader: true, hasOperation: /^op$/i.test(first[0] ?? ''), places };
   }
   const extra = first.length - names.length;
   const hasOperation = extra > 0 && isOperation(first[0]);
   const leading =
     Number(hasOperation) + Number(extra > Number(hasOperation) && isTimestamp(first[Number(hasOperation)]));
-  // Extra fields are rejected if they could be computed columns, because the plan does not record where those
-  // are.
+  // Without a header, extra fields in a line are rejected if they could be computed columns, because the plan
+  // does not record the positions of computed columns.
   if (extra !== leading || (table.computed.length > 0 && extra > Number(isChange)))
     throw new LineError(
       `expected a header or the ${names.length} columns of ${table.source}, found ${first.length} fields. ` +

@@ -59,7 +59,8 @@ const tableFindings = (
 };
 
 /**
- * Returns a finding for each definition, table, column or set of rows in the plan that the login cannot read.
+ * Returns a finding (a migration obstacle) for each definition, table, column or set of rows in the plan that
+ * the SQL Server login cannot read.
  */
 export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
   const [tables, views] = [byName(model.tables), byName(model.views)];
@@ -78,8 +79,9 @@ export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
 };
 
 /**
- * Checks that no finding about the login's access is unresolved. A plan can accept only row-level security
- * findings. @throws ExpectedError listing the unresolved findings
+ * Checks that no problem with the SQL Server login's access is unresolved. The only ones that a plan can
+ * accept are rows hidden by row-level security.
+ * @throws ExpectedError listing the unresolved problems
  */
 export const requireNone = (findings: readonly Finding[], { accepted }: Pick<Plan, 'accepted'>): void => {
   const open = findings.filter(

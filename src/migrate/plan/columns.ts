@@ -32,7 +32,10 @@ const variantText = (column: string): string => {
   return `CASE ${baseTypeOf(column)} ${branches.join(' ')} ELSE CONVERT(nvarchar(max), ${column}) END`;
 };
 
-/** Types that cannot be read directly, and the T-SQL that is read instead. */
+/**
+ * SQL Server types whose binary values Lastro cannot decode, each with the T-SQL that converts a column of
+ * that type to text.
+ */
 const conversions: Readonly<Record<string, (column: string) => string>> = {
   sql_variant: variantText,
   hierarchyid: (column) => `${column}.ToString()`,
@@ -133,7 +136,10 @@ export const keepsCollation = (table: SourceTable, column: SourceColumn, choice:
       ({ kind, columns }) => kind !== 'index' && columns.some(({ name }) => name === column.name),
     ));
 
-/** Describes a column for use in translated expressions. `prefix` qualifies its name. */
+/**
+ * Returns a column's type, collation and SQL reference, for translating T-SQL expressions that use it.
+ * `prefix` qualifies its name.
+ */
 export const typedColumn = (
   column: SourceColumn,
   [own, companion]: readonly PlanColumn[],

@@ -64,8 +64,8 @@ const indexItem = (environment: Environment, design: TableDesign, index: SourceI
   });
   if (index.kind === 'primary key')
     return moved(ddlFiles.keys, `${addConstraint(design, index.name)} PRIMARY KEY (${columnList(keys)});`);
-  // SQL Server treats two NULLs as duplicates. The source's index name is not reused, because such names are
-  // unique per table in SQL Server but per schema in PostgreSQL.
+  // NULLS NOT DISTINCT is needed because SQL Server treats two NULLs as duplicates. The source's index name
+  // is not reused, because such names are unique per table in SQL Server but per schema in PostgreSQL.
   if (index.kind === 'unique' && index.filter === null)
     return moved(ddlFiles.keys, `${addConstraint(design)} UNIQUE NULLS NOT DISTINCT (${columnList(keys)});`);
   const translation = { kind, name, definition: index.filter ?? '', type: undefined, isImmutable: true };

@@ -10,7 +10,7 @@ export type Finding = {
   readonly id: string;
   readonly kind: 'refused' | 'loses' | 'differs';
   readonly words: string;
-  /** How many values are affected, if they were counted. */
+  /** How many values the migration obstacle affects, if they were counted. */
   readonly values?: number;
   /** T-SQL query that lists the affected rows. */
   readonly sql?: string;

@@ -158,7 +158,7 @@ const databaseFindings = (
   return findings;
 };
 
-/** The findings that follow from the catalog alone. */
+/** Returns the migration obstacles that the source's catalog reveals, without reading any rows. */
 export const findingsOf = (design: Design, model: SourceModel): Finding[] => {
   const planned = new Set([...design.plan.tables, ...design.plan.views].map(({ source }) => source));
   const objects = [...model.tables, ...model.views].filter(({ schema, name }) =>

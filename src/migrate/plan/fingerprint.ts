@@ -4,7 +4,8 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { byName, nameOf, type SourceModel, type SourceTable, type SourceView } from './model.ts';
 import type { Plan } from './plan-file.ts';
 
-// Plans store these hashes, so the fields that go into them must never change.
+// Migration plans store hashes of the source's structure, so the choice of fields that are hashed must never
+// change.
 
 const pick = <Item extends object>(items: readonly Item[], ...keys: (keyof Item)[]): object[] =>
   items.map((item) => Object.fromEntries(keys.map((key) => [key, item[key]])));
@@ -49,7 +50,11 @@ export const modelHash = ({ tables, views }: Pick<SourceModel, 'tables' | 'views
 export const objectHash = (object: SourceTable | SourceView): string =>
   hashOf(structureOf(object)).slice(0, 16);
 
-/** Objects outside the plan may change freely. @throws ExpectedError if the source does not match the plan */
+/**
+ * Checks that the plan's tables and views have the same structure in the source as when the plan was made.
+ * Other objects may change freely.
+ * @throws ExpectedError if the source does not match the plan
+ */
 export const requireSameModel = (plan: Plan, model: SourceModel): void => {
   if (model.database !== plan.source.database)
     throw new ExpectedError(

@@ -62,7 +62,7 @@ export type SourceIndex = {
   readonly filter: string | null;
   /** The special index type; undefined for an ordinary index. */
   readonly method?: 'columnstore' | 'XML' | 'spatial' | undefined;
-  /** Partitioning columns that the catalog lists, though they are not in the key. */
+  /** Partitioning columns that the catalog lists for the index, though they are not in its key. */
   readonly partitionedBy?: readonly string[];
   readonly isDisabled?: boolean;
   readonly ignoresDuplicates?: boolean;
@@ -78,7 +78,10 @@ export type SourceForeignKey = {
   };
   readonly onDelete: string;
   readonly onUpdate: string;
-  /** False if not every row was checked: `WITH NOCHECK`, or disabled for a while. */
+  /**
+   * False if SQL Server has not verified this foreign key for every row: it was added `WITH NOCHECK`, or was
+   * disabled for a while.
+   */
   readonly trusted: boolean;
   readonly isDisabled?: boolean;
 };
@@ -112,7 +115,7 @@ export type SourceTable = {
   readonly filteredBy?: string | undefined;
   /** Whether the table is memory-optimized, and so cannot be read under snapshot isolation (error 41332). */
   readonly isMemoryOptimized?: boolean;
-  /** The login lacks SELECT. */
+  /** True if the SQL Server login lacks the SELECT permission on the table. */
   readonly isUnreadable?: boolean;
   /**
    * Whether the table has a default, check, computed column or index filter whose definition the login cannot
@@ -137,7 +140,7 @@ export type SourceSequence = Readonly<
   Record<'schema' | 'name' | 'type' | 'start' | 'increment' | 'min' | 'max' | 'current', string>
 > & {
   readonly cycles: boolean;
-  /** False if the sequence has not yet returned `current`. */
+  /** False if the sequence is unused, so that `current` is the next value that it will return. */
   readonly isUsed: boolean;
 };
 
@@ -149,6 +152,6 @@ export const nameOf = ({ schema, name }: { readonly schema: string; readonly nam
 export const parentOf = ({ references }: SourceForeignKey): string =>
   `${references.schema}.${references.table}`;
 
-/** Indexes tables or views by schema-qualified name. */
+/** Builds a map of tables or views, keyed by schema-qualified name. */
 export const byName = <Item extends SourceTable | SourceView>(items: readonly Item[]): Map<string, Item> =>
   new Map(items.map((item) => [nameOf(item), item]));

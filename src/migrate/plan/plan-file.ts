@@ -5,11 +5,11 @@ import { readTextFile } from '../../platform/files/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 
 const planColumn = z.strictObject({
-  /** Name in the source. */
+  /** The column's name in the source database. */
   source: z.string(),
   /** Source type, with its length or precision. */
   type: z.string(),
-  /** T-SQL that is read in place of the column. */
+  /** A T-SQL expression that the copy selects from the source in place of the column. */
   read: z.string().optional(),
   target: z.string(),
   targetType: z.string(),
@@ -57,7 +57,7 @@ const acceptedLoss = z.strictObject({
   reason: z.string().min(2),
 });
 
-/** The name of a migration is also the name of its schema. */
+/** Valid names for a migration. The name is also that of its schema in the target. */
 export const planName = /^[a-z][a-z0-9_]{0,40}$/;
 
 const planShape = z.strictObject({

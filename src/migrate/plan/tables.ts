@@ -67,7 +67,10 @@ export const translateOver = (
   return { ...(type === undefined ? value : assign(scope, value, type)), volatility: scope.volatility };
 };
 
-/** Translates an expression of a table, and records it in the design. */
+/**
+ * Translates a table's T-SQL expression (a default, check, computed column or index filter) to PostgreSQL,
+ * and adds it to the table's `translations`.
+ */
 export const translateFor = (
   environment: Environment,
   design: Pick<TableDesign, 'columns' | 'translations' | 'volatility'>,

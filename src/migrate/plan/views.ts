@@ -15,7 +15,7 @@ export type ViewInput = { readonly object: SourceTable | SourceView; readonly re
 
 export type ViewDesign = {
   readonly item: Item;
-  /** The view's entry in the plan; undefined if it is left behind. */
+  /** The view's entry in the migration plan; undefined if the view is not migrated. */
   readonly view?: PlanView;
   /** The view's SQL file in the plan folder. */
   readonly file?: { readonly path: string; readonly text: string };
@@ -34,8 +34,8 @@ type Translated = TranslatedQuery & {
 };
 
 /**
- * Changes a view's `char` column to `varchar` if it comes from an unpadded table column, which the catalog
- * does not report.
+ * Changes a view's `char` column to `varchar` if it comes from a table column created under SET ANSI_PADDING
+ * OFF. The catalog does not report that for a view.
  */
 const refined = (column: SourceColumn, found: string | undefined): SourceColumn =>
   column.type.startsWith('char') && found?.startsWith('varchar')
@@ -43,8 +43,8 @@ const refined = (column: SourceColumn, found: string | undefined): SourceColumn 
     : column;
 
 /**
- * Checks that the view's columns in the catalog match those of the translated query, including companion
- * columns.
+ * Checks that the view's columns in the catalog match those of the translated query, including the extra
+ * columns that hold a UTC offset, base type or SRID.
  */
 const requireSameColumns = (view: SourceView, { columns }: TranslatedQuery): void => {
   if (columns.length !== view.columns.length)

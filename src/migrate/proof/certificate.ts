@@ -48,7 +48,9 @@ const certificateShape = z.object({
     keys: z.int(),
     foreignKeys: z.int(),
     checks: z.int(),
-    /** Constraints that are not validated against existing rows, as in the source. */
+    /**
+     * Constraints that the target has not validated against existing rows, because the source had not either.
+     */
     notValidated: z.array(z.string()),
   }),
   identities: z.array(z.object({ column: z.string(), next: z.string() })),
@@ -59,7 +61,7 @@ const certificateShape = z.object({
   sequences: z.array(z.object({ source: z.string(), target: z.string(), next: z.string() })).optional(),
   /** Objects of the source without a counterpart in the target. */
   leftBehind: z.array(z.object({ kind: z.string(), name: z.string() })).optional(),
-  /** The limits of this proof, as sentences. */
+  /** Sentences that state what this certificate does not prove. */
   notProven: z.array(z.string()).optional(),
   /** When the source was frozen, and whether the database itself was read-only; null if it was not frozen. */
   freeze: z

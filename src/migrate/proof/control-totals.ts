@@ -13,7 +13,10 @@ import type { Rows } from './rows.ts';
 type Sums = {
   readonly source: string;
   readonly target: string;
-  /** An alternative target expression whose result also counts as a match. */
+  /**
+   * An alternative sum in PostgreSQL that may match the source's total instead: string lengths in code points
+   * rather than UTF-16 code units.
+   */
   readonly or?: string;
 };
 

@@ -35,7 +35,10 @@ export async function* pairRows(
   for (const line of [...there.values()].flat()) yield { copied: undefined, found: line };
 }
 
-/** Returns at most `limit` differences between two texts. */
+/**
+ * Returns at most `limit` differences between a table's rows as they were copied and as a database has them
+ * now.
+ */
 export const findDifferences = async (
   table: PlanTable,
   side: Difference['side'],

@@ -17,7 +17,8 @@ import { type ComputedProof, compareView, computedView } from './views.ts';
 // and during the freeze reuses each result that is provably still valid.
 
 /**
- * The differences between source and target, grouped by check: row values, computed rows and control totals.
+ * The differences between source and target, grouped by where they were found: in stored values, in views and
+ * computed columns, and in control totals.
  */
 export type Mismatches = {
   readonly values: readonly Difference[];
@@ -35,8 +36,8 @@ export type TableEvidence = {
   readonly computed: ComputedProof | undefined;
   readonly losses: LossesByColumn;
   /**
-   * Number of rows that changed after `witnesses`, `computed` and `losses` were computed. These rows were
-   * compared separately.
+   * Number of rows that changed after the control totals (`witnesses`), the comparison of computed columns
+   * and the counts of data losses were made. These rows were compared separately.
    */
   readonly changedRows: number;
   readonly differing: BytesProof['differing'];
@@ -55,8 +56,8 @@ export type Evidence = {
 };
 
 /**
- * The comparison results from before the source was frozen, and the changed rows copied since then for each
- * incrementally copied table.
+ * The results of comparing source and target before the source was frozen, and the changed rows copied since
+ * then for each incrementally copied table.
  */
 export type Earlier = { readonly evidence: Evidence; readonly changes: ReadonlyMap<string, Changes> };
 

@@ -90,7 +90,8 @@ const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
  */
 export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promise<Proven> => {
   const { plan, model, evidence, freeze } = facts;
-  // Reads the clock before any slow step, because the freeze is only verified up to this moment.
+  // Reads the clock before any slow step, because the certificate says that the source was frozen until this
+  // time, and nothing later has been verified.
   const now = deps.clock();
   const { rows } = await deps.target.query<{ version: string }>('SELECT version()');
   const certificate: Certificate = {

@@ -31,7 +31,7 @@ export const rootOf = async (
 export type BytesProof = {
   /** Indexes of the key ranges that differ from the staged copy, for the source and for the target. */
   readonly differing: Readonly<Record<Difference['side'], readonly number[]>>;
-  /** Sample differences from the ranges that differ. */
+  /** Examples of values that differ from the staged copy, taken from the key ranges whose hashes differ. */
   readonly differences: readonly Difference[];
   /** Counts of values that PostgreSQL cannot store exactly, taken while the source was read. */
   readonly losses: LossesByColumn;

@@ -93,7 +93,10 @@ export const requireFinished = async (
     );
 };
 
-/** Stores a certificate, in the transaction of the state change that it justifies. */
+/**
+ * Stores a certificate that source and target are equal, in the transaction that records the resulting phase
+ * of the migration.
+ */
 export const storeCertificate = async (tx: Tx, { certificate, jws }: Proven): Promise<void> => {
   const { certificateId, migration, issuedAt } = certificate;
   await recordStage(tx, migration, 'proof', 'to');

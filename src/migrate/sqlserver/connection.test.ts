@@ -122,7 +122,7 @@ describe('the source address', () => {
   });
 
   it('finds a named instance through the SQL Server Browser', async ({ skip }) => {
-    // [MC-SQLR] 2.2.5. The browser's port is fixed.
+    // The reply of a mock SQL Server Browser, in the format of [MC-SQLR] 2.2.5. Its UDP port is always 1434.
     const text = Buffer.from(
       `ServerName;DB;InstanceName;VENDAS;IsClustered;No;Version;14.0.1000.169;tcp;${server.port};;`,
     );

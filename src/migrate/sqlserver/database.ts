@@ -112,8 +112,8 @@ const furtherObjects: Readonly<Record<string, string>> = {
 };
 
 /**
- * Lists the objects that are never migrated, by kind. `objects` holds the rows of sys.objects that are not
- * elsewhere in the model.
+ * Lists the source objects that are never migrated, by kind. `objects` holds the rows of sys.objects that no
+ * other part of the source's model describes.
  */
 export const readOthers = async (
   server: SqlServer,

@@ -10,7 +10,11 @@ type Precision = { readonly bits: number; readonly maxDigits: number };
 const double: Precision = { bits: 53, maxDigits: 15 };
 const single: Precision = { bits: 24, maxDigits: 6 };
 
-/** Whether digits × 10^(exponent - length + 1) lies exactly between `value` (at least 2^(bits-1)) and a neighbour. */
+/**
+ * Whether the decimal number with these `digits` and `exponent`, in scientific notation, lies exactly halfway
+ * between the float `value` and an adjacent float. `bits` is the mantissa size; `value` must be at least
+ * 2^(bits-1).
+ */
 const isHalfWay = (value: number, digits: string, exponent: number, bits: number): boolean => {
   const exact = BigInt(value);
   const below = exact.toString(2).length - bits;

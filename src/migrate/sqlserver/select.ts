@@ -22,7 +22,10 @@ export const select = async <Name extends string>(
   );
 };
 
-/** Runs `select` and returns a lookup of the rows by their `object` value. */
+/**
+ * Runs `select` and returns a function that looks up the catalog rows of one database object by their
+ * `object` column.
+ */
 export const selectByObject = async <Name extends string>(
   server: SqlServer,
   expressions: Readonly<Record<Name | 'object', string>>,

@@ -15,7 +15,7 @@ import { writeFloat } from './floats.ts';
 // Converts SQL Server's binary values ([MS-TDS] 2.2.5.5) to PostgreSQL's COPY text. Values that PostgreSQL
 // cannot store exactly are counted per column, so that every loss can be reviewed and accepted.
 
-/** Writes the value of `size` bytes at `at`. */
+/** Converts the SQL Server value of `size` bytes at offset `at`, and writes it as COPY text. */
 export type WriteValue = (out: CopyText, from: Buffer, at: number, size: number) => void;
 
 /**
@@ -24,7 +24,7 @@ export type WriteValue = (out: CopyText, from: Buffer, at: number, size: number)
  */
 export type Losses = Record<'cut' | 'unstorable', number>;
 
-/** Counts one value that cannot be stored unchanged. */
+/** Counts one value that PostgreSQL cannot store unchanged. */
 export type CountLoss = (kind: keyof Losses) => void;
 
 /**

@@ -30,7 +30,8 @@ import {
 export const migrateKind = 'migrate';
 
 /**
- * `adopt` keeps the target's existing rows; `load` is `adopt --dms`, which replaces them from AWS DMS files.
+ * The command that opens a migration. `adopt` keeps the target's existing rows; `load` is `adopt --dms`,
+ * which replaces them from AWS DMS files.
  */
 type Command = 'run' | 'adopt' | 'load' | 'validate' | 'cutover' | 'rollback';
 
@@ -40,7 +41,10 @@ export type LockedMigration = {
   readonly lock: () => RecordLock;
   /** The target's migration record, or undefined if it has none. */
   readonly record: MigrationRecord | undefined;
-  /** The migration as this installation last saw it, possibly in another target. */
+  /**
+   * The migration's state as cached in this installation's own database. It may refer to a different target
+   * database.
+   */
   readonly known: KnownMigration | undefined;
 };
 
@@ -217,7 +221,10 @@ const requireOwnTables = async ({ target, targetName }: MigrateDeps, plan: Plan)
     );
 };
 
-/** Another tool may create the tables, but rows that it put there are only replaced after `adopt`. */
+/**
+ * Refuses target tables that hold rows the migration did not load. Another tool may create the tables, but
+ * its rows are replaced only after `lastro migrate adopt`.
+ */
 const requireNoForeignRows = async (
   { target, targetName }: MigrateDeps,
   plan: Plan,
@@ -313,8 +320,8 @@ export const advance = async (
   step: Step,
   { also, proof }: { also?: (tx: Tx) => Promise<void>; proof?: Proof } = {},
 ): Promise<void> => {
-  // The installation's database commits before the target does, so that the staged rows are protected from
-  // being overwritten before the target depends on them.
+  // Lastro's own database commits the new phase before the target does, so that the rows staged in the object
+  // store are protected from being overwritten before the target depends on them.
   await changeTarget(target, async (inTarget) => {
     const phase = await stepIn(inTarget, target.migration, step, proof);
     await changeJournal(journal, async (tx) => {
@@ -336,11 +343,12 @@ export const pairJournal = async ({ journal, target, record }: LeasedMigration):
   if (own !== null && own === theirs) return;
   const pairing = randomUUID();
   await changeTarget(target, async (tx) => {
-    // Both pairing ids are null if an earlier release made the copy from this journal; nothing is reloaded in
-    // that case.
+    // The pairing ids link the target to a copy journal. Both are null if an earlier release made the copy
+    // from this journal; no rows are loaded again in that case.
     if (own !== theirs)
       await tx.query("UPDATE lastro_migrate.ranges SET sha256 = '' WHERE migration = $1", [migration]);
-    // A table that was empty when copied has no recorded range, but may have rows now.
+    // A table that was empty when copied has no key range recorded in the target, but may have rows now, so
+    // its first range is marked for loading.
     if (theirs !== null)
       await tx.query(
         "INSERT INTO lastro_migrate.ranges SELECT $1, unnest($2::text[]), 1, '' ON CONFLICT DO NOTHING",

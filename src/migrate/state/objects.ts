@@ -196,7 +196,10 @@ export const inventoryOf = async (db: Db, migration: string): Promise<Inventory>
   return { owned, fromFiles, mismatches };
 };
 
-/** Removes dropped objects from the record, because another tool may recreate them. */
+/**
+ * Removes dropped objects from the list of those that the migration owns, because another tool may recreate
+ * them.
+ */
 export const forgetDropped = async (tx: Tx, migration: string): Promise<void> => {
   const { owned } = await inventoryOf(tx, migration);
   await tx.query(

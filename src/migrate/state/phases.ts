@@ -14,9 +14,12 @@ export const phases = [
 export type Phase = (typeof phases)[number];
 
 export type Step =
-  /** Copying or adopting rows has started. */
+  /** Copying rows, or adopting rows that another tool copied, has started. */
   | 'copy'
-  /** A copy has ended, or a comparison has found a difference. */
+  /**
+   * Copying has ended, or a comparison of source and target has found a difference. In both cases the rows
+   * are copied but not proved equal.
+   */
   | 'settle'
   | 'prove'
   | 'freeze'

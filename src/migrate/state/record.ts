@@ -32,7 +32,7 @@ export type MigrationRecord = {
   readonly source: string;
   /** Id of the copy journal whose range numbers the target uses to record which rows are loaded. */
   readonly pairing: string | null;
-  /** The proof of the last cutover. */
+  /** The proof, from the last cutover, that source and target had the same data. */
   readonly proof: Proof | null;
 };
 
@@ -80,7 +80,10 @@ export const readRecord = async (db: Db, migration: string): Promise<MigrationRe
  */
 const firstToken = 2n ** 40n;
 
-/** Writes the record and returns a new fencing token, which blocks further writes by any earlier command. */
+/**
+ * Writes the migration record to the target and returns a new fencing token, which blocks further writes by
+ * any earlier command.
+ */
 export const claimRecord = async (tx: Tx, record: MigrationRecord): Promise<bigint> => {
   const { id, phase, plan, folder, source, pairing, proof } = record;
   await tx.query(ownTables);
@@ -126,7 +129,7 @@ export const withRecordLock = async <Result>(
   const key = "hashtext('lastro_migrate'), hashtext($1)";
   const client = await pool.connect();
   try {
-    // If this machine is lost, the server frees the lock within a minute.
+    // TCP keepalives make PostgreSQL release the migration's lock within a minute if this machine goes down.
     await client.query(
       "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10; SET tcp_keepalives_count = 3; SET lock_timeout = '2s'",
     );

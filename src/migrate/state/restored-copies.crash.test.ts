@@ -48,8 +48,8 @@ it('cutover and rollback do not mistake a copy of the live target or of the sour
     expect(await readMigration(target.pool, 'p')).toMatchObject({ phase: 'switched' });
     expect(JSON.stringify(await rollback(live))).toContain('INSERT INTO [dbo].[Conta]');
 
-    // Simulates giving up a lost production target: the return to the source is recorded through a copy of
-    // that target.
+    // Simulates abandoning a production target that was lost: the rollback, which records that the
+    // applications use the source again, runs against a copy of that target.
     await rollback(later, '--returned', '--discard-changes');
     expect(await readMigration(target.pool, 'p')).toMatchObject({ phase: 'returned' });
   }));

@@ -1,4 +1,4 @@
-// Sequences of several cutovers. `npm test` runs a random one in model.pg.test.ts.
+// Tests that run several cutovers in a row. `npm test` runs one random sequence of them, in model.pg.test.ts.
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
 import { anotherDatabase, ids, source } from '../../../test/services/cutover-accounts.ts';

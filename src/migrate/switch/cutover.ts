@@ -32,7 +32,10 @@ type CutoverRequest = MigrateRequest & {
   readonly thaw: string;
   /** Points the applications at the target. Undefined in a rehearsal, which thaws the source instead. */
   readonly switch: string | undefined;
-  /** Whether to repeat a failed switch even though the target was written after its proof. */
+  /**
+   * Whether to run a failed `--switch` command again even though the target's rows changed after they were
+   * proved equal to the source's.
+   */
   readonly acceptTargetChanges?: boolean | undefined;
   /** Time limit for copying and verifying the last changes once the source is frozen, in milliseconds. */
   readonly maxFreezeMs: number;
@@ -64,7 +67,8 @@ const proveLive = async (
   const isSnapshot =
     state.allowsSnapshots && !plan.tables.some(({ source }) => sources.get(source)?.isMemoryOptimized);
   if (isSnapshot) {
-    // A snapshot keeps row versions in the source's tempdb, so the bulk is copied before it begins.
+    // A snapshot transaction makes the source keep row versions in tempdb, so the first full copy is made
+    // before that transaction begins.
     const journal = await readJournal(deps.pool, plan.name);
     if (plan.tables.some(({ source }) => !journal.get(source)?.complete))
       await copyAll(deps, held, request, { server });
@@ -86,8 +90,8 @@ const proveLive = async (
 type Frozen = { readonly proven: Proven; readonly copied: Copied; readonly proof: Proof };
 
 /**
- * Copies the last changes of a frozen source, completes the proof, and checks that the source did not change
- * meanwhile.
+ * Copies the last changes of a frozen source, completes the proof that source and target are equal, and
+ * checks that the source did not change meanwhile.
  */
 const proveLastChanges = async (
   deps: ValidateDeps,
@@ -95,7 +99,8 @@ const proveLastChanges = async (
   { request, before, server }: { request: CutoverRequest; before: Evidence; server: SqlServer },
 ): Promise<Frozen> => {
   const { plan } = request;
-  // Writes up to this point are copied, so the certified freeze period starts now.
+  // Every write to the source up to now is included in the copy below, so the freeze period stated in the
+  // certificate starts now.
   const from = deps.clock();
   const copied = await copyAll(deps, held, request, { server });
   if (copied.conflict) throw new ConflictError(copied.conflict);
@@ -158,7 +163,7 @@ const proveFrozen = async (
     });
     await advance(held, 'thaw');
   };
-  // A new session: freezing may have ended all others.
+  // Opens a new SQL Server session, because the command that froze the source may have ended all others.
   const lastChanges = (): Promise<Frozen> =>
     withSqlServer(deps.source, held.run.signal, (server) =>
       proveLastChanges(deps, held, { request, before, server }),

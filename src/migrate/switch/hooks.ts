@@ -9,8 +9,9 @@ import type { RecordLock } from '../state/record.ts';
 // the next command.
 
 /**
- * Runs the hook in `$1`. Only the outer shell holds descriptor 3, so a daemon that the hook starts does not keep it open. The
- * trap makes that shell wait for the hook after a signal.
+ * Shell code that runs the hook command in `$1`. Only the outer shell holds file descriptor 3, the connection
+ * with the target's lock, so a daemon that the hook starts does not keep the lock. The trap makes that shell
+ * wait for the hook after a signal.
  */
 const holding = 'trap : INT TERM HUP; (exec sh -c "$1" 3>&-); exit $?';
 
@@ -33,12 +34,13 @@ export const runHook = (what: string, command: string, lock?: RecordLock): Promi
  */
 export const guardThaw = (command: string, lock?: RecordLock) => {
   const guard = spawn('sh', ['-c', `read word && exit 0; ${holding}`, 'sh', command], {
-    // Its own process group, so that Ctrl-C at the terminal does not reach it.
+    // The watchdog gets its own process group, so that Ctrl-C at the terminal does not reach it.
     detached: true,
     stdio: ['pipe', 2, 2, lock ?? 'ignore'],
   });
   const ended = succeeded('THE SOURCE MAY STILL BE FROZEN: the --thaw command', guard);
-  // A failure is reported through the promise that `end` returns.
+  // Prevents an unhandled rejection: a failure of the thaw command is reported through the promise that `end`
+  // returns.
   ended.catch(() => {});
   guard.stdin?.on('error', () => {});
   const end = (word: string): Promise<void> => {

@@ -26,7 +26,10 @@ export const proofOf = ({ proof, plan }: MigrationRecord): Proof => {
   return proof;
 };
 
-/** Returns the tables whose rows in the target no longer match the proof. */
+/**
+ * Returns the target tables that are missing, or whose rows no longer match the hashes in the cutover's
+ * equality proof.
+ */
 const changedInTarget = async ({ target }: MigrateDeps, record: MigrationRecord): Promise<string[]> => {
   const changed = await missingTables(target, record.plan);
   for (const table of record.plan.tables.filter((each) => !changed.includes(each.target))) {
@@ -116,7 +119,7 @@ export const repeatSwitch = async (
         'If applications that were already switched made them, pass --accept-target-changes',
       1,
     );
-  // Someone may have thawed the source since the first attempt.
+  // Someone may have allowed writes to the source again since the first cutover attempt froze it.
   if (!isReadOnly) {
     await runHook('The --freeze command', request.freeze, held.lock());
     await requireSameSource(deps, held, version).catch((cause: unknown) => {
@@ -126,7 +129,8 @@ export const repeatSwitch = async (
   }
   const { jws } = proofOf(record);
   await openJournal(held.journal, { plan, source, target: deps.targetName });
-  // This fenced write also verifies that no other command has taken over in the meantime.
+  // This write checks the fencing token, so it also verifies that no other command has taken over the
+  // migration in the meantime.
   await advance(held, 'switch', {
     also: (tx) => storeCertificate(tx, { jws, certificate: certificateIn(jws) }),
   });

@@ -23,8 +23,8 @@ const timeUnits: Readonly<Record<string, readonly [number, number]>> = {
 };
 
 /**
- * Normalises a field so that values that the source would store identically compare equal. `before` is the
- * preceding field.
+ * Normalises a field of a COPY text row, so that values that SQL Server would store identically compare
+ * equal. `before` is the preceding field, which for a time zone offset is its timestamp.
  */
 const storedField = ({ type, read }: PlanColumn, field: string, before: string | undefined): string => {
   // An application may omit a timestamp's offset, and the rollback script then writes it as UTC.
@@ -82,12 +82,13 @@ const hasChanges = async (
       (await hashRows(mapLines(targetText(deps.target, table), valuesOf))).sha256
     );
   const keyOf = (line: string): string => placeOf(valuesOf(line, true)).join('\t');
-  // An undefined value means that the row was deleted.
+  // The target's changed rows, by key. The value is undefined for a row that was deleted.
   const expected = new Map(pairs.map(({ copied, found }) => [keyOf(found ?? copied ?? ''), found]));
-  // The source cannot store two rows whose keys round to the same value.
+  // Two of the target's rows have keys that round to the same value at SQL Server's precision, so the source
+  // cannot have both.
   if (expected.size < pairs.length) return false;
   let isComplete = true;
-  // Reads to the end, because an abandoned read closes the connection.
+  // Reads the source table to its end even after a mismatch, because an abandoned read closes the connection.
   for await (const line of linesIn(sourceText(server, table))) {
     const key = keyOf(line);
     const found = expected.get(key);
@@ -120,8 +121,8 @@ export const requireCarriedBack = (
           'Write them with `lastro migrate rollback --out` and run that script, or give them up with --discard-changes',
         1,
       );
-    // The rollback script may have been tested on a restored copy of the source, which would pass the check
-    // above.
+    // The address must be that of the original source too: the rollback script may have been tested on a
+    // restored copy, which would then also have all of the target's changes.
     if (sourceName(deps.source) !== record.source)
       throw new ExpectedError(
         `${sourceName(deps.source)} has every change of the target, but ${record.plan.name} was switched over from ${record.source}. ` +

@@ -39,12 +39,18 @@ import type { WriteBack } from './write-back.ts';
 export type RolledBack =
   /** The tables that were dropped. */
   | { readonly removed: readonly string[] }
-  /** After the switch: the statements that apply the target's changes to the source. */
+  /**
+   * The result once the applications have switched to PostgreSQL: T-SQL that applies their changes to the SQL
+   * Server source.
+   */
   | WriteBack;
 
 type RollbackRequest = MigrateRequest & {
   readonly thaw?: string | undefined;
-  /** Whether the caller wants only the script of the target's changes, so the copy must not be removed. */
+  /**
+   * Whether the caller wants only the T-SQL script of the target's changes, so the migrated tables must not
+   * be dropped from the target.
+   */
   readonly scriptOnly?: boolean;
 };
 
@@ -57,8 +63,8 @@ const notCreated = (targetName: string, { name }: Plan, foreign: readonly string
   );
 
 /**
- * Checks a target that has no migration record, and so nothing to remove. @throws ExpectedError if it appears
- * to be the wrong target
+ * Checks that a target database without a record of this migration really has nothing to roll back.
+ * @throws ExpectedError if it appears to be the wrong target
  */
 const requireNothingThere = async (
   { target, targetName }: MigrateDeps,
@@ -133,8 +139,8 @@ const removeObjects = async (
 };
 
 /**
- * Mirrors a phase to the installation's database, unless the migration has moved to another target. Returns
- * whether it was mirrored.
+ * Copies the migration's phase from the target's record to Lastro's own database, unless the migration has
+ * moved to another target. Returns whether it was copied.
  */
 const showPhase = async (deps: MigrateDeps, locked: LockedMigration, phase: Phase): Promise<boolean> => {
   const { known, record, run } = locked;
@@ -243,8 +249,8 @@ export const confirmReturn = (
       }
       await changeTarget((await claimMigration(deps, request, locked)).target, async (tx) => {
         await stepIn(tx, name, 'return');
-        // The copy journal does not include what the applications wrote to the target, so a new pairing id
-        // makes the next run reload every table.
+        // Lastro's journal of copied rows does not include what the applications wrote to the target.
+        // Changing the id that pairs the target with that journal makes the next run reload every table.
         await tx.query('UPDATE lastro_migrate.records SET pairing = $2 WHERE migration = $1', [
           name,
           randomUUID(),

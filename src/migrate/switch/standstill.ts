@@ -26,7 +26,10 @@ export const writtenSince = async (
   return written;
 };
 
-/** @throws ExpectedError if rows, identities or sequences of the source have changed since the copy during the freeze */
+/**
+ * Checks that the source database has not been written to since the cutover froze and copied it.
+ * @throws ExpectedError if its rows, identity counters or sequences have changed
+ */
 export const requireStandstill = async (server: SqlServer, plan: Plan, copied: Copied): Promise<void> => {
   const before = counterStatements(plan, copied.counters);
   const advanced = counterStatements(plan, await readCounters(server, copied.model))

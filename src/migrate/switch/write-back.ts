@@ -57,7 +57,10 @@ const insertedRows = async (
   return counts.size === 0 ? inserted : undefined;
 };
 
-/** The rows that changed in the target since they were staged. Undefined if they cannot be identified. */
+/**
+ * Returns the rows that changed in the target database since the migration copied them. Returns undefined if
+ * they cannot be identified.
+ */
 export const changedPairs = async (
   deps: Deps,
   table: PlanTable,
@@ -161,7 +164,7 @@ export const writeBackOf = async (
   }
   const identityInsert = (state: string): string[] =>
     table.identity !== undefined && inserts.length > 0 ? [`SET IDENTITY_INSERT ${path} ${state};`] : [];
-  // Deletes and updates free the unique values that new rows may use.
+  // Inserts come last, because deletes and updates may free unique values that the new rows use.
   return {
     statements: [...identityInsert('ON'), ...deletes, ...updates, ...inserts, ...identityInsert('OFF')],
     omitted: [...omitted],

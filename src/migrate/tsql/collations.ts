@@ -17,8 +17,8 @@ export const isBinaryCollation = (collation: string): boolean => /_BIN2?(_|$)/i.
 export const unicodeCollation = '"und-x-icu"';
 
 /**
- * Applies the database's default collation to a string, so that a key column's collation takes precedence if
- * the two are combined later.
+ * Resets a string expression to the database's default collation, so that a column with its own collation
+ * takes precedence if the two are combined later.
  */
 export const uncollatedSql = (sql: string): string => `(${sql} COLLATE "default")`;
 
@@ -36,6 +36,6 @@ export const collationOf = (values: readonly Typed[]): Pick<Typed, 'collation' |
   return { collation: winner?.collation, isExplicit: winner?.isExplicit ?? false };
 };
 
-/** The source's collation under which these strings are compared. */
+/** The SQL Server collation under which these strings are compared. */
 export const comparedUnder = ({ collation }: Environment, values: readonly Typed[]): string =>
   collationOf(values).collation ?? collation;

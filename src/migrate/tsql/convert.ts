@@ -205,7 +205,7 @@ export const roundedTimestampSql = (timestamp: string, digits: number): string =
 
 /**
  * Expands a `datetime`'s 300ths of a second to `digits` decimals: .007 is .00666… A seventh digit is
- * truncated, as in the copy.
+ * truncated, as it is when the migration copies table data.
  */
 export const ticksSql = (datetime: string, digits: number): string => {
   const microseconds = `round(extract(microseconds FROM ${datetime}) % 1000000 * 0.0003) * 10000 / 3`;

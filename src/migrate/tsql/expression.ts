@@ -151,8 +151,8 @@ export const translate = (scope: Scope, node: Expression): Typed => {
       return condition(`${value} IN (${list.join(', ')})`);
     }
     case 'cast': {
-      // Drops `literal`, because a cast result has the full precision of its type rather than that of a
-      // constant.
+      // Do not treat a cast constant as a literal: a cast result has the full precision of its type, not just
+      // the digits that the constant needs.
       const { literal: _, ...converted } = (node.isTry ? tryConvert : convert)(
         scope,
         inner(node.value),

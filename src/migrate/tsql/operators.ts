@@ -102,8 +102,8 @@ const comparableStrings = (scope: Scope, values: readonly Typed[], isOrdered: bo
   const collation = targetCollation(scope.schema, source);
   const isNeeded = isOrdered || ignoresCase(source) || values.some((value) => ignoresCase(value.collation));
   const variables = values.filter(({ literal }) => literal === undefined);
-  // PostgreSQL also ignores trailing blanks in `char(n)`, so such columns are not wrapped and their indexes
-  // stay usable.
+  // Like SQL Server, PostgreSQL ignores trailing blanks in `char(n)`, so such columns need no `rtrim` and
+  // their indexes stay usable.
   const areBare = variables.every(
     ({ type, isCollated }) => /^n?char/.test(type) && (isCollated || !isNeeded),
   );

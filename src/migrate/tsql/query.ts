@@ -45,7 +45,10 @@ export type TranslatedQuery = { readonly sql: string; readonly columns: readonly
 /** A table in a FROM clause. `sql` is its PostgreSQL expression. */
 type Source = { readonly alias: string; readonly sql?: string; readonly columns: readonly OutputColumn[] };
 
-/** `levels`: the tables of the enclosing queries, innermost first. */
+/**
+ * The context in which a query is translated. `levels` holds the FROM tables of each enclosing query,
+ * innermost first.
+ */
 type Context = {
   readonly catalog: Catalog;
   readonly levels: readonly (readonly Source[])[];
@@ -56,8 +59,8 @@ const isSame = (one: string | undefined, other: string | undefined): boolean =>
   one?.toLowerCase() === other?.toLowerCase();
 
 /**
- * Resolves a column reference, innermost query first. If the path is schema-qualified, `table` is the `sql`
- * of the table that it names.
+ * Resolves a column reference, innermost query first. For a schema-qualified reference, `table` is the
+ * PostgreSQL name of the table that must contain the column.
  */
 const findColumn = (levels: Context['levels'], path: readonly string[], table?: string): OutputColumn => {
   for (const sources of levels) {
@@ -86,8 +89,8 @@ const scopeOf = (context: Context): Scope => ({
 });
 
 /**
- * Returns the scope after GROUP BY, in which each grouping key resolves to its group's representative value,
- * in subqueries too.
+ * Returns the name scope after GROUP BY. In it, and in its subqueries, each grouping key resolves to one
+ * value chosen from the group, whose strings may differ in case or trailing blanks.
  */
 const groupedScope = (context: Context, groupBy: readonly Expression[], keys: readonly Typed[]): Scope => {
   const rows = scopeOf(context);
@@ -169,8 +172,9 @@ const outputOf = (scope: Scope, sources: readonly Source[], item: SelectItem): O
 };
 
 /**
- * Builds ORDER BY and LIMIT for a TOP query; without TOP, ORDER BY has no effect in a view or subquery. If
- * the clauses go in an enclosing query, `shown` is `columns` as that query refers to them.
+ * Builds ORDER BY and LIMIT for a TOP query; without TOP, ORDER BY has no effect in a view or subquery.
+ * `columns` is the select list. If the clauses go in an enclosing query, `shown` holds that query's
+ * references to the same columns.
  */
 const limitSql = (
   scope: Scope,
@@ -198,8 +202,8 @@ const limitSql = (
 };
 
 /**
- * Builds a query with one row per group of equal rows. With `side`, the last column is the zero-based index
- * of the set operand that a row came from.
+ * Builds a query that removes duplicate rows. If `side` is given, the input combines the operands of a set
+ * operator, and its last column is the zero-based index of the operand that each row came from.
  */
 const distinctRows = (scope: Scope, query: TranslatedQuery, side?: { having: string }): TranslatedQuery => {
   const relation = relationOf(query);
@@ -237,7 +241,7 @@ const translateSelect = (outer: Context, select: Select): TranslatedQuery => {
   return { ...query, sql: [query.sql, ...limitSql(scope, select, columns, query.columns)].join(separator) };
 };
 
-/** The operands of a chain of one set operator. */
+/** Flattens a chain of one set operator, such as `a UNION b UNION c`, into its operand queries. */
 const operandsOf = (query: Query, operator: string): Query[] =>
   query.kind === 'set' && query.operator === operator
     ? [...operandsOf(query.left, operator), query.right]
@@ -250,8 +254,8 @@ const translateSet = (context: Context, query: Extract<Query, { kind: 'set' }>):
   const rows = operands.map((operand) => operand.columns(''));
   const shapes = (rows[0] ?? []).map(({ name }, at) => {
     const type = commonType(rows.flatMap((row) => row[at] ?? []));
-    // The collation is taken from the original queries, because a COLLATE clause loses its precedence once it
-    // becomes a table column.
+    // Take the result's collation from the set operator's operands before they are wrapped as derived tables,
+    // because a COLLATE clause loses its precedence once it becomes a table column.
     return { name, type, ...collationOf(queries.flatMap(({ columns }) => columns[at] ?? [])) };
   });
   const converted = rows.map((row) =>

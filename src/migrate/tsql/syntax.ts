@@ -1,4 +1,7 @@
-/** T-SQL that has no translation with the same meaning. Callers report it as a finding. */
+/**
+ * The error for T-SQL that has no PostgreSQL translation with the same meaning. Callers report it as a
+ * problem in the migration plan.
+ */
 export class UntranslatableError extends Error {
   constructor(what: string) {
     super(`${what} has no exact translation`);
@@ -6,7 +9,10 @@ export class UntranslatableError extends Error {
   }
 }
 
-/** @throws UntranslatableError */
+/**
+ * Rejects a T-SQL construct that cannot be translated.
+ * @throws UntranslatableError
+ */
 export const unsupported = (what: string): never => {
   throw new UntranslatableError(what);
 };
@@ -30,7 +36,7 @@ export type Call = {
   /** The arguments; empty for `COUNT(*)`. */
   readonly args: readonly Expression[];
   readonly distinct?: boolean;
-  /** The order of `WITHIN GROUP`. */
+  /** The ORDER BY items of the call's `WITHIN GROUP` clause. */
   readonly within?: readonly Ordering[];
   /** The OVER clause. `frame` has the same syntax in both databases, and is empty if there is none. */
   readonly over?: {

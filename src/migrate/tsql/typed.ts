@@ -11,7 +11,10 @@ export type Typed = {
   readonly collation?: string | undefined;
   /** True if `collation` comes from a COLLATE clause, which overrides a column's collation. */
   readonly isExplicit?: boolean;
-  /** Whether the expression is a PostgreSQL column that already compares under `collation`. */
+  /**
+   * Whether the expression is a PostgreSQL column whose own collation already matches the SQL Server
+   * collation, so it needs no COLLATE clause.
+   */
   readonly isCollated?: boolean;
   /** The value of a constant. */
   readonly literal?: string | undefined;
@@ -116,7 +119,10 @@ const fixedDigits: Readonly<Record<string, readonly [number, number]>> = {
   ...{ smallmoney: [10, 4], money: [19, 4] },
 };
 
-/** Precision and scale of an exact number. Next to a decimal, an integer constant has only the digits it needs. */
+/**
+ * Returns the precision and scale of an exact numeric type. In an operation with a decimal, an integer
+ * constant's precision is its own number of digits.
+ */
 export const digitsOf = ({ type, literal }: Pick<Typed, 'type' | 'literal'>): readonly [number, number] => {
   if (type === 'int' && literal !== undefined) return [literal.replace('-', '').length, 0];
   const { name, args } = partsOf(type);

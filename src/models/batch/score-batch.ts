@@ -38,7 +38,7 @@ export type BatchRequest = {
   readonly key: string;
   /** The table whose rows are replaced by the scores. */
   readonly table: string;
-  /** PERSON_ID_KEY, from which the opaque ids of the customers are derived. */
+  /** The secret key (setting PERSON_ID_KEY) with which customers' CPFs are hashed into opaque ids. */
   readonly personIdKey: Uint8Array;
   /** Features are computed as they were known at this instant. Default: now. */
   readonly at?: Date | undefined;
@@ -71,15 +71,15 @@ const columns = [
 ] as const satisfies TableDefinition['columns'];
 
 /**
- * Builds the SQL relation with each row's score and reason variables. An imported model has no per-variable
- * points in SQL, so it has no reasons.
+ * Builds the SQL relation with each row's score and reasons: the variables that cost it the most points. An
+ * imported ONNX model has no per-variable points in SQL, so it has no reasons.
  */
 const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
   if (onnx) return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos FROM ${people})`;
   const { base, characteristics } = card;
   const points = characteristics.map((each, at) => `${pointsSql(each)} AS _p${at}`);
-  // Encode each variable's points and position in one integer, so that `least` picks the reasons in the same
-  // order as `reasonsOf`, without a sort.
+  // Encode each variable's points and position in one integer, so that `least` ranks the variables that cost
+  // the most points as a single decision does, without a sort.
   const size = characteristics.length;
   const ranks = characteristics.map(
     (_, at) => `CASE WHEN _p${at} <= -${minReasonPoints} THEN _p${at} * ${size} + ${at} END AS _r${at}`,
@@ -106,8 +106,8 @@ const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
 };
 
 /**
- * Returns the feature columns that batch scoring stores as evidence. The lake hides them as personal data,
- * like the variables of a single decision.
+ * Returns the output columns in which batch scoring records the feature values behind each score. The lake
+ * hides them as personal data, like the variables of a single decision.
  */
 const evidenceColumns = ({ card, features }: Artefact) =>
   card.characteristics
@@ -144,7 +144,7 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
     owner: `credit model ${artefact.model}`,
     readers: { areas: [artefact.area] },
   };
-  // Never adopt someone else's table, because its rows would be replaced.
+  // Never take over a lake table that this model does not own, because its rows would be replaced.
   const found = await ensureTable(lake, name, definition, () => false);
   const present = currentSchema(found.metadata).fields.map((field) => field.name);
   const added = wanted.filter((column) => !present.includes(column.name));
@@ -194,8 +194,8 @@ const readRows = async (
 };
 
 /**
- * Returns the relation with blank text in numeric variables replaced by null, as in an API request. @throws
- * ExpectedError if a numeric variable has non-blank text that is not a number
+ * Returns the relation with blank text in numeric variables replaced by null, as in an API request.
+ * @throws ExpectedError if a numeric variable has non-blank text that is not a number
  */
 const readNumbers = async (
   { session }: TrainDeps,

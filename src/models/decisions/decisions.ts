@@ -118,8 +118,8 @@ const championOf = async (db: Db, principal: Principal, model: string) => {
 };
 
 /**
- * Decides an application with the current champion, and stores the evidence before responding. A repeated
- * request with the same idempotency key gets the first response.
+ * Decides an application with the current champion, and stores the decision and its inputs before responding.
+ * A repeated request with the same idempotency key gets the first response.
  * @throws Problem `not-found`, `validation-failed`, `idempotency-key-reused`, `request-in-progress`
  */
 export const decideApplication = async (

@@ -65,8 +65,9 @@ export const needsReferral = (artefact: Pick<Artefact, 'card' | 'approve'>, pers
 };
 
 /**
- * `needsReferral` as SQL over a relation with the variables as columns. The scorecard must already map the
- * category spellings that occur in that relation.
+ * Returns the SQL condition that an application must be referred to a person, over a relation with the
+ * variables as columns. The SQL equivalent of `needsReferral`. The scorecard must already map the category
+ * spellings that occur in that relation.
  */
 export const referralSql = (artefact: Pick<Artefact, 'card' | 'approve'>): string => {
   const { variables, maxMissing } = referralRule(artefact);

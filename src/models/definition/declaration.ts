@@ -42,8 +42,8 @@ const variable = z.strictObject({
   missing: text.optional(),
   /**
    * `true`: a protected attribute, which is never trained on and is compared in the fairness figures.
-   * `false`: not protected, whatever the name suggests; needs `justification` if the name contains a barred
-   * word. If omitted, the name decides.
+   * `false`: not protected, whatever the variable's name suggests; needs `justification` if the name contains
+   * a forbidden word such as `cpf`. If omitted, it is inferred from the name.
    */
   protected: z.boolean().optional(),
   /** Why the variable may be used although it looks protected, leaked or like an identifier. It appears in the validation report. */
@@ -84,7 +84,9 @@ export const declarationSchema = z.strictObject({
   variables: z.record(name, variable).refine((all) => Object.keys(all).length > 0, 'expected at least one'),
   /** Columns of `applications` by which approval and default rates are compared. They are never trained on. */
   groups: z.array(name).optional(),
-  /** Words that no variable's name may contain, besides the built-in ones. */
+  /**
+   * Words that no variable's name may contain, besides the sensitive attributes that Lastro always forbids.
+   */
   barred: z.array(name).optional(),
   approve: z.strictObject({
     /** The cut-off: the lowest score that is approved. */
@@ -95,7 +97,10 @@ export const declarationSchema = z.strictObject({
     explore: z.number().min(0).max(0.2).optional(),
     /** The maximum `amountCents` of an application that is approved below the cut-off through `explore`. */
     exploreUpToCents: z.int().min(0).optional(),
-    /** An application that lacks more than this share of the usually known variables is referred to a person. Default: 0.5. */
+    /**
+     * An application is referred to a person if it lacks more than this share of the variables that most
+     * training applicants had. Default: 0.5.
+     */
     maxMissing: z.number().min(0).max(1).optional(),
   }),
   /**

@@ -11,8 +11,8 @@ import {
 } from './declaration.ts';
 
 /**
- * Returns the barred word that a variable name equals or contains as a whole underscore-separated word, as
- * `cpf_titular` contains `cpf`.
+ * Returns the forbidden word (a built-in sensitive attribute, or one of the definition's `barred` words) that
+ * a variable name equals or contains between underscores, as `cpf_titular` contains `cpf`.
  */
 export const barredWord = (variable: string, barred: readonly string[] = []): string | undefined => {
   const attribute = attributeOf(variable);

@@ -22,7 +22,7 @@ export type ProposedVariable = {
 };
 
 export type Proposal = {
-  /** The select list of `applications`, besides the variables. */
+  /** The select-list items of the proposed definition's `applications` query, other than the variables. */
   readonly selected: readonly string[];
   readonly variables: readonly ProposedVariable[];
   readonly skipped: Readonly<Record<string, string>>;
@@ -32,7 +32,9 @@ export type Proposal = {
   readonly defaultRate: number;
   /** A cut-off that approves applicants who are safer than the average. */
   readonly cutOff: number;
-  /** The variables of one row, for the example application. */
+  /**
+   * The variable values of one row of the source table, from which the example credit application is written.
+   */
   readonly sample: Readonly<Record<string, unknown>>;
 };
 

@@ -32,8 +32,8 @@ export const sourceQuery = (features: Features, area: string): Omit<Query, 'part
 
 /**
  * Reads a feature table and validates its column types.
- * @throws ExpectedError if the area may not read the table, a value reads a personal column, or a column has
- * the wrong type
+ * @throws ExpectedError if the model's bank department (area) may not read the table, a feature is computed
+ * from a column with personal data, or a column has the wrong type
  */
 export const readSource = async (
   deps: QueryDeps,

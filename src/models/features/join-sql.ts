@@ -5,7 +5,7 @@ import { foldSql } from '../scorecard/spelling.ts';
 import { type Features, type FeatureValue, valueColumns } from './declaration.ts';
 import { keySql } from './key-sql.ts';
 
-/** A table's rows as `sourceSql` selects them, with the types of those columns. */
+/** A feature table's customer key, time and value columns as a SQL relation, with the type of each column. */
 export type FeatureSource = {
   readonly features: Features;
   readonly relation: string;
@@ -65,7 +65,10 @@ export const requireTypes = ({ features, columns }: FeatureSource): void => {
     }
 };
 
-/** The instant of an application. A date means the start of that day, and a time without a zone is São Paulo's. */
+/**
+ * Returns SQL that converts a date or timestamp column, such as an application's date, to a timestamp with
+ * time zone. A date means the start of that day, and a time without a zone is São Paulo's.
+ */
 export const instantSql = (column: string, type: string): string =>
   type === withZone ? column : `(CAST(${column} AS TIMESTAMP) AT TIME ZONE ${zone})`;
 

@@ -5,10 +5,16 @@ import { type Features, featureNames, featuresFor } from './declaration.ts';
 
 type Defining = { readonly features?: readonly Features[] | undefined };
 
-/** The parts of a model version that refer to its variables by name. */
+/**
+ * What is needed to score a model version for comparison with another: its features, scorecard and any ONNX
+ * model. All of them refer to variables by name.
+ */
 export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxModel };
 
-/** The features of a version that another definition computes differently under the same name. */
+/**
+ * Returns the names of a model version's features that another model definition also has but computes
+ * differently.
+ */
 export const redefinedFeatures = (
   { features = [] }: Defining,
   { features: others = [] }: Defining,
@@ -20,8 +26,8 @@ export const redefinedFeatures = (
   );
 
 /**
- * Returns the declared features, substituting the version's own definition for any feature that it defines
- * differently.
+ * Returns a model definition's features, except that any which the given model version computes differently
+ * are taken from that version.
  */
 export const withFeaturesOf = (declared: readonly Features[], version: Defining): Features[] => {
   const own = redefinedFeatures(version, { features: declared });
@@ -30,12 +36,15 @@ export const withFeaturesOf = (declared: readonly Features[], version: Defining)
 };
 
 /**
- * The prefix for the renamed features of a version under comparison. Declared names have no spaces, so it
- * cannot collide.
+ * The prefix that keeps a compared model version's features apart from different features of the same name.
+ * Declared names have no spaces, so a prefixed name cannot collide with one.
  */
 const prefix = 'rival ';
 
-/** The features that `asRival` renamed. */
+/**
+ * Returns the features of a compared model version that were renamed because the other model defines the same
+ * names differently.
+ */
 export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
   featuresFor(
     features,

@@ -22,7 +22,10 @@ export type Trial = {
   readonly againstChampion: Comparison | null | undefined;
   /** The champion's predicted and actual defaults on the candidate's back-test months. */
   readonly championBacktest?: Backtest | null | undefined;
-  /** The candidate's back-test on the compared months, if they differ from its own back-test months. */
+  /**
+   * The candidate's predicted and actual defaults on the months used to compare it with the champion, if
+   * those differ from its own back-test months.
+   */
   readonly candidateBacktest?: Backtest | null | undefined;
 };
 

@@ -63,7 +63,8 @@ export const variableObjections = (
   for (const { variable, excluded } of candidates)
     if (excluded === 'empty')
       objections.push(`${variable} is empty in every row: check the keys of its join, or remove it`);
-    // A count or sum that matches no row is zero rather than null, so a failed join shows up as a constant.
+    // A count or sum feature that matches no row is zero rather than null, so a join on the wrong key shows
+    // up as a constant variable.
     else if (excluded === 'constant' && featureNames(features).includes(variable))
       objections.push(
         `${variable} has the same value in every row: check its key, dates and \`where\`, or remove it`,

@@ -1,4 +1,4 @@
-/** Formats a number from an objection with a decimal comma. */
+/** Replaces the decimal point with a comma in a number quoted from a promotion gate objection. */
 const comma = (number = ''): string => number.replace('.', ',');
 
 /**

@@ -18,7 +18,7 @@ export type ScoredPeople = {
   readonly score: number;
   readonly isApproved: boolean;
   readonly outcome: 'bom' | 'mau' | 'imaturo' | null;
-  /** True if they were not in the training data, so they can be used to evaluate the score. */
+  /** True if these applicants were not in the training data, so they can be used to evaluate the score. */
   readonly isFresh: boolean;
   readonly people: number;
   /**

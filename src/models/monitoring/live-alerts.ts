@@ -2,7 +2,7 @@ import { driftAlert, psiAlert } from './alerts.ts';
 import type { Live, ModelAlert } from './report.ts';
 import { formatInteger, percent } from './wording.ts';
 
-/** The minimum number of decisions needed to judge a distribution. */
+/** The minimum number of recent credit decisions needed to judge whether their distribution has drifted. */
 const minDecisions = 30;
 
 /** Days without a decision before an alert fires. Three, so that a weekend does not trigger it. */

@@ -13,8 +13,8 @@ import type { Drift, Live } from './report.ts';
 const dayMs = 86_400_000;
 
 /**
- * The time windows in days. The shortest one with enough decisions is used, so that one bad day of a busy
- * model is not diluted by a good week.
+ * The candidate periods, in days, over which recent decisions are measured. The shortest one with enough
+ * decisions is used, so that one bad day of a busy model is not diluted by a good week.
  */
 const windowDays = [1, 7, 30];
 const enoughDecisions = 200;

@@ -21,7 +21,10 @@ import { figuresOf, type ScoredPeople } from './figures.ts';
 import { portfolioAlerts } from './portfolio-alerts.ts';
 import type { Report, Side } from './report.ts';
 
-/** Counts applicants by the value of `key`, and within each value by score and outcome. */
+/**
+ * Counts applicants by the value of the SQL expression `key`, and within each value by score and repayment
+ * outcome.
+ */
 const countBy = async (
   { session }: PeopleDeps,
   key: string,

@@ -71,7 +71,8 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   );
   await watch.close();
 
-  // A version with equal ranking gains nothing over a well-calibrated champion, so the gate objects.
+  // The retrained version ranks applicants only as well as the champion, which is already well calibrated, so
+  // the promotion gate objects.
   const third = await desk.model('train', 'nivel', '--as-of', '2025-09-01');
   expect(third.objections).toEqual([expect.stringContaining('not better calibrated')]);
 });

@@ -32,8 +32,8 @@ const definition = {
 } as const satisfies TableDefinition;
 
 /**
- * Writes the counts behind a model's figures (applicants by month, group and score) as lake files, for custom
- * analyses.
+ * Writes the counts behind a model's monitoring metrics (applicants by month, demographic or other declared
+ * group, and score) as lake files, for custom analyses.
  */
 export const writeScoreCounts = async (
   deps: PeopleDeps,
@@ -43,8 +43,8 @@ export const writeScoreCounts = async (
   const table =
     (await findTable(deps.lake, tableName)) ?? (await createTable(deps.lake, tableName, definition));
   const { name, area } = declaration;
-  // Applicants without a value form their own group. `concat` skips NULL; `||` would yield NULL and count
-  // them twice in the total.
+  // Applicants with no value in a grouping column form their own group. `concat` skips NULL; `||` would yield
+  // NULL, which labels the rows of the overall total, and so count them there twice.
   const counts = [
     'NULL::VARCHAR',
     ...groupsOf(declaration).map((group) => `concat(${quoteText(`${group}=`)}, ${quoteName(group)})`),
@@ -59,7 +59,10 @@ export const writeScoreCounts = async (
   return writeDataFiles(deps, table, `(${counts.join(' UNION ALL ')})`);
 };
 
-/** Returns the lake change that replaces the model's previous counts with these files. */
+/**
+ * Returns the lake change that replaces a model's previous counts of applicants per score with those in these
+ * data files.
+ */
 export const replaceScoreCounts = ({ name }: ModelDeclaration, files: readonly DataFile[]): Change => ({
   table: tableName,
   replacePartitions: [[name]],

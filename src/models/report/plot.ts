@@ -54,6 +54,9 @@ ${series.map(({ points, style }) => html`<polyline class="${style}" points="${po
 </svg><p class="legend">${series.map(({ name, style }) => html`<span class="${style}">${name}</span>`)}</p></figure>`;
 };
 
-/** A signed bar for a table cell; `share` is from -1 to 1. */
+/**
+ * Draws a horizontal SVG bar for a table cell, from the centre to the left for a negative `share` or to the
+ * right for a positive one. `share` is from -1 to 1.
+ */
 export const bar = (share: number): Html =>
   html`<svg class="bar" viewBox="0 0 100 10" aria-hidden="true"><rect class="${share < 0 ? 'against' : 'for'}" x="${50 + Math.min(0, share) * 50}" width="${Math.abs(share) * 50}" height="10"/></svg>`;

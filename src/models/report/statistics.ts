@@ -42,7 +42,7 @@ export const outcomesOf = (scores: readonly ScoreCount[], calibration: Calibrati
   };
 };
 
-/** Upper limits of the probability of default, which doubles from grade to grade. */
+/** The upper limit of the probability of default for each rating grade. It doubles from grade to grade. */
 const gradeLimits = [0.005, 0.01, 0.02, 0.04, 0.08, 0.16, 0.32, 0.64, 1];
 
 export type Grade = Outcomes & { readonly name: string; readonly from: number; readonly upTo: number };

@@ -16,15 +16,15 @@ export type BinningRules = {
 };
 
 export type Binning = {
-  /** The index of each bin's first band. */
+  /** For each bin, the index of the first of the adjacent fine bands that were merged into it. */
   readonly starts: readonly number[];
-  /** The total information value of the bins, minus the penalties. */
+  /** The total information value of the bins, minus a penalty for each bin. */
   readonly value: number;
 };
 
 /**
- * The information value and default rate of every possible bin `from`..`to` (exclusive). The value is NaN if
- * the bin is too small.
+ * The information value and default rate of every possible bin, made of the fine bands `from`..`to`
+ * (exclusive). The information value is NaN if the bin has too few applicants.
  */
 type Candidates = { readonly value: Float64Array; readonly rate: Float64Array };
 
@@ -66,8 +66,8 @@ export const bestBins = (bands: readonly Band[], total: Band, rules: BinningRule
   const last = bands.length;
   const size = last + 1;
   const { value, rate } = candidatesOf(bands, total, minShare, penalty);
-  // best[k][from, to] is the highest value of k + 1 bins that end with the bin from..to. before[k] holds the
-  // start of the preceding bin.
+  // best[k][from, to] is the highest total information value, net of penalties, of k + 1 bins whose last bin
+  // covers the bands from..to. before[k] holds the start of the preceding bin.
   const best = [value.map((each, at) => (at < size ? each : Number.NaN))];
   const before = [new Int32Array(size * size)];
   for (let k = 1; k < maxBins; k++) {

@@ -35,8 +35,8 @@ export const probabilityOf = ({ intercept, slope }: Calibration, score: number):
   1 / (1 + Math.exp(-intercept - slope * score));
 
 /**
- * Whether a cut-off in points must be a percentage written without `%`. No applicant scores below 100, and a
- * cut-off of 0 is the accepted way to approve everybody.
+ * Whether a cut-off given in points is evidently a percentage with the `%` left out. No applicant scores
+ * below 100, and a cut-off of 0 is the accepted way to approve everybody.
  */
 export const looksLikePercentage = (cutOff: number): boolean => cutOff > 0 && cutOff < 100;
 

@@ -7,7 +7,10 @@ import type { Bin, BinRange, Characteristic } from './scorecard.ts';
 /** A variable in its final bins, before the regression gives it a weight and points. */
 export type BinnedCharacteristic = Omit<Characteristic, 'weight'>;
 
-/** The binning context. `people` is the effective sample size. */
+/**
+ * The inputs to binning: the effective sample sizes of good and bad applicants, and the revision of the
+ * training algorithm.
+ */
 type Context = { readonly people: Band; readonly algorithm: Algorithm };
 
 /**
@@ -27,8 +30,8 @@ const rulesOf = ({ bands }: FineBands, total: Band, { people, algorithm }: Conte
   algorithm === 1
     ? {}
     : {
-        // `minShare` applies to the applicants who have a value; otherwise a sparse variable could fill only
-        // one bin.
+        // A bin's minimum share is measured against the applicants who have a value; otherwise a mostly
+        // missing variable could fill only one bin.
         minShare: Math.max(
           Math.min(minPeople / peopleOf(people), 0.05),
           (minShare * peopleOf(totalOf(bands))) / peopleOf(total),

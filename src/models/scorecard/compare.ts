@@ -1,8 +1,8 @@
 import { type Band, byScore, type ScoredBand, sum, totalOf } from './counts.ts';
 
 /**
- * A group of applicants with the same two scores and outcome, with the sum of their weights and of their
- * squared weights. In an unweighted sample, both sums equal the count.
+ * A group of applicants who share an outcome and a score under each of two compared models, with the sum of
+ * their weights and of their squared weights. In an unweighted sample, both sums equal the count.
  */
 export type Cell = {
   readonly scores: readonly [number, number];
@@ -19,7 +19,7 @@ export type Comparison = {
   readonly error: number;
 };
 
-/** Aggregates cells into bands by one of their two scores. */
+/** Sums the good and bad applicants per score, for one of the two compared models. */
 export const bandsOfCells = (cells: readonly Cell[], which: 0 | 1): ScoredBand[] =>
   byScore(
     cells.map(({ scores, isBad, weight }) => ({
@@ -30,8 +30,8 @@ export const bandsOfCells = (cells: readonly Cell[], which: 0 | 1): ScoredBand[]
   );
 
 /**
- * Returns each cell's placement value: the share of the opposite class that the score ranks correctly against
- * it. Ties count half.
+ * Returns DeLong's placement value for each group of applicants: the share of the applicants with the
+ * opposite outcome (good or bad) that the score ranks correctly against it. Ties count half.
  */
 const placements = (cells: readonly Cell[], which: 0 | 1): number[] => {
   const bands = bandsOfCells(cells, which);

@@ -54,8 +54,9 @@ export const divergence = (some: readonly number[], others: readonly number[]): 
 };
 
 /**
- * The mean of `divergence` if samples of `a` and `b` people are drawn from one distribution. It is about (1/a + 1/b)
- * times a chi-square variable with bands - 1 degrees of freedom (B. Yurdakul, 2018).
+ * Returns the information value or PSI expected by chance, between samples of `a` and `b` people drawn from
+ * one distribution. That statistic is about (1/a + 1/b) times a chi-square variable with bands - 1 degrees of
+ * freedom (B. Yurdakul, 2018).
  */
 export const expectedDivergence = (bands: number, a: number, b: number): number =>
   (bands - 1) * (1 / a + 1 / b);

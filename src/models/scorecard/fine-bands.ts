@@ -21,7 +21,10 @@ export type FineBands = {
   readonly reading?: Pick<Characteristic, 'rare' | 'range' | 'spellings'>;
 };
 
-/** How a variable is to be binned. See the definition's fields of the same names. */
+/**
+ * How a variable is to be binned: its default-rate trend, special codes and manual bins, as declared in the
+ * model definition.
+ */
 export type BinnedVariable = {
   readonly name: string;
   readonly kind: VariableKind;
@@ -51,8 +54,9 @@ type Counts = {
 type HistogramRow = { peso: unknown; mau: unknown; faltam: unknown; chaves: unknown; pessoas: unknown };
 
 /**
- * Counts applicants by the bands of a histogram of `valor`. A histogram cannot weight its rows, so one is
- * computed per sampling weight. That is cheap, because there are only as many weights as exploration rates.
+ * Counts applicants per histogram bucket of a variable's value. DuckDB's histogram cannot weight its rows, so
+ * one is computed per sampling weight. That is cheap, because there is only one weight for each rate at which
+ * applicants below the cut-off were approved.
  */
 const countBy = async (
   { connection, relation }: Sample,

@@ -35,8 +35,8 @@ export type FittedScorecard = {
 const maxCorrelations = 30;
 
 /**
- * Returns L. Kish's effective sample size of each class. A heavily weighted row carries no more information
- * than any other row.
+ * Returns L. Kish's effective sample sizes of the good and of the bad applicants. A heavily weighted row
+ * carries no more information than any other row.
  */
 const effectivePeople = async ({ connection, relation }: Sample): Promise<Band> => {
   const rows = await allRows(
@@ -61,7 +61,7 @@ const groupByBins = async (
     `SELECT ${keys}, coalesce(sum(peso) FILTER (NOT mau), 0)::BIGINT AS bons, coalesce(sum(peso) FILTER (mau), 0)::BIGINT AS maus
      FROM (SELECT ${codes}, _mau AS mau, _peso AS peso FROM ${relation}) GROUP BY ${keys} ORDER BY ${keys}`,
   );
-  // Read by column, because there may be as many groups as applicants.
+  // Read the result as one array per column, because it may have as many rows as there are applicants.
   const columns = result.getColumnsJS().map((values) => Float64Array.from(values, Number));
   const [good, bad] = columns.splice(chosen.length) as [Float64Array, Float64Array];
   return {
@@ -71,7 +71,10 @@ const groupByBins = async (
   };
 };
 
-/** Bins without points for the inputs of an imported model, so that they can be monitored. */
+/**
+ * Bins the input variables of an imported ONNX model, without assigning points, so that their drift can be
+ * monitored.
+ */
 export const describeVariables = async (
   sample: Sample,
   variables: readonly BinnedVariable[],
@@ -131,8 +134,8 @@ const combine = (
   let start: readonly number[] | undefined;
   for (;;) {
     const { intercept, weights, errors } = fitLogistic(rows, start);
-    // Weight of evidence is positive for safe bins, so weights should be negative. A positive one contradicts
-    // the variable's effect on its own.
+    // Weight of evidence is positive for safe bins, so the regression coefficients should be negative. A
+    // positive coefficient contradicts the effect that the variable has on its own.
     const certainty = weights.map((weight, at) => -weight / (errors[at] as number));
     const worst = certainty.indexOf(Math.min(...certainty));
     if (kept.length > 1 && (certainty[worst] as number) <= 0) {

@@ -17,7 +17,10 @@ export type GroupedRows = {
   readonly bad: Float64Array;
 };
 
-/** A small ridge penalty, without which the weights of nearly pure bins would grow without bound. */
+/**
+ * A small ridge penalty, without which the coefficients would grow without bound if a bin's applicants are
+ * almost all good or all bad.
+ */
 const ridge = 0.01;
 const tolerance = 1e-8;
 const maxRounds = 100;
@@ -42,7 +45,8 @@ const slopeAt = ({ columns, good, bad }: GroupedRows, weights: Float64Array): Sl
     const bads = bad[i] as number;
     const people = (good[i] as number) + bads;
     const chance = 1 / (1 + Math.exp(-odds));
-    // ln(1 + e^odds), written so that neither side overflows.
+    // The log loss needs ln(1 + e^odds), which is written so that it overflows for neither large positive nor
+    // large negative log-odds.
     loss += people * (Math.max(odds, 0) + Math.log1p(Math.exp(-Math.abs(odds)))) - bads * odds;
     const off = bads - people * chance;
     const curve = people * chance * (1 - chance);
@@ -76,7 +80,8 @@ export const fitLogistic = (rows: GroupedRows, start?: readonly number[]): Fit =
   let minLoss = Number.POSITIVE_INFINITY;
   for (let round = 1; round <= maxRounds; round++) {
     const { loss, gradient, hessian } = slopeAt(rows, weights);
-    // If the step overshot, as it can with nearly pure bins, halve it.
+    // If the Newton step increased the loss, as it can when a bin's applicants are almost all good or all
+    // bad, halve the step.
     if (loss > minLoss + 1e-9 * Math.abs(minLoss)) {
       for (let j = 0; j < width; j++) weights[j] = ((weights[j] as number) + (before[j] as number)) / 2;
       continue;

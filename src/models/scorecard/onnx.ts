@@ -98,7 +98,7 @@ export const openOnnx = async (
   runtime?: OnnxRuntime,
 ): Promise<ScorePeople> => {
   const { InferenceSession, Tensor } = runtime ?? (await loadRuntime());
-  // Use one thread, because floating-point sums depend on the order of addition.
+  // Use one thread to keep scores reproducible, because floating-point sums depend on the order of addition.
   const session = await InferenceSession.create(Buffer.from(file, 'base64'), {
     intraOpNumThreads: 1,
     interOpNumThreads: 1,

@@ -28,9 +28,9 @@ export const valueSql = (column: string, kind: VariableKind): string => {
 type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'range' | 'spellings'>;
 
 /**
- * The values that a lookup expression returns: for each bin index, for a rare category, for an unknown
- * category, and for a number whose sign or "no record" code training did not see (default: the value for the
- * number's bin).
+ * The result that a variable's generated SQL gives for each kind of input: a value in a bin (by bin index), a
+ * rare category, an unknown category, and a number whose sign or "no record" code training did not see
+ * (default: the result for the number's bin).
  */
 type Results = {
   readonly bin: (at: number) => number;
@@ -39,7 +39,10 @@ type Results = {
   readonly unseen?: number | undefined;
 };
 
-/** `isOfUnseenKind` as SQL. */
+/**
+ * Returns a SQL condition that a number has a sign, or is a filler code such as 9999, that training did not
+ * see. The SQL equivalent of `isOfUnseenKind`.
+ */
 const unseenKindSql = (characteristic: Binned, value: string): string => {
   const { negative, positive, codesAbove } = unseenKinds(characteristic);
   const isCode = `abs(${value}) > ${doubleSql(codesAbove)} AND list_contains([${fillerCodes.join(', ')}]::DOUBLE[], abs(${value}))`;
@@ -76,7 +79,7 @@ const categorySql = ({ variable, bins, rare = [], spellings = [] }: Binned, resu
   for (const [text, category] of spellings)
     byText.set(text, category === null ? missing : (byText.get(category) ?? results.unknown));
   const value = `CAST(${quoteName(variable)} AS VARCHAR)`;
-  // SQL text cannot hold NUL, so such a spelling stays unknown.
+  // A SQL literal cannot contain U+0000, so a category with that character is left out and scores as unknown.
   const listed = [...byText].filter(([text]) => !text.includes('\0'));
   const code = `enum_code(TRY_CAST(${value} AS ENUM(${listed.map(([text]) => quoteText(text)).join(', ')})))`;
   const found =
@@ -99,7 +102,10 @@ export const binSql = (characteristic: Binned): string => {
   return lookupSql({ ...characteristic, rare: [] }, { bin: (at) => at, rare, unknown: rare });
 };
 
-/** `isUnknown` as SQL. */
+/**
+ * Returns a SQL condition that a variable's value is one that training did not see or measure. The SQL
+ * equivalent of `isUnknown`.
+ */
 export const unknownSql = (characteristic: Binned): string => {
   const measured = characteristic.bins.map(isMeasured);
   const bin = (at: number): number => Number(!measured[at]);
@@ -115,7 +121,7 @@ export const missingSql = ({ variable, kind, spellings = [] }: Binned): string =
   return `(${value} IS NULL${blank.length === 0 ? '' : ` OR list_contains([${blank.join(', ')}], ${value})`})`;
 };
 
-/** `pointsOf` as SQL. */
+/** Returns SQL for the points that a variable's value scores. The SQL equivalent of `pointsOf`. */
 export const pointsSql = (characteristic: Characteristic): string => {
   const { bins } = characteristic;
   const fixed = unknownPoints(characteristic);

@@ -31,16 +31,19 @@ export type Characteristic = {
   readonly value: number;
   readonly bins: readonly Bin[];
   /**
-   * The policy for unknown values. Absent before algorithm 3, where an unknown category scores as the rare
-   * ones do, or else as the average.
+   * How to treat a value that training did not see. Absent in scorecards from revisions 1 and 2 of the
+   * training algorithm, where an unknown category scores as the rare ones do, or else as the average.
    */
   readonly unknown?: UnknownPolicy;
   /**
-   * The rare categories: those that occur in the training data but are not listed in any bin. Absent before
-   * training algorithm 3.
+   * The rare categories: those that occur in the training data but are not listed in any bin. Absent in
+   * scorecards from revisions 1 and 2 of the training algorithm.
    */
   readonly rare?: readonly string[];
-  /** The lowest and highest number of the training data, without special codes. Absent before algorithm 3. */
+  /**
+   * The variable's lowest and highest value in the training data, excluding special codes. Absent in
+   * scorecards from revisions 1 and 2 of the training algorithm.
+   */
   readonly range?: readonly [min: number, max: number];
   /**
    * Variant spellings, each with its category (null means missing). SQL needs them because it compares text
@@ -89,7 +92,7 @@ export const binOf = ({ kind, bins }: Characteristic, value: Person[string]): nu
   return named >= 0 ? named : bins.findIndex((bin) => 'values' in bin && bin.values.includes(null));
 };
 
-/** The categories that the bins name. */
+/** Returns the categories that are listed explicitly in a variable's bins. */
 export const namedCategories = ({ bins }: Pick<Characteristic, 'bins'>): string[] =>
   bins.flatMap((bin) => ('values' in bin ? bin.values.filter((value) => value !== null) : []));
 

@@ -14,8 +14,8 @@ export const fold = (text: string): string =>
 export const foldSql = (text: string): string => `lower(strip_accents(trim(${text})))`;
 
 /**
- * Like `fold`, but also drops word separators, and an integer's leading zeros and zero decimals. Too loose
- * for merging categories in training.
+ * Normalises a category's case, accents and whitespace, and also drops word separators, and an integer's
+ * leading zeros and zero decimals. Too loose for merging categories in training.
  */
 const looseKey = (text: string): string =>
   fold(text)
@@ -70,8 +70,8 @@ export const readPerson = ({ characteristics }: Scorecard, person: Person): Pers
   Object.fromEntries(characteristics.map((each) => [each.variable, readValue(each, person[each.variable])]));
 
 /**
- * Returns the scorecard with a mapping for each spelling found in a relation, so that its SQL interprets rows
- * as `readPerson` does.
+ * Returns the scorecard with each category spelling found in a relation mapped to its spelling in the
+ * training data, so that scoring in SQL matches scoring a single applicant.
  */
 export const withSpellings = async (
   connection: DuckDBConnection,

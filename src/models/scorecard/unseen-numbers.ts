@@ -14,14 +14,15 @@ export type UnseenKinds = {
   readonly codesAbove: number;
 };
 
-/** A numeric characteristic. */
+/** A numeric scorecard variable: its bins, and its minimum and maximum in the training data. */
 type Ranged = {
   readonly bins: readonly (Band & { readonly upTo?: number | null })[];
   readonly range?: readonly [min: number, max: number];
 };
 
 export const unseenKinds = ({ bins, range }: Ranged): UnseenKinds => {
-  // Without a recorded range, the bin edges are all that is known of the training values.
+  // If the scorecard does not record the variable's minimum and maximum, the bin edges are all that is known
+  // of the training values.
   const seen = range ?? bins.flatMap(({ upTo }) => upTo ?? []);
   return {
     negative: seen.every((value) => value >= 0),

@@ -24,12 +24,12 @@ export type Artefact = {
    * special codes, and 3 adds policies for unknown values.
    */
   readonly format: 1 | 2 | 3;
-  /** The training algorithm. Absent for algorithm 1. */
+  /** The revision of the training algorithm that produced this model version. Absent for revision 1. */
   readonly algorithm?: Algorithm;
   readonly periods?: Periods;
   /**
    * The definition's hash, so that editing the definition to answer a promotion gate objection produces a new
-   * version. Absent before training algorithm 3.
+   * version. Absent in versions from revisions 1 and 2 of the training algorithm.
    */
   readonly definition?: string;
   readonly model: string;

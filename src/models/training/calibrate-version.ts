@@ -8,8 +8,8 @@ import { dateSql, type Periods } from './periods.ts';
 import type { Scores } from './scores.ts';
 
 /**
- * A score band of one month. `rows` is the unweighted number of applications, and `squares` the sum of their
- * squared weights.
+ * The applicants of one month who share a score. `rows` is their unweighted number, and `squares` the sum of
+ * their squared sampling weights.
  */
 type MonthBand = ScoredBand & { readonly month: string; readonly rows: number; readonly squares: number };
 

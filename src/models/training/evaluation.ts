@@ -11,10 +11,10 @@ import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
 
 /**
- * The effect of a cut-off at `score` on the applicants of the newest matured months. Those approved for
- * exploration represent the refused ones. `defaultRate` is the rate that the calibration predicts for the
- * approved applicants, and `probability` is the probability of default at exactly `score`. Versions before
- * algorithm 3 lack `probability`, and their rates pool all months.
+ * The effect of a cut-off at `score` on the applicants of the newest matured months. Those approved below the
+ * cut-off for exploration represent the refused ones. `defaultRate` is the rate that the calibration predicts
+ * for the approved applicants, and `probability` is the probability of default at exactly `score`. Versions
+ * from revisions 1 and 2 of the training algorithm lack `probability`, and their rates pool all months.
  */
 export type CutOff = {
   readonly score: number;
@@ -23,7 +23,10 @@ export type CutOff = {
   readonly probability?: number;
 };
 
-/** Discrimination on one sample; `people` and `bad` are weighted. */
+/**
+ * How well the score separates good from bad applicants in one sample. The numbers of applicants (`people`)
+ * and of defaults (`bad`) are weighted.
+ */
 export type SampleFigures = {
   readonly people: number;
   readonly bad: number;
@@ -46,7 +49,10 @@ export type OutOfTime = {
 
 /** What the gate and the validation report need to know beyond a version's performance. */
 export type Diagnostics = {
-  /** Figures for three disjoint samples. An entry is null if its sample lacks good or bad outcomes. */
+  /**
+   * Discrimination (AUC and KS) on the training, hold-out and out-of-time samples, which are disjoint. An
+   * entry is null if its sample lacks good or bad outcomes.
+   */
   readonly samples: Readonly<Record<'training' | 'holdOut' | 'outOfTime', SampleFigures | null>>;
   /** The scorecard's variables whose values are serial numbers. */
   readonly identifiers: readonly string[];
@@ -74,10 +80,14 @@ export type Evaluation = {
    */
   readonly recent: Backtest | null;
   /**
-   * The out-of-time figures, or null if there are too few months. Absent, like `candidates`, for algorithm 1.
+   * Discrimination on the months after the training data, or null if there are too few months. Absent, like
+   * `candidates`, in versions from revision 1 of the training algorithm.
    */
   readonly outOfTime?: OutOfTime | null;
-  /** Diagnostics for the gate and the validation report. Absent before algorithm 3. */
+  /**
+   * Diagnostics for the promotion gate and the validation report. Absent in versions from revisions 1 and 2
+   * of the training algorithm.
+   */
   readonly diagnostics?: Diagnostics;
   readonly candidates?: readonly Candidate[];
   /**

@@ -120,7 +120,7 @@ export const requireExactCategories = (
   );
 };
 
-/** The table that `gatherPeople` makes. */
+/** The name of the DuckDB table that holds one row per credit application. */
 export const people = 'pessoas';
 
 /** The applicants whose outcome is known, as a SQL relation. */
@@ -129,7 +129,10 @@ export const maturedSql = `(SELECT * FROM ${people} WHERE _resultado IN ('bom', 
 /** The placeholder month given to every application in a data set without dates. */
 export const undatedMonth = "DATE '1970-01-01'";
 
-/** Gives a labelled data set the columns of applications and contracts. */
+/**
+ * Derives the applications and contracts relations from a labelled data set, which has one row per applicant
+ * with a default flag.
+ */
 const fromLabelled = ({ relation, columns }: QueryResult): [QueryResult, QueryResult] => {
   // Rows without an id are keyed by their content, because the order in which they are read is not stable.
   const content = `md5(to_json([${[...columns.keys()].map((name) => `${quoteName(name)}::VARCHAR`).join(', ')}]))`;
@@ -241,19 +244,24 @@ const inLocalTime = async (
 };
 
 type GatherOptions = {
-  /** The training algorithm. Those before 3 use UTC days instead of São Paulo's. */
+  /** The revision of the training algorithm. Revisions 1 and 2 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
-  /** Other versions that will score these applicants, from `asRival`. They may read variables that the definition has dropped. */
+  /**
+   * Other model versions to compare on these applicants, with conflicting features renamed by `asRival`. They
+   * may read variables that the definition has dropped.
+   */
   readonly rivals?: readonly Rival[] | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
 /**
- * Creates the session's table `pessoas`, with one row per application: `_chave`, `_mes`, `_valor`, `_aprovada`,
- * `_explorada`, `_resultado` (null: no contract), `_mau`, `_peso` (how many refused applicants an explored one stands
- * for), `_retorno`, `_retida`, and the variables and groups under their names. `_retida` marks the hold-out, 30 % by
- * the hash of the key: no scorecard is trained on it, so all versions can be compared on it.
- * @throws ExpectedError a column is personal or missing, a key is repeated, or the SQL is invalid
+ * Creates the DuckDB table `pessoas`, with one row per application: `_chave` (id), `_mes` (month), `_valor`
+ * (amount), `_aprovada` (approved), `_explorada` (approved below the cut-off for exploration), `_resultado`
+ * (outcome; null without a contract), `_mau` (defaulted), `_peso` (how many refused applicants an explored
+ * one stands for), `_retorno` (profit or loss), `_retida`, and the variables and groups under their names.
+ * `_retida` marks the hold-out, 30 % by the hash of the id: no scorecard is trained on it, so all versions
+ * can be compared on it.
+ * @throws ExpectedError if a column is personal or missing, an id is repeated, or the SQL is invalid
  */
 export const gatherPeople = async (
   deps: PeopleDeps,

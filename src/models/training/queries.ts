@@ -38,8 +38,8 @@ export type Rights = {
    */
   readonly isForArea?: boolean;
   /**
-   * The only personal column that the query may read, either unmasked or as NULL (`isHidden`). `onRead` is
-   * called if the column is in fact personal.
+   * The customer key column: the only column with personal data that the query may read, either unmasked or
+   * as NULL (`isHidden`). `onRead` is called if the column does hold personal data.
    */
   readonly key?: { readonly name: string; readonly isHidden?: boolean; readonly onRead?: () => void };
 };
@@ -109,9 +109,9 @@ export const readQuery = async (
 };
 
 /**
- * `readQuery` for SQL that selects a customer's `key`. If that column is personal, the query runs a second
- * time with the key as NULL. The other columns come from that run, matched by `id`, so that no variable or id
- * can be derived from the key.
+ * Runs a model's query that selects the customer key column `key`. If that column is personal data, the query
+ * runs a second time with the key as NULL. The other columns come from that run, matched by the `id` column,
+ * so that no variable or id can be derived from the key.
  */
 export const readWithKey = async (
   deps: QueryDeps,

@@ -22,9 +22,9 @@ export type Scores = {
 const batchSize = 10_000;
 
 /**
- * Returns the SQL that scores `pessoas` with a version. ONNX scores are computed here and stored in a session
- * table, which is valid until `pessoas` is rebuilt. `exact` ignores variant spellings, as training did before
- * algorithm 3.
+ * Returns the SQL that scores the applicants table `pessoas` with a model version. ONNX scores are computed
+ * here and stored in a session table, which is valid until `pessoas` is rebuilt. With `exact`, categories
+ * must match their training spelling exactly, as in revisions 1 and 2 of the training algorithm.
  */
 export const scoresOf = async (
   { session: { connection } }: Pick<PeopleDeps, 'session'>,

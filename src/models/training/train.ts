@@ -181,7 +181,10 @@ export const trainModel = (
   );
 };
 
-/** Trains a version again with its own definition, day, snapshots and algorithm. Equal hashes mean equal bytes. */
+/**
+ * Retrains a model version with its original definition, as-of date, table snapshots and training algorithm.
+ * Returns the stored and the new hash, which are equal if the result is byte-identical.
+ */
 export const reproduceVersion = async (deps: TrainDeps, version: Version, signal?: AbortSignal) => {
   const { declaration, moment } = await readProvenance(deps.pool, version);
   const artefact = await loadArtefact(deps.pool, version.model, version.number);

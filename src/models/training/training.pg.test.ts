@@ -75,7 +75,7 @@ describe('a scorecard with a declared special code', () => {
     const { outOfTime, recent } = version.evaluation;
     expect(outOfTime).toMatchObject({ people: 3_000, auc: expect.closeTo(0.78, 1) });
     expect(Math.abs(recent.real - recent.expected)).toSatisfy((gap) => gap > 0.01 && gap < 3 * recent.error);
-    // The bins hold 70 % of the applicants of the 21 training months.
+    // The 21 training months have 21,000 applicants. The bins hold 70 % of them, because 30 % are held out.
     expect(version.binsOf('nota').reduce((sum, { good, bad }) => sum + good + bad, 0) / 21_000).toBeCloseTo(
       0.7,
       1,
@@ -172,7 +172,8 @@ describe('a scorecard with a declared special code', () => {
     expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
     expect(await response.text()).toContain('Curva ROC');
     expect((await served('CRD02')).status).toBe(404);
-    // A version of release 0.2 has no stored counts.
+    // Simulate a model version trained by Lastro 0.2, which did not store the counts behind the validation
+    // report.
     await desk.db.query('DELETE FROM model_validations');
     expect(await (await served('CRD01')).text()).toContain('lastro model report raros 1');
     await desk.model('report', 'raros', '--output', file);
@@ -204,7 +205,8 @@ longTest(
       [null],
       undefined,
     ]);
-    // The default rate actually rises, so the falling constraint leaves one bin plus the bin of missing values.
+    // The definition declares a falling default rate for this variable, but the rate rises, so only one bin
+    // remains besides the bin of missing values.
     expect(binsOf('vencido')).toHaveLength(2);
     expect([binsOf('idade'), artefact.periods.trainedUntil]).toEqual([undefined, '2025-06-01']);
     await desk.model('promote', 'manual', '1', '--reason', 'first');

@@ -7,8 +7,8 @@ import { type PeopleDeps, people, undatedMonth } from './people.ts';
 import type { Scores } from './scores.ts';
 
 /**
- * Applicants with one score. `good` and `bad` count, with weights, the matured outcomes outside the training data;
- * `squares` is the sum of their squared weights.
+ * The counts of the applicants who share a score. `good` and `bad` count, with sampling weights, the matured
+ * outcomes outside the training data; `squares` is the sum of their squared weights.
  */
 export type ScoreCount = ScoredBand & { readonly applications: number; readonly squares: number };
 

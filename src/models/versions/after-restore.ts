@@ -45,7 +45,8 @@ const replayRollback = async (
   const target = later.findLast(
     ({ versionId, at }) => depthOf(versionId) >= 0 && new Date(at) > current.from,
   );
-  // Roll back one step at a time. Otherwise the next rollback would return to the current champion.
+  // Reinstate the former champions one at a time. Jumping straight to the intended one would make the next
+  // rollback return to the champion that is being removed.
   const steps = target ? stack.slice(depthOf(target.versionId), -1).toReversed() : [];
   for (const version of steps)
     await promote(deps, tx, version, { ...change, at: deps.clock(), despiteObjections: true });

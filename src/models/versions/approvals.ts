@@ -61,8 +61,9 @@ const covers = (open: ModelChange, now: ModelChange): boolean =>
   now.overruled.every((objection) => open.overruled.includes(objection));
 
 /**
- * Records one person's approval. If someone else has requested the same change, that request is closed and returned.
- * Otherwise this becomes the open request of its kind. The caller holds the model's lock.
+ * Records one person's approval of a promotion or cut-off change. If someone else has requested the same
+ * change, that request is closed and returned. Otherwise this replaces the model's open promotion or cut-off
+ * request. The caller holds the model's lock.
  * @param names the person's user names and e-mail addresses
  */
 export const approveChange = async (
@@ -77,8 +78,9 @@ export const approveChange = async (
   );
   await tx.query('DELETE FROM model_change_requests WHERE model = $1 AND change = $2', [model, change]);
   if (same && !(await isSamePerson(tx, { subject: requestedBy, names }, same.requestedBy))) return same;
-  // If the same person repeats a request under another user id, keep the first id, because fewer of their
-  // names may be known for the new one.
+  // If the same person repeats a request under another user id, keep the first id. Fewer user names and
+  // e-mail addresses may be known for the new id, which would make the person harder to recognise as their
+  // own second approver.
   const by = same?.requestedBy ?? requestedBy;
   await tx.query(
     `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, requested_by, requested_at, reason)

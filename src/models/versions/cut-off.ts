@@ -6,7 +6,10 @@ import { loadArtefact, type Version } from './versions.ts';
 
 export type CutOffChange = {
   readonly cutOff: number;
-  /** The version that the change applies to. Null for changes of release 0.3, which named no version. */
+  /**
+   * The model version that the cut-off change applies to. Null for changes recorded by Lastro 0.3, which
+   * named no version.
+   */
   readonly version: number | null;
   /** The probability of default, if the cut-off was given as one. */
   readonly probability: number | null;
@@ -24,8 +27,8 @@ export const cutOffHistory = async (db: Db, model: string): Promise<CutOffChange
   return rows;
 };
 
-// Rows written by release 0.3 have no version number. Such a row applies to the versions that declare the
-// same cut-off and were champion while it was the newest row.
+// Cut-off changes recorded by Lastro 0.3 name no model version. Such a change applies to the versions that
+// declare the same cut-off as was declared then, and were champion while it was the latest change.
 const stateSql = prepared(
   'models.cut-off',
   `SELECT (

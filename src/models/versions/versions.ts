@@ -95,7 +95,10 @@ export const storeVersion = async (
   return { version: rows[0] as Version, isNew: true };
 };
 
-/** Strips undefined values and the in-memory `checked` marker from a definition. */
+/**
+ * Returns a model definition for storage, without undefined values and without the `checked` flag that marks
+ * it as validated.
+ */
 const plain = ({ checked: _, ...declaration }: ModelDeclaration & { checked?: true }): unknown =>
   JSON.parse(JSON.stringify(declaration));
 

@@ -54,8 +54,9 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
 };
 
 /**
- * The maximum size of an ordinary company's signing powers, which are decided in a few milliseconds (`npm run
- * bench:quorum`). Larger companies take up to a second.
+ * The size up to which a company's signing powers count as ordinary: its number of representatives, and the
+ * JSON length of its groups and rules. Such a company's quorum is decided in a few milliseconds (`npm run
+ * bench:quorum`); a larger one's takes up to a second.
  */
 const ordinary = { people: 30, characters: 16_384 };
 
@@ -92,7 +93,7 @@ export type AssemblyDeps = {
   sqsUrl?: string | undefined;
   /** Metrics hook, called for each decided order. */
   counted?: (order: DecidedOrder) => void;
-  /** Called at each of `assemblyFailpoints`. */
+  /** Test hook, called at each point where a crash test may interrupt the job (`assemblyFailpoints`). */
   reached?: (point: string) => void | Promise<void>;
 };
 
@@ -104,9 +105,10 @@ export type AssemblyDeps = {
 const attemptSeconds = 120;
 
 /**
- * Assembles one order: queries the partners, decides, commits the decision, people, timeline, message and
- * follow-up jobs in one transaction, and notifies. Safe to interrupt, retry or run concurrently: partner
- * responses are reused from the evidence, and only the first outcome of an open order is written.
+ * Assembles one order: queries the partners, decides the quorum, commits the decision, the people involved,
+ * the order's timeline, its outcome message and follow-up jobs in one transaction, and sends notifications.
+ * Safe to interrupt, retry or run concurrently: stored partner responses are reused, and only the first
+ * outcome of an open order is written.
  */
 export const assemble = async (
   deps: AssemblyDeps,
@@ -155,7 +157,8 @@ export const assemble = async (
       ? waitForMore(deps, decided)
       : finalizeOrder(deps, decided);
   };
-  // Orders with period limits are decided one at a time, so that each sees the usage of the previous ones.
+  // If a company has limits on the amount signed per period, its orders are decided one at a time, so that
+  // each counts the amounts of the previous ones.
   const companies = limitedCompanies(facts);
   const ended =
     companies.length === 0

@@ -163,7 +163,8 @@ describe('a company', () => {
   it("no request to sign is sent if the director's term of office ends between the decision and the notification", async () => {
     const decision = await company(directors({ person: 'ana', to: future }), { records: [record('ana')] });
     const order = { areaId: 'CRD01', terms: { notifyParticipants: true } } as OpenOrder;
-    // Without a partner or a database, an attempt to send would throw.
+    // These dependencies have no partner client and no database, so any attempt to send a notification would
+    // throw.
     const deps = { clock: () => new Date(future) } as NotificationDeps;
     const call = { requestId: 'req', signal: new AbortController().signal };
     expect(await notifyNow(deps, { order, decision, failureReason: null, at }, call)).toBe(false);

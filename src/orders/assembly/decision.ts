@@ -25,7 +25,7 @@ type DecisionFacts = {
   terms: OrderTerms;
   facts: OrderFacts;
   settlements: readonly BoundResolution[];
-  /** Usage of period limits so far. */
+  /** How much has been used so far of the limits on the amount that may be signed per period. */
   uses: readonly LimitUse[];
   at: Date;
   idOf: PersonIds;
@@ -106,8 +106,8 @@ const decideParty = async (
       ? { ...decided, failureReason: personFailure(party.document, records, decided.output) }
       : decided;
   }
-  // Run the engine even if the partner did not respond, so that the "undetermined" verdict has recorded
-  // reasons.
+  // Run the quorum engine even if the partner that holds the signing powers did not respond, so that the
+  // "undetermined" verdict has recorded reasons.
   const given = powers === 'unavailable' ? unknownPowers : powers;
   const asGiven = await yieldAfter(() => companyInput(facts, given, operators, order.facts.contacts));
   const decided = await decide(asGiven);

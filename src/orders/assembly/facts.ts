@@ -52,9 +52,15 @@ export const recordedEvidence = (evidence: readonly EvidenceItem[]): EvidenceSto
 
 export type PartyFacts = {
   party: OrderParty;
-  /** null if the party is a natural person; `'unavailable'` if the partner did not respond. */
+  /**
+   * The party's signing powers; null if it is a natural person, `'unavailable'` if the partner did not
+   * respond.
+   */
   powers: PartyPowers | null | 'unavailable';
-  /** The company's channel operators; null if the operator registry was not needed or did not respond. */
+  /**
+   * The people with access to the company's bankline account (operators); null if the operator registry was
+   * not needed or did not respond.
+   */
   operators: RegistryOperator[] | null;
   /**
    * Approvals stored in Lastro for this party. Looked up only if the party's decision could need a review.
@@ -95,7 +101,7 @@ type GatherDeps = {
    * legal incapacity.
    */
   waitsForContacts?: boolean | undefined;
-  /** Named points that crash tests stop at. */
+  /** Called with the name of each step reached, so that crash tests can stop the process there. */
   reached?: ((point: string) => void | Promise<void>) | undefined;
 };
 

@@ -37,9 +37,9 @@ const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map
 type Charge = { company: string; person: string; power: string; at: Date };
 
 /**
- * Returns the people and companies whose period limits are charged if `people` sign. Signing under an
- * unlimited grant of power is not charged to the same person's limited grant. @param evenUnlimited also
- * charges those who have no limit yet
+ * Returns the people and companies whose period limits the order counts against if `people` sign. Signing
+ * under an unlimited grant of power does not use the limit of the same person's limited grant.
+ * @param evenUnlimited also includes those who have no limit yet
  */
 const chargesOf = (
   decided: Decided,
@@ -68,8 +68,8 @@ const chargesOf = (
 };
 
 /**
- * Inserts the limit charges that the order does not have yet. A grant used for both the borrower and a
- * guarantor is charged once.
+ * Records the order's amount against each signer's period limit, unless it is already recorded. A person who
+ * signs for both the borrower and a guarantor under one company's grant of power is counted once.
  */
 const insertCharges = async (
   tx: Tx,
@@ -87,8 +87,9 @@ const insertCharges = async (
 };
 
 /**
- * Reserves limit usage for an order with quorum, in the transaction that decides it, so a failed order reserves
- * nothing. It is not known yet which signers will sign, so each one's limit is charged.
+ * Reserves an order's amount against its signers' period limits, in the transaction that finds its quorum, so
+ * a failed order reserves nothing. It is not known yet which signers will sign, so the amount is reserved for
+ * each of them.
  */
 export const insertUses = (
   tx: Tx,
@@ -136,10 +137,11 @@ export type SignedAct = {
 };
 
 /**
- * Charges the period limits of the grants of power that the signatures used, even if the latest decision no
- * longer has those grants. Signers missing from that decision are charged even if they have no limit, because
- * a limit added later would otherwise miss this order. @returns the ids that stay charged: the signers, the
- * companies they signed for, and the delegators of both
+ * Records the order's amount against the period limits of the grants of power that the signatures used, even
+ * if the latest decision no longer has those grants. It is recorded for signers missing from that decision
+ * even if they have no limit, because a limit added later would otherwise miss this order.
+ * @returns the ids of those whose limits the order still counts against: the signers, the companies they
+ * signed for, and whoever delegated power to either
  */
 export const chargeSigners = async (
   tx: Tx,
@@ -154,8 +156,9 @@ export const chargeSigners = async (
 };
 
 /**
- * Returns the people whose limits stay charged for these signers, according to the order's stored decision.
- * Used for signatures that are reapplied after a database restore without being checked again.
+ * Returns the people whose period limits the order still counts against once these signers have signed,
+ * according to its stored decision. Used for signatures that are reapplied after a database restore without
+ * being checked again.
  */
 export const readActing = async (tx: Tx, orderKey: string, signers: readonly string[]): Promise<string[]> => {
   const { rows } = await tx.query<{ entrada: string }>('SELECT entrada FROM partes WHERE envelope_id = $1', [

@@ -88,8 +88,8 @@ export const messageOfDecision = (
           // the act.
           combinations: verdict === 'quorum' ? output.coalitions.minimal : [],
           combinationsTotal: verdict === 'quorum' ? output.coalitions.total : 0,
-          // Omitted for a single party: it equals the order's certificate below, and certificates make up
-          // most of a message's size.
+          // With only one party, its certificate is omitted here: it equals the order's certificate below,
+          // and certificates make up most of a message's size.
           ...(certificates.length > 1 ? { certificate: certificates[index] ?? null } : {}),
         }),
       ),

@@ -85,7 +85,7 @@ export const noticesOf = (
         ];
   if (!terms.notifyParticipants) return [];
   const signers = new Map<string, Notice>();
-  // Somebody who signs for two parties is asked once.
+  // A person who signs for two parties gets only one signature request.
   for (const { id, document, name, email, phone, signer } of decision.parties.flatMap(
     ({ participants }) => participants,
   ))
@@ -137,8 +137,8 @@ const pendingNoticesSql = prepared(
 );
 
 /**
- * Selects the recipients of a later notification round. Signers are read when the job runs, because the order
- * may have changed since it was queued.
+ * Selects the recipients of a notification after an order's first ones, such as a reminder. Signers are read
+ * when the job runs, because the order may have changed since it was queued.
  */
 const reminderSql = `
   SELECT ${pendingColumns} FROM (

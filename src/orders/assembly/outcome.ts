@@ -21,7 +21,9 @@ export type Outcome = {
   parties: readonly PartyDecision[];
   /** Certificates by party index, if the order is decided. */
   certificates: readonly string[];
-  /** The timeline event, or null if the attempt changed nothing. */
+  /**
+   * The event to add to the order's timeline, or null if this attempt to decide the order changed nothing.
+   */
   event: { type: string; detail: Record<string, unknown> } | null;
   message: { id: string; type: string; body: string } | null;
 };

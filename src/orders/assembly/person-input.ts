@@ -104,7 +104,7 @@ const rulesFor = (
     id: 'assisted-signature',
     from: sixteenth,
     to: capacity === 'assisted' ? null : eighteenth,
-    // If the assistants are unknown, a reviewer must decide.
+    // If it is unknown who must sign with the person (parents, guardian or curator), a reviewer must decide.
     ...(assistants
       ? { alternatives: [{ id: 'assisted', mandatory: signers(assistants) }] }
       : { coverage: 'unknown' }),

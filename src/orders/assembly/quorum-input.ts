@@ -81,8 +81,8 @@ export const companyInput = (
     reservations.map((reservation) => {
       if (reservation.kind !== 'period_limit') return reservation;
       const held = through.filter(({ members }) => members.some((member) => member.person === person));
-      // A mandatory signer's limit is attached to the person rather than to a group, so take the highest
-      // usage among the companies that granted them power.
+      // For a signer whom a rule requires by name, the period limit is on the person rather than on a group,
+      // so take the highest usage among the companies that granted them power.
       return grantorsOf(powers, party, held).reduce<Reservation>(
         (limit, company) => withUse(limit, { company, person }, facts.uses),
         reservation,
@@ -187,9 +187,9 @@ const operatorOf = (found: RegistryOperator | undefined): Operator => ({
 });
 
 /**
- * Moves alternatives that exclude the requester into a rule that needs review, for orders that do not name
- * their requester. Keeping them would let the requester sign, and dropping them would wrongly yield "no
- * quorum".
+ * For an order that does not say which person requested it (`requestedBy`), moves the alternatives that
+ * forbid that person to sign into a rule that needs review. Keeping them could let that person sign, and
+ * dropping them would wrongly yield "no quorum".
  */
 const splitByRequester = (rule: Rule): Rule[] => {
   const alternatives = rule.alternatives ?? [];

@@ -21,7 +21,10 @@ import { type Authority, type Doubt, doubtWords, type Standing, standingWords } 
 export type AuthorityDeps = {
   db: Pool;
   decisions: Pick<Decisions, 'decide'>;
-  /** False if orders take powers from a partner system, so that stored mandates are not the bank's record. */
+  /**
+   * False if orders take signing powers from a partner system. The mandates stored in Lastro are then not
+   * authoritative.
+   */
   usesStoredPowers: boolean;
 };
 
@@ -57,7 +60,10 @@ type Judging = {
   known: ReadonlyMap<number, KnownPowers>;
 };
 
-/** Applies an order's signature rules to signatures at given instants. */
+/**
+ * Determines whether signatures made at the given instants could bind the company, by the same rules as the
+ * signatures of an order.
+ */
 const judge = async (
   { decide, idOf, question, known }: Judging,
   signatures: readonly Timed[],
@@ -154,10 +160,12 @@ const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | nu
   ]);
   if (outcome.authority === 'insufficient')
     alternatives.push(['indeterminate_signature', timed('stated', ['valid', 'indeterminate']), usual]);
-  // A timestamp is only an upper bound: the signature may still predate the signer's power.
+  // A timestamp proves only that the signature existed by then: it may have been made before the signer had
+  // the power.
   if (outcome.authority === 'sufficient' && signers.some(({ claimedAt }) => claimedAt))
     for (const setting of settings) alternatives.push(['claimed_time', timed('earliest'), setting]);
-  // Skip the first alternative, which was already evaluated as `outcome`.
+  // Skip the first combination of platform, product and signing time, which was already evaluated as
+  // `outcome`.
   for (const [doubt, signatures, setting] of alternatives.slice(1)) {
     const other = await judge(judging, signatures, setting);
     if (other.authority === outcome.authority) continue;

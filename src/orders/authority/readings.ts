@@ -13,7 +13,10 @@ export type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 /** The act for which signing authority is checked: a company, a power and an amount. */
 export type AskedAct = { company: string; power: string; amountCents: number };
 
-/** A platform and product on which the act may have been signed. A PDF names neither. */
+/**
+ * A platform and product on which the act may have been signed. A mandate's rules can depend on both, but a
+ * signed PDF states neither.
+ */
 export type Setting = { platform: string; product: string | null };
 
 /** A placeholder for every platform that no clause names. It cannot collide with a valid key. */

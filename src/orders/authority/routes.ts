@@ -45,7 +45,7 @@ const actOf = ({ company, power, amount }: z.output<typeof query>): AskedAct | u
   return undefined;
 };
 
-/** The route that checks a PDF without an order. */
+/** HTTP route that verifies the signatures of an uploaded PDF that belongs to no order. */
 export const signatureCheckRoutes =
   (deps: AuthorityDeps & { checkPdf: PdfChecker; clock: () => Date }): Routes =>
   (app) =>

@@ -26,7 +26,7 @@ const takingPartSql = `
 
 /**
  * SQL that marks orders for a recheck. Signed orders are queued after all open ones, since a recheck can only
- * flag them.
+ * flag their signatures as insufficient.
  */
 const markSql = (orders: string): string => `
   INSERT INTO reconferencias (envelope_id, mudou, posicao)

@@ -16,7 +16,9 @@ const idleMs = 400;
 
 type Claimed = { orderKey: string; isDecided: boolean };
 
-/** Leases the next due orders for one minute. If the process dies, they become due again. */
+/**
+ * Leases, for one minute, the next orders whose recheck is due. If the process dies, they become due again.
+ */
 const claimSql = `
   UPDATE reconferencias r SET tentar_em = now() + interval '1 minute' WHERE envelope_id = ANY (ARRAY(
     SELECT envelope_id FROM reconferencias WHERE tentar_em <= now() ORDER BY posicao LIMIT ${ordersPerRound} FOR UPDATE SKIP LOCKED))

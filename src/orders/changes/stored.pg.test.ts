@@ -19,7 +19,7 @@ import type { OrderView } from '../view/view.ts';
 
 let desk: ChangingDesk;
 beforeAll(async () => {
-  // The sandbox's partner sends the notifications.
+  // Stored mandates replace every partner except the notification service, which the sandbox provides.
   desk = await openChangingDesk({
     PARTNERS_URL: undefined,
     MANDATES_SERVE: 'parameters,domains,powers,people,registry',

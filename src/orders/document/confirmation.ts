@@ -143,7 +143,10 @@ const situationOf = ({ signingState, superseded, signable, hold, contradicted }:
     : 'Decisão vencida: não assine com base neste documento';
 };
 
-/** The rows of the public page. The current state comes first. */
+/**
+ * Returns the label and value rows of a document's public verification page. The order's current state comes
+ * first.
+ */
 export const confirmationFacts = (confirmation: Confirmation): (readonly [string, string])[] => {
   const { orderKey, verdict, decidedAt, stableUntil, keyId, signable } = confirmation;
   const lastInstant = stableUntil && new Date(Date.parse(stableUntil) - 1).toISOString();

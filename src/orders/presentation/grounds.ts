@@ -21,8 +21,8 @@ type Party = {
 type Seat = { rule: Rule; person: string; group: string | null };
 
 /**
- * Returns the signer positions (seats) filled by the people asked to sign, by the companies that they sign
- * for, and by their delegators.
+ * Returns the positions in signing rules (seats) that are filled by the people asked to sign, by the
+ * companies that they sign for, and by those who delegated power to them.
  */
 const seatsOf = ({ input, output, people }: Party): Seat[] => {
   const members = usableMembers(input, output, ['eligible']);

@@ -69,7 +69,8 @@ const bodyOf = (
         ...(deadline ? [words.deadline(words.moment(deadline.toISOString()))] : []),
       ];
     case 'quorum_missing':
-      // Describe only the recipient's own parties, so that a representative learns nothing about the others.
+      // Describe only the parties that the recipient represents, so that they learn nothing about the order's
+      // other parties.
       return own
         .filter(({ verdict }) => verdict !== 'quorum')
         .flatMap((party) => about(party, refusalLines(party)));

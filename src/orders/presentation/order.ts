@@ -15,7 +15,7 @@ type Party = {
   presentation: PartyPresentation;
 };
 
-/** An order or a simulation, with its parties already presented. */
+/** An order or a simulation whose parties' decisions are already in human-readable form. */
 export type PresentedOrder = {
   failureReason: FailureReason | null;
   waiting: { reason: WaitReason; partner: string | null } | null;

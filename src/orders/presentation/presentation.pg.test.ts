@@ -134,8 +134,8 @@ const checkRenderers = async (order: OrderView, request: object, withPdf: boolea
     expect(
       [...(mensagem?.texto ?? '').matchAll(/^- (.*)$/gm)].map(([, names = '']) => namesIn(names)).sort(),
     ).toEqual(own.sort());
-    // A single combination appears in the headline instead of a list, so look for its names anywhere in the
-    // text.
+    // If a party has only one signer combination, the notification names it in the headline instead of a
+    // list, so look for the names anywhere in the text.
     for (const [only, ...more] of expected)
       if (more.length === 0 && only?.includes(destinatario.nome))
         for (const name of only) expect(mensagem?.texto).toContain(name);

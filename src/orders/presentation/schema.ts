@@ -32,7 +32,10 @@ const groundSchema = z
   })
   .meta({ title: 'PowerGround' });
 
-/** A party's presentation, extended with its role and reviews in the order. */
+/**
+ * Schema of the human-readable form of a party's decision, with the party's role and review results in the
+ * order.
+ */
 export const partyPresentationSchema = presentationSchema
   .extend({
     role: z.string().describe('The role in words, such as "Fiador" or "Avalista".'),

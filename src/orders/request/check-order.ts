@@ -142,7 +142,9 @@ export const refused = (violations: { pointer: string; message: string }[], omit
 export const partnerProblem = (error: unknown): unknown =>
   error instanceof PartnerUnavailable ? partnerUnavailableProblem(error.partner, error.retryAfterMs) : error;
 
-/** The `partner-unavailable` problem for a partner. */
+/**
+ * Builds the HTTP error (`partner-unavailable`) that tells a client which partner is down and when to retry.
+ */
 export const partnerUnavailableProblem = (partner: PartnerName, retryAfterMs = 2_000): Problem =>
   new Problem('partner-unavailable', `The ${partner} system is unavailable. Nothing was stored; try again.`, {
     headers: { 'retry-after': String(Math.max(1, Math.ceil(retryAfterMs / 1_000))) },

@@ -3,12 +3,15 @@ import { type FieldViolation, maxViolations, Problem } from '../../platform/http
 import { checkDeclaredSigning } from './declared-signing.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
-/** The valid fields of a request body, with the violations in its other fields and in its declared rules. */
+/**
+ * A parsed order request: its valid fields, the validation errors in its other fields, and those in the
+ * signing rules that it declares.
+ */
 export type ReadOrder = {
   request: PartialRequest;
   violations: FieldViolation[];
   declared: FieldViolation[];
-  /** The pointers of the fields that have a violation in one of their members, such as `/guarantors`. */
+  /** JSON pointers of the top-level fields that contain an invalid nested value, such as `/guarantors`. */
   wrongInside: string[];
   /**
    * The number of violations beyond `maxViolations`. They are only counted, because copying them all from the

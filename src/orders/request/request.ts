@@ -43,7 +43,8 @@ const representative = z.strictObject({
   party: cnpj.optional().describe('The company represented. Default: the requester.'),
 });
 
-// Only the outline is checked here. The quorum engine's parser validates rules and groups in full.
+// Rules and groups are only checked to be lists of objects here. The quorum engine's parser validates their
+// content.
 const signing = z.strictObject({
   party: cnpj.optional().describe('The company that these rules belong to. Default: the requester.'),
   groups: z.array(z.record(z.string(), z.unknown())).max(200),
@@ -142,7 +143,7 @@ export type Act = Pick<
   | 'signing'
 > & { areaId?: string };
 
-/** The fields that are valid on their own. */
+/** The fields of an order request that passed validation, each checked independently of the others. */
 export type PartialRequest = Readonly<Partial<OrderRequest>>;
 
 const found = (value: unknown): string => {
@@ -192,7 +193,8 @@ const collectUnstorable = (value: unknown, path: PropertyKey[], violations: Fiel
     const message = `expected ${what} without U+0000 or lone surrogates`;
     violations.push({ pointer: formatPointer(path), message });
   };
-  // Stop at the response's limit: a body can contain a hundred thousand violations.
+  // Stop at the maximum number of violations that an error response lists: a body can contain a hundred
+  // thousand.
   if (violations.length >= maxViolations) return;
   if (typeof value === 'string' && !isStorableText(value)) add('text');
   if (typeof value !== 'object' || value === null) return;

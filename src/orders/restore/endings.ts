@@ -76,9 +76,10 @@ const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
 };
 
 /**
- * Ends an order again as the recovery journal recorded, and sends the corresponding message. An order that is
- * undecided in the restored database is cancelled, so that it is not offered for signing again. Returns the
- * order's resulting state, or undefined if it does not exist.
+ * After a database restore, reapplies an order's ending (signed, withdrawn or expired) from the recovery
+ * journal, and sends its message. An order that is undecided in the restored database is cancelled, so that
+ * it is not offered for signing again. Returns the order's resulting state, or undefined if it does not
+ * exist.
  */
 export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undefined> =>
   transaction(deps.db, async (tx) => {

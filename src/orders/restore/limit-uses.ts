@@ -16,9 +16,9 @@ export const usesEntry = z.object({ orders: z.record(z.string(), uses) });
 const batch = 1_000;
 
 /**
- * Restores each order's period limit usage from the recovery journal. Call it after the orders that had ended
- * have been ended again. An order that awaits signatures also keeps the usage in the restored database, and
- * an undecided order is charged when it is decided.
+ * Restores each order's period limit usage from the recovery journal. Call it after the journal's order
+ * endings have been reapplied. An order that awaits signatures also keeps the usage that the restored
+ * database has, and an undecided order gets its usage when it is decided.
  */
 export const restoreUses = async (
   db: Pool,

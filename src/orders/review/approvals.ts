@@ -78,8 +78,8 @@ const recorded = (input: QuorumInput, approval: Approval): QuorumInput => ({
 });
 
 /**
- * Records in the engine input that a stored review answer was used. The answer's expiry is added as a fact,
- * so that the decision's `stableUntil` cannot be later.
+ * Records in the engine input that a stored review answer was used. The answer is also added to `facts` with
+ * its expiry date, so that the decision becomes outdated (`stableUntil`) no later than the answer expires.
  */
 export const withApprovalUsed = (input: QuorumInput, approval: Approval): QuorumInput => {
   // The engine input is given to third parties, so it must not identify a spouse or other relative.
@@ -102,8 +102,8 @@ const termsFor = (entry: ApprovalTerms & { holds: boolean }, { request }: Order)
   !entry.holds && request.amountCents === null ? { ...entry, maxCents: null } : entry;
 
 /**
- * Fills in the unknown facts of an engine input from the approvals that cover the order. A refusal prevails
- * over an approval.
+ * Fills in the conditions that rules depend on (`facts`, such as a board's approval) whose value is unknown
+ * in an engine input, from the recorded approvals that cover the order. A refusal prevails over an approval.
  */
 export const withApprovedFacts = (
   input: QuorumInput,
@@ -152,6 +152,7 @@ export const reuseAnswers = (
         const settled = applyResolutions(current, [settlement]);
         if (JSON.stringify(settled) === JSON.stringify(current)) return current;
         const used = withApprovalUsed(settled, approval);
-        // A reviewer's reading of a rule may name a group or a person that no longer exists.
+        // Skip the stored answer if it makes the input invalid: a reviewer's interpretation of a rule may
+        // name a group or a person that no longer exists.
         return parseInput(used).ok ? used : current;
       }, input);

@@ -156,7 +156,10 @@ const allQuestions = ({ decision, people, type }: Party, input: QuorumInput): Op
   ];
 };
 
-/** The questions whose answer can change a party's result. A review may still answer the others. */
+/**
+ * Returns the review questions whose answer can change a party's result. Answers to the other questions are
+ * still accepted.
+ */
 const openQuestions = (party: Party, input: QuorumInput): Open[] => {
   if (party.decision.verdict !== 'undetermined') return [];
   const all = allQuestions(party, input);
@@ -213,7 +216,10 @@ export const questionsDigest = (order: OrderView, inputs: readonly QuorumInput[]
     ),
   );
 
-/** What a reviewer must answer about an order, with the parties' documents and earlier answers to the same doubts. */
+/**
+ * Returns the questions that a reviewer must answer about an order, with earlier answers to the same
+ * questions and the supporting files stored for the parties.
+ */
 export const reviewQuestions = async (
   { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>,
   order: OrderView,

@@ -45,7 +45,10 @@ const doubtsOf = ({ people }: Scenario): Doubt[] => [
   { kind: 'fact', id: 'f1' },
 ];
 
-/** The scenario's input. An answer of true is the favourable one, and a doubt without an answer stays open. */
+/**
+ * Builds the quorum engine input for a test scenario, with review answers applied. An answer of true resolves
+ * its doubt in favour of signing, and a doubt without an answer stays open.
+ */
 const inputOf = (given: Scenario, answers: ReadonlyMap<string, boolean>): QuorumInput => {
   const open = new Set(doubtsOf(given).map(keyOf));
   const reservations = (doubt: Doubt): NonNullable<Membership['reservations']> => {

@@ -6,8 +6,9 @@ type Statuses = readonly PersonStatus[];
 const possible: Statuses = ['eligible', 'uncertain'];
 
 /**
- * Whether a person has one of the statuses. A company that only lacks signers counts as uncertain, since
- * review answers about them may change that.
+ * Whether a representative's status in a decision is one of `statuses`. A company that acts as a
+ * representative but lacks signers of its own counts as uncertain, since review answers about them may change
+ * that.
  */
 const hasStatus = ({ people }: QuorumOutput, person: string, statuses: Statuses): boolean => {
   const { status = 'uncertain', reasons = [] } = people.find(({ id }) => id === person) ?? {};

@@ -44,7 +44,10 @@ export const namesOnlyKnown = ({ groups, people }: QuorumInput, settlement: Boun
   );
 };
 
-/** Applies one party's resolutions to its input. If two answer the same doubt, the first wins. */
+/**
+ * Applies a reviewer's answers about one party to that party's quorum engine input. If two answer the same
+ * doubt, the first wins.
+ */
 export const applyResolutions = (input: QuorumInput, settlements: readonly BoundResolution[]): QuorumInput =>
   settlements.length === 0
     ? input
@@ -132,7 +135,7 @@ const settledReservation = (
     : { ...scope, kind: 'value_limit', maxCents: Number.MAX_SAFE_INTEGER };
 };
 
-/** Applies a reviewer's resolution to a rule with unknown coverage. */
+/** Applies a reviewer's answer to a free-text rule that has not been interpreted (`coverage: 'unknown'`). */
 const settledRule = (rule: Rule, settlements: readonly BoundResolution[]): Rule[] => {
   if (rule.coverage !== 'unknown') return [rule];
   const hashes = hashesOfRule(rule);

@@ -140,7 +140,7 @@ describe('deciding after a review', () => {
 });
 
 describe('rejected reviews', () => {
-  // A refused review leaves its order as it was.
+  // The tests can share these orders, because a rejected review request leaves its order unchanged.
   let restricted: OrderView;
   let unread: OrderView;
   beforeAll(async () => {

@@ -68,8 +68,8 @@ export const recheckStored = async (
 
 /**
  * Removes from a locked, open order the signatures whose certificates are now revoked or untrusted, and
- * updates the stored verdicts. Expiry alone changes nothing. Returns whether the order's signatures must be
- * checked again.
+ * updates the stored PDF verification results. A certificate's expiry alone changes nothing. Returns whether
+ * the order's signatures must be checked again.
  */
 export const dropRevoked = async (
   tx: Tx,

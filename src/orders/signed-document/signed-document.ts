@@ -122,10 +122,10 @@ export const receiveSignedDocument = async (
 };
 
 /**
- * Records a person's confirmation that a stored PDF is the order's contract, and reports its signatures using
- * the stored verdict and time of receipt. Idempotent.
- * @throws Problem `forbidden` for a system; `second-person-required` for the order's creator; `not-found`;
- * `conflict`
+ * Records a person's confirmation that a stored PDF is the order's contract, and adds its signatures to the
+ * order, using the PDF's stored verification result and time of receipt. Idempotent.
+ * @throws Problem `forbidden` if the caller is not a person; `second-person-required` for the order's
+ * creator; `not-found`; `conflict`
  */
 export const confirmSignedDocument = async (
   deps: SignedDocumentDeps,

@@ -31,8 +31,8 @@ export type ReportedSignature = {
   at: Date;
   facts: Sources<OrderFacts>;
   /**
-   * Set if `signedAt` is only the signer's claim: when the signature was received or timestamped, and the
-   * parties' data at that time.
+   * Set if no timestamp proves `signedAt`, so that it is only the signer's claim. Holds the time at which the
+   * signature was received or timestamped, and the parties' signing powers and other data at that time.
    */
   receipt?: { at: Date; facts: OrderFacts };
 };
@@ -43,8 +43,8 @@ const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
     .find((one) => one.document === document)?.name ?? null;
 
 /**
- * Loads an order's signatures, oldest first, with the facts at each signing time. It calls partners, so it
- * must not run in a transaction.
+ * Loads an order's signatures, oldest first, with the parties' signing powers and other data at each signing
+ * time. It calls partners, so it must not run in a transaction.
  */
 export const readSignatures = async (
   deps: HistoryDeps,
@@ -109,8 +109,9 @@ const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
   stableUntil === null || at < new Date(stableUntil);
 
 /**
- * Returns the instant at which to read period limit usage: no later than when the order was charged. The
- * charge belongs to the period of the order's decision, so later orders do not count against this order.
+ * Returns the instant at which to read period limit usage: no later than when the order's amount was reserved
+ * against the limits. That amount belongs to the period of the order's decision, so later orders do not count
+ * against this order.
  */
 const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
   chargedAt && chargedAt < at ? chargedAt : at;
@@ -146,8 +147,9 @@ const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded
 type PastReadings = Sources<Reading[]> & { atReceipt: Reading[] };
 
 /**
- * Returns the parties' engine inputs and decisions (readings) for each signature. `atReceipt` equals `later`
- * unless the signing time is only the signer's claim.
+ * Returns, for each signature, every party's quorum engine input and decision at the signing time.
+ * `atReceipt` holds those at the time the signature was received; it equals `later` unless the signing time
+ * is only the signer's claim.
  */
 const readingsOfSignatures = async (
   deps: CheckDeps,
@@ -267,7 +269,8 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
     const judged = signatures.map((signature, n) => {
       const reading = (which: keyof PastReadings) => past[n]?.[which][index] as Reading;
-      // Past its `stableUntil`, a decision's data no longer describes the party.
+      // If the decision that preceded the signature was already outdated (`stableUntil`) at signing time, use
+      // the signing powers fetched after the signature instead.
       const end = own.findLast(({ decidedAt }) => decidedAt <= signature.at)?.stableUntil;
       const earlier = reading(end && end <= signature.at ? 'later' : 'earlier');
       const readings = {
@@ -329,7 +332,7 @@ export const storeCheck = async (
       signatures.map(({ name }) => name),
     ],
   );
-  // Forbid a rollback, because release 0.3.0 would evaluate the rejected signatures again using only the
-  // order's decision.
+  // Forbid a downgrade of Lastro, because release 0.3.0 would evaluate the rejected signatures again using
+  // only the order's decision.
   if (state !== 'signed' && rejections.some((reason) => reason !== null)) await forbidRollback(tx);
 };

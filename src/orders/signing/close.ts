@@ -28,7 +28,7 @@ export type Ending =
       state: 'signed';
       at: Date;
       signatures: { person: string; document: string; signedAt: string }[];
-      /** The people whose period limits remain charged for this order. */
+      /** The people whose period limits this order still counts against. */
       charged: readonly string[];
     }
   | { state: 'withdrawn'; cause: WithdrawalCause; reason: string | null }

@@ -56,7 +56,10 @@ export const updateContacts = async (tx: Tx, orderKey: string, { parties }: Orde
 
 const nextNumberSql = '(SELECT coalesce(max(decisao), 0) + 1 FROM outras_decisoes WHERE envelope_id = $1)';
 
-/** Moves the current decision to the history, where its certificate can still be confirmed. */
+/**
+ * Moves the order's current decision to its history, so that the decision's certificate can still be
+ * verified.
+ */
 const supersede = (tx: Tx, orderKey: string): Promise<unknown> =>
   tx.query(
     `INSERT INTO outras_decisoes
@@ -78,7 +81,8 @@ export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision
     orderKey,
   ]);
   await insertUses(tx, loaded.order, { facts, decision, at });
-  // Keep the charges of people who are no longer signers, since they may have signed already.
+  // Keep the order's amount reserved against the period limits of people who are no longer signers, since
+  // they may have signed already.
   if (charged.length > 0)
     await tx.query(
       `INSERT INTO usos_de_limite SELECT * FROM json_populate_recordset(NULL::usos_de_limite, $1) ON CONFLICT DO NOTHING`,

@@ -79,8 +79,9 @@ export const powersOf = (reading: Reading, person: string): string[] | null =>
     : null;
 
 /**
- * Whether a term or a dated prohibition is the reason that the person may not sign. Such a result is valid
- * for the evaluated instant, even if the data arrived later.
+ * Whether the person may not sign because of a date: they are outside their term of office, or a prohibition
+ * with a start date applies. Such a result is valid for the evaluated instant, even if the data arrived
+ * later.
  */
 export const isExcludedByDate = (reading: Reading, person: string): boolean => {
   if (powersOf(reading, person) !== null) return false;

@@ -11,12 +11,13 @@ import { recordEvent } from './close.ts';
 import { revalidate } from './revalidation.ts';
 import { assertAwaiting, assertNotHeld, readSigning } from './state.ts';
 
-/** Nobody is notified twice within this time, however many people press the button. */
+/** Minimum time between an order's last notification and a reminder, however many people request one. */
 const pauseMinutes = 10;
 
 /** The number of the next reminder. @throws Problem `conflict` if people were notified too recently */
 const nextRound = async (db: Db, orderKey: string, now: Date): Promise<number> => {
-  // Ignore notices to the area, which the company never received.
+  // Ignore notifications sent to the bank department (area), because the company's people did not receive
+  // them.
   const { rows } = await db.query<{ round: number; last: Date | null }>(
     `SELECT count(*)::int + 1 AS round, greatest(max(data_evento),
        (SELECT max(enviada_em) FROM notificacoes WHERE envelope_id = $1 AND destinatario <> 'area')) AS last

@@ -109,8 +109,8 @@ const awaitSource = async (
 };
 
 /**
- * Decides the order and writes the result of the check. Returns `stale` if the order has changed since it was
- * read, or the name of a partner that is down.
+ * Decides the order again and stores the result of the recheck. Returns `stale` if the order has changed
+ * since it was read, or the name of a partner that is down.
  */
 const commit = async (
   deps: RevalidationDeps,
@@ -152,8 +152,8 @@ const commit = async (
     return 'done';
   }
   const isUsed = await settleOpen(deps, tx, settling);
-  // Always store partner responses, which prove that nothing had changed up to this time. Stored mandates
-  // keep their own history.
+  // Always store partner responses, which prove what the signing powers were at this time. Responses from
+  // stored mandates are stored only if they were used, because mandates keep their own history.
   const items = facts.evidence.filter((item) => isUsed || !isOnlyFromMandates(item));
   await appendEvidence(tx, orderKey, items);
   return 'done';

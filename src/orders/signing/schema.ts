@@ -24,7 +24,7 @@ const signature = z.object({
   signedAt: instant,
 });
 
-/** The `signing` member of an order with a quorum. */
+/** Schema of the `signing` field of an order with a quorum: the progress of its signatures. */
 export const signingSchema = z
   .object({
     state: signingStateSchema,

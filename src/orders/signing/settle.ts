@@ -21,8 +21,8 @@ import { isOutdated } from './state.ts';
 export type SettleDeps = CloseDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 
 /**
- * Why an order is checked. `change`, `signatures` and `notification` are automatic, and never end an order that has lost
- * its quorum. `request` always decides again.
+ * What triggered the recheck of an order. The automatic causes (`change`, `signatures` and `notification`)
+ * never withdraw an order that has lost its quorum. An explicit `request` always decides the order again.
  */
 export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'request';
 

@@ -85,7 +85,9 @@ const checkPapers = async (tx: Tx, orderKey: string, { signatures }: Report): Pr
   if (violations.length > 0) throw invalid(violations);
 };
 
-/** If the request dies before it has checked its signatures, a worker does so after this time. */
+/**
+ * If the request that reported signatures dies before checking them, a worker checks them after this delay.
+ */
 const checkWithinMs = 10_000;
 
 /** Notes that the signatures of a locked order have changed, so that a check in progress starts again. */
@@ -94,7 +96,10 @@ export const scheduleSignatureCheck = async (tx: Tx, orderKey: string): Promise<
   await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
 };
 
-/** Stores the signatures that are new, as `unconfirmed`, and returns how many those are. */
+/**
+ * Stores the reported signatures that the order does not have yet, as `unconfirmed`, and returns their
+ * number.
+ */
 const insertSignatures = async (
   { idOf, clock }: CertifyingDeps,
   tx: Tx,

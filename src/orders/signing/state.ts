@@ -9,7 +9,10 @@ export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'exp
 export type SigningState = (typeof signingStates)[number];
 export type FinalState = Exclude<SigningState, 'awaiting_signatures'>;
 
-/** Why an order was withdrawn: by `withdraw`, by `not-signed`, or because a new decision found no quorum. */
+/**
+ * Why an order was withdrawn: a client requested it, a client reported the order as not signed, or a new
+ * decision found no quorum.
+ */
 export const withdrawalCauses = ['requested', 'not_signed', 'quorum_lost'] as const;
 export type WithdrawalCause = (typeof withdrawalCauses)[number];
 
@@ -30,12 +33,15 @@ export const holdReasons = ['changed', 'no_quorum', 'needs_review', 'source_unav
 export type HoldReason = (typeof holdReasons)[number];
 
 /**
- * A question to a reviewer about a signature. It is answered in the same way as a review question of kind
- * `fact`.
+ * A question to a reviewer about a signature. Like a review question of kind `fact`, it is answered by
+ * stating whether it holds.
  */
 export type SignatureQuestion = { party: number; fact: string; text: string };
 
-/** The value of `envelopes.suspensao`. `verdict` and `failureReason` are those of the latest decision. */
+/**
+ * A hold that suspends the signing of an order, as stored in `envelopes.suspensao`. `verdict` and
+ * `failureReason` are those of the latest decision.
+ */
 export type StoredHold = {
   reason: HoldReason;
   since: string;
@@ -72,14 +78,17 @@ export type SigningRow = {
   callbackUrl: string | null;
   notifies: boolean;
   createdAt: Date;
-  /** The earliest `stableUntil` of the parties. */
+  /** The earliest time at which any party's decision can change through the passage of time alone. */
   stableUntil: Date | null;
-  /** When the order was last charged to a limit per period. */
+  /** When the order's amount was last reserved against a signer's limit per period. */
   chargedAt: Date | null;
   hold: StoredHold | null;
   contradictedAt: Date | null;
   hasSignatures: boolean;
-  /** Number of checks, signature reports and reviews so far. Used as a version for optimistic locking. */
+  /**
+   * Counter incremented by each recheck of the order, each report of signatures and each review. Used as a
+   * version for optimistic locking.
+   */
   checks: number;
   /** Timestamp of the order's pending recheck in `reconferencias`, or null if there is none. */
   markedAt: string | null;
@@ -111,8 +120,9 @@ export const readSigning = async (
 };
 
 /**
- * Whether the order must be decided again before anybody is asked: a date in its input has passed, or it uses a limit
- * whose period may have changed. Every period starts at midnight in São Paulo.
+ * Whether the order must be decided again before anybody is asked to sign: a date that its decision depends
+ * on has passed, or it counts against a signer's limit per period and a new period may have begun. Every
+ * period starts at midnight in São Paulo.
  */
 export const isOutdated = ({ stableUntil, chargedAt }: SigningRow, now: Date): boolean =>
   (stableUntil !== null && now >= stableUntil) ||

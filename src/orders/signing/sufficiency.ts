@@ -20,9 +20,10 @@ export const rejectionReasons = [
 export type RejectionReason = (typeof rejectionReasons)[number];
 
 /**
- * The signing powers data for one instant: the responses before it (`earlier`) and after it (`later`), and
- * the `current` response. All are the same object for stored mandates, which keep history. `listed` is the
- * latest response since that instant that still lists the signer, or else the current response.
+ * The versions of the signing powers used to evaluate a signature: the partner's responses from before it was
+ * made (`earlier`) and after (`later`), and the `current` response. `listed` is the latest response since the
+ * signature that still lists the signer, or else the current one. All are the same object for stored
+ * mandates, which keep history.
  */
 export type Sources<T> = { earlier: T; later: T; current: T; listed: T };
 
@@ -37,7 +38,10 @@ export type Signature = {
   answer: boolean | undefined;
 };
 
-/** The current state of a party. */
+/**
+ * A party's current signing powers and the people asked to sign for it, against which its signatures are
+ * checked.
+ */
 export type PartyNow = {
   at: Date;
   reading: Reading;
@@ -51,7 +55,7 @@ export type PartyNow = {
 };
 
 export type PartySufficiency = {
-  /** When the signatures first formed a combination; null if they have not. */
+  /** When the party's signatures first formed a valid combination of signers; null if they have not. */
   completedAt: Date | null;
   /** Sets of people, any one of which would complete the signatures now. At most five. */
   completions: string[][];
@@ -80,8 +84,9 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
   const groups = powersOf(reading, person);
   if (groups === null) return 'no_power';
   if (restsOnUnreadClause(reading, person)) {
-    // Do not wait for a review: a free-text clause cannot empower someone who is out of office, and the
-    // clause is not reviewed if the other rules give a quorum.
+    // Reject the signature without waiting for a review if the signer is out of office, since a free-text
+    // clause cannot empower them, or if the other rules give a quorum, since the clause is then never
+    // reviewed.
     if (groups.length === 0 || reading.output.verdict === 'quorum') return 'no_power';
     if (now.reading.output.verdict === 'undetermined') return 'unconfirmed';
   }
@@ -150,7 +155,10 @@ export const restrictedTo = (input: QuorumInput, available: ReadonlySet<string>)
   ),
 });
 
-/** Returns the sets of people who would complete the signatures, among the latest decision's signers. */
+/**
+ * Returns the sets of people whose additional signatures would complete a valid combination, among those whom
+ * the latest decision asks to sign.
+ */
 const completionsOf = async (
   decide: Decide,
   { reading, signers }: PartyNow,

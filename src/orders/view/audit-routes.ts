@@ -41,7 +41,10 @@ const recordReading = (
     detail: { areas, from, to, ...(text === undefined ? {} : { query: maskText(text) }) },
   });
 
-/** Rejects a reversed period, because an empty result would wrongly suggest that nothing happened. */
+/**
+ * Rejects a time range that ends before it begins, because an empty result would wrongly suggest that nothing
+ * happened.
+ */
 const requireOrdered = ({ from, to }: Pick<AuditSearch, 'from' | 'to'>): void => {
   if (from > to)
     throw new Problem('validation-failed', 'The period ends before it begins.', {

@@ -25,8 +25,8 @@ const changing = [
 const maxChanges = 100;
 
 /**
- * Live topic that emits the summaries of changed orders. Changes are read from the audit trail, which records
- * them in order and with their areas.
+ * Feed of live updates that emits the summaries of changed orders. Changes are read from the audit trail,
+ * which records them in order and with their areas.
  */
 export const liveOrders: LiveTopic = {
   scope: 'orders:read',

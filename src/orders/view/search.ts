@@ -23,7 +23,7 @@ export const readSearchTerms = (typed: string): SearchTerms => {
   const pattern = (start: string): string => `${start.replace(/[\\%_]/g, '\\$&')}%`;
   return {
     key: /^ord_[0-9A-Z]{26}$/.test(text) ? text : null,
-    // At least eight characters: the root that all branches of a company share.
+    // A CNPJ prefix needs at least the first eight characters, which all branches of a company share.
     cnpj: /^(?=.*\d)[0-9A-Z]{8,14}$/.test(bare) ? bare : null,
     contracts: text.length < shortestContract ? [] : [...new Set([text, text.toUpperCase()])].map(pattern),
     // The words contain only letters and digits, so they cannot inject tsquery operators.

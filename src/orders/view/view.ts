@@ -28,7 +28,7 @@ export type Explain = (decision: Omit<DecisionToExplain, 'language'>) => Promise
 export type { OrderView };
 export type PartyView = OrderView['parties'][number];
 
-/** The explainer and language used for a reader. */
+/** The function that explains a decision in words, and the language that the caller requested. */
 type Voice = { explain: Explain; language: Language };
 
 /** The row of a full order. Timestamps inside its JSON columns are in PostgreSQL's format. */
@@ -115,8 +115,9 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
 };
 
 /**
- * Returns the recipients of a reminder: signers who have not signed yet or, without a quorum, people whose
- * impediment can be fixed. Somebody who was revoked no longer speaks for the company, and is not told of its orders.
+ * Returns the recipients of a reminder: signers who have not signed yet or, if there is no quorum, the people
+ * named in the suggested steps for reaching one. Somebody whose powers were revoked no longer speaks for the
+ * company, and is not told of its orders.
  */
 export const remindedPeople = ({
   verdict,

@@ -52,7 +52,7 @@ export const partnerOf: Readonly<Record<Operation, PartnerName>> = {
 };
 
 export type PartnerRequestOptions = {
-  /** Appended to the path. Undefined and null values are left out. */
+  /** Query string parameters. Undefined and null values are left out. */
   readonly query?: Readonly<Record<string, string | number | boolean | null | undefined>>;
   readonly headers?: Readonly<Record<string, string>>;
   /** 4xx statuses that are returned instead of thrown, such as the 404 of "no such company". Never 401, 408 or 429. */
@@ -65,7 +65,7 @@ export type PartnerResponse = {
   readonly status: number;
   /** Response headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The parsed body; undefined if it is empty or the request had `text`. */
+  /** The parsed JSON body; undefined if the body is empty or the request set the `text` option. */
   readonly json: unknown;
   readonly text: string;
 };

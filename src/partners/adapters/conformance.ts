@@ -73,7 +73,7 @@ const faultViolations = async <Name extends Operation>(
       ).catch(() => undefined);
       const { unavailable = [] }: { unavailable?: unknown[] } = { ...(result?.output as object) };
       if (!result || unavailable.length > 0) continue;
-      // Skip responses that do not affect the result.
+      // The fault is harmless if it replaced a successful response and the adapter's result is unchanged.
       if (original.status < 400 && isDeepStrictEqual(result.output, output)) continue;
       // If the partner's genuine 404 has no body, the adapter cannot tell it from the fault, so report only a
       // warning.

@@ -102,8 +102,8 @@ const domains = z.strictObject({
 });
 
 /**
- * Checks only the outline of a powers result. The quorum engine's input parser validates its groups, rules,
- * signer restrictions (reservations) and facts.
+ * Checks only the top-level structure of the signing powers that an adapter returns. The quorum engine's
+ * input parser validates the groups, rules, signer restrictions (reservations) and facts.
  */
 const powersShape = z.strictObject({
   name: text.default(null),
@@ -156,7 +156,7 @@ const readPowers = (output: unknown, { company, power }: Input<'powers'>): Compa
   return output === null ? { ...powers, isUnknown: true } : powers;
 };
 
-/** Keeps only the requested entries, so that nobody outside the order is notified. */
+/** Keeps only the entries for the requested CPFs or CNPJs, so that nobody outside the order is notified. */
 const among = <Item extends { document: string }>(items: Item[], documents: readonly string[]): Item[] =>
   items.filter(({ document }) => documents.includes(document));
 

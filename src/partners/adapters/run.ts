@@ -21,7 +21,7 @@ const limits = { requests: 200, bytes: 16 * 1024 ** 2, ms: 60_000 };
 export type RecordedResponse = {
   readonly status: number;
   readonly body: string;
-  /** Default: a JSON content type. */
+  /** The response headers. Default: a JSON content type. */
   readonly headers?: Readonly<Record<string, string>>;
 };
 

@@ -65,7 +65,8 @@ const periods = {
 const reservationSchema = z.discriminatedUnion('tipo', [
   z
     .strictObject({ tipo: z.literal('limite_valor'), valor_maximo: amount, ...scope, ...note })
-    // Both formats are inclusive: "até 100000.00" allows that amount, and `maxCents` blocks only higher ones.
+    // The limit is inclusive in both the powers service and the quorum contract: "até 100000.00" allows that
+    // amount, and `maxCents` blocks only higher ones.
     .transform(
       (given): Reservation => ({ kind: 'value_limit', maxCents: given.valor_maximo, ...scopeOf(given) }),
     ),
@@ -153,7 +154,9 @@ export const groupSchema = z.object({
           .strictObject({ grupo: z.string(), ...named })
           .refine(isNamedOnce, namedOnce)
           .nullish(),
-        /** Restrictions that apply only to this membership. */
+        /**
+         * Restrictions (reservations) that apply to the representative only as a member of this signer group.
+         */
         ressalvas: z.array(z.record(z.string(), z.unknown())).nullish(),
       })
       .refine(isNamedOnce, namedOnce)
@@ -188,7 +191,7 @@ const joined = (person: string, terms: Term[]): Membership[] => {
         Object.assign(last, { to: term.to, extension: term.extension });
     } else result.push({ ...term });
   }
-  // Only a term with an end date can have an extension.
+  // Only a term of office with an end date can be extended until a successor takes office.
   return result.map(({ extension, grant, ...term }) => ({
     person,
     ...term,
@@ -267,7 +270,7 @@ const ruleSchema = z
     exceto_poderes: keys,
     /** If a representative is itself a company and this rule says who signs for that company: its CNPJ. */
     representada: z.string().nullish(),
-    /** Facts that lift a prohibition. */
+    /** Keys of the facts that lift this rule's prohibition if they are on record. */
     salvo: keys,
     canais: keys,
     produtos: keys,

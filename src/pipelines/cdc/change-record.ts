@@ -70,8 +70,9 @@ export type RowChange =
   | { readonly kind: 'truncate' };
 
 /**
- * Converts one change to records, and lists the values that must still be read from the table. An update of
- * the key also yields a delete record for the old key, which is why `seq` advances in steps of two.
+ * Converts one row change to change records, and lists the TOASTed values that must still be read from the
+ * source table. An update of the key also yields a delete record for the old key, which is why the index
+ * within the transaction (`seq`) advances in steps of two.
  */
 export const toRecords = (
   relation: Relation,

@@ -43,7 +43,7 @@ export const planCommand = (
           staleGold.add(pipeline.name);
         plans.push(await previewRun(deps, pipeline, { ...options, cadence, layer }));
       } catch (error) {
-        // One pipeline's error must not hide the plans of the others.
+        // If one pipeline cannot be planned, the dry-run plans of the others are still shown.
         if (pipelines.length === 1) throw error;
         plans.push({
           pipeline: pipeline.name,

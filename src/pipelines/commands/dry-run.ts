@@ -12,8 +12,8 @@ export const previewRun = async (
 ): Promise<PipelinePlan> => {
   const whole = await planPipeline(deps, pipeline, { cadence, refill, rebuild: rebuild && layer !== 'gold' });
   if (layer === 'gold') {
-    // If the silver model changed, omit the gold differences: they assume a silver rebuild, which a gold-only
-    // run does not perform.
+    // If the silver table's definition changed, omit the gold tables' row differences: they assume a silver
+    // rebuild, which a gold-only run does not perform.
     const changes = whole.rebuild.length > 0 ? [] : whole.changes;
     return { ...firstWindows(whole, pipeline, 0), rebuild: [], changes };
   }

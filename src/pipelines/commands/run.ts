@@ -110,7 +110,7 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
     }
     await writeOutput(context, options.json, results, results.map(showRun).join('\n'));
     requireDone(results);
-    // With `--all`, a skipped pipeline file counts as a failure.
+    // With `--all`, a pipeline file that could not be loaded makes the command fail.
     if (options.all && deps.catalogue.broken.length > 0) process.exitCode = 1;
   });
 

@@ -40,6 +40,9 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
 export const goldQueryHash = ({ sql, key, incremental, dialect }: Gold): string =>
   hash({ sql, key, incremental: incremental ?? null, dialect: dialect === 'trino' ? dialect : undefined });
 
-/** `goldQueryHash`, followed by a hash of the tests, so that a new test runs at once. */
+/**
+ * Hashes a gold model's query, and appends a hash of its data tests, so that adding a test triggers a refresh
+ * that runs it.
+ */
 export const goldHash = (gold: Gold): string =>
   gold.tests?.length ? `${goldQueryHash(gold)}.${hash(gold.tests)}` : goldQueryHash(gold);

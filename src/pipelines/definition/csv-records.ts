@@ -23,8 +23,9 @@ export type RecordColumn = {
 };
 
 /**
- * Returns the type used to detect a column's format. Epoch columns stay text for silver to parse, as do
- * `timestamptz` columns unless `silver.rules` is `common`.
+ * Returns the type as which the file reader detects a column's format. Epoch columns stay text, to be parsed
+ * on the way into silver. So do `timestamptz` columns, unless the pipeline parses leniently like `lastro
+ * load` (`silver.rules: 'common'`).
  */
 const readerType = (declared: Declared | undefined, isCommon: boolean): ColumnType =>
   declared && !declared.format?.startsWith('epoch') && (isCommon || declared.type !== 'timestamptz')
@@ -43,9 +44,9 @@ const isNumericType = (type: string): boolean => /^(int|long|float|double|decima
 const maxOddCommas = 0.05;
 
 /**
- * Whether a column is read with a decimal point when `silver.rules` is unset. If its type can hold three
- * decimals, the point in 5.077 is a decimal point, whatever the rest of the file suggests. The exception is a
- * column whose own values have decimal commas: 5,077 must not become 5077.
+ * Whether a column is read with a decimal point under strict parsing (`silver.rules` unset). If its type can
+ * hold three decimals, the point in 5.077 is a decimal point, whatever the rest of the file suggests. The
+ * exception is a column whose own values have decimal commas: 5,077 must not become 5077.
  */
 const hasDefaultPoint = (column: Declared | undefined, { counts, marks }: Profile): boolean => {
   if (!/^(float|double|decimal\(\d+, ?([3-9]|\d\d)\))$/.test(column?.type ?? '')) return false;
@@ -63,9 +64,10 @@ const meantNumber = ({ decimal }: Column, text: string): string | undefined =>
   decimal && readNumber(text)?.[decimal];
 
 /**
- * Creates a cell writer for `silver.rules: 'common'`, under which silver parses the original cell text. The
- * writer applies only what was detected from the file and is unknown to silver: it converts numbers and dates
- * (to JSON numbers and ISO 8601), and restores the leading zeros of a CPF or CNPJ.
+ * Creates the function that writes a cell as JSON under lenient parsing (`silver.rules: 'common'`), where the
+ * silver step parses the original cell text. It applies only what was detected from the file and is unknown
+ * to that step: it converts numbers and dates (to JSON numbers and ISO 8601), and restores the leading zeros
+ * of a CPF or CNPJ.
  */
 const commonWriter = (column: Column, rule: ColumnRule): RecordColumn['write'] => {
   const isNumeric = isNumericType(column.type);
@@ -98,9 +100,10 @@ const inFormat = (iso: string, format: string): string => {
 };
 
 /**
- * Creates the cell writer used when `silver.rules` is unset. It writes a cell as text in its column's
- * declared format, which the `silver.schema` and `json` options of existing definitions expect. A cell that
- * cannot be converted is left unchanged, for the data contract to handle.
+ * Creates the function that writes a cell as JSON under strict parsing (`silver.rules` unset). It writes the
+ * cell as text in its column's declared format, which the `silver.schema` and `json` options of existing
+ * pipeline definitions expect. A cell that cannot be converted is left unchanged, for the data contract to
+ * handle.
  */
 const notationWriter = (column: Column, declared: Declared | undefined): RecordColumn['write'] => {
   const { format, decimal } = declared ?? {};
@@ -128,14 +131,14 @@ const notationWriter = (column: Column, declared: Declared | undefined): RecordC
 
 /**
  * Whether a cell is passed on unconverted because silver columns of different types read it: a record holds
- * only one value per cell. If `silver.rules` is unset, the first column's type decides the conversion
- * instead, because existing tables depend on that.
+ * only one value per cell. If `silver.rules` (the option for lenient parsing) is unset, the first column's
+ * type decides the conversion instead, because existing tables depend on that.
  */
 const isSharedAsWritten = ([first, ...others]: readonly Declared[], isCommon: boolean): boolean =>
   others.some(({ type }) => type !== first?.type) && (isCommon || first?.type === 'string');
 
 /**
- * Creates the writer for a cell that several silver columns read.
+ * Creates the function that writes a cell as JSON when several silver columns read that cell.
  * @throws FileError if one of those columns would mistake the thousands separator for a decimal point
  */
 const sharedWriter = (column: Column, readers: readonly Declared[], where: Where): RecordColumn['write'] => {

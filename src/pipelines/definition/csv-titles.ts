@@ -43,8 +43,8 @@ export const matchTitles = (
 ): { header: readonly string[]; readers: Declared[][] } => {
   const isCommon = silver?.rules === 'common';
   const header = isCommon ? distinctNames(titles) : requireDistinct(titles, where);
-  // Unless `silver.rules` is `common`, a field name that contains a dot matches only a column title with
-  // exactly that spelling.
+  // A field name that contains a dot matches only a column title with exactly that spelling, unless the
+  // pipeline names its fields as `lastro load` does (`silver.rules: 'common'`).
   const columns = declaredFields(silver).filter(
     ({ field }) => isCommon || !field.includes('.') || header.includes(field),
   );

@@ -47,7 +47,7 @@ export type HttpSource = {
   readonly path: string;
   /** HTTP method. Default GET. */
   readonly method?: 'GET' | 'POST';
-  /** JSON body template of a POST, with the same placeholders. Values are JSON-escaped. */
+  /** JSON body template of a POST, with the same placeholders as `path`. Values are JSON-escaped. */
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string | Secret>>;
   /** OAuth authentication. By default, only `headers` are sent. */
@@ -60,7 +60,7 @@ export type HttpSource = {
   readonly parent?: ParentRequest;
   /** Requests only the records that changed since the last run, with the placeholder `{since}`. */
   readonly incremental?: Incremental;
-  /** Max number of requests per period. Default: no limit. */
+  /** Rate limit: at most `requests` requests in any `perSeconds` seconds. Default: no limit. */
   readonly rateLimit?: { readonly requests: number; readonly perSeconds: number };
   readonly retry?: Retry;
   /** HTTP statuses besides 204 that mean "no records". Some APIs return 404 for an empty range. */
@@ -73,9 +73,11 @@ export type HttpSource = {
 
 /** One page of a custom source: its bytes, and the cursor of the next page. */
 export type SourcePage = {
-  /** UTF-8 JSON: a list of records, or an object that has it at `records`. */
+  /**
+   * The page as UTF-8 JSON: a list of records, or an object with that list at the source's `records` path.
+   */
   readonly body: Uint8Array;
-  /** The page's origin, for display. It must not contain secrets. */
+  /** Where the page was read from, for display. It must not contain secrets. */
   readonly address: string;
   /** Cursor of the next page, stored between runs. Null on the last page. */
   readonly next: string | null;
@@ -126,17 +128,20 @@ export type CustomSource = {
    * versions only within one response.
    */
   readonly inOrder?: boolean;
-  /** This source, adapted to the pipeline's declared columns. `definePipeline` calls it. */
+  /**
+   * Returns a version of this source that is adapted to the pipeline's declared silver columns.
+   * `definePipeline` calls it.
+   */
   readonly forSilver?: (silver: Silver) => CustomSource;
   readonly retry?: Retry;
 };
 
 /** Data that a source retains until the pipeline reads it, such as the WAL of a replication slot. */
 export type SourceHold = {
-  /** Display name, such as `slot lastro_public_contas`. */
+  /** Display name of what retains the data on the source, such as `slot lastro_public_contas`. */
   readonly what: string;
   readonly bytes: number;
-  /** An alert is raised above this size. */
+  /** An alert is raised if the source retains more than this many bytes for the pipeline. */
   readonly limitBytes: number;
   /**
    * The retention status that the source reports: `reserved`, `extended`, `unreserved` (the data is about to
@@ -144,8 +149,8 @@ export type SourceHold = {
    */
   readonly state: string;
   /**
-   * Seconds since the retained data was last read. Null if it is being read now, or if the source does not
-   * report this.
+   * Seconds since the pipeline last read the data that the source retains for it, such as WAL. Null if it is
+   * being read now, or if the source does not report this.
    */
   readonly unreadSeconds: number | null;
 };
@@ -166,8 +171,9 @@ export type Source = HttpSource | CustomSource | StreamSource;
 export type Slice = Readonly<Record<string, string>>;
 
 /**
- * Defines a pipeline's time windows: whole minutes or hours, or calendar days in its time zone. Windows of
- * different cadences may overlap and be loaded in any order, because merging into silver is commutative.
+ * A cadence: the length and schedule of a pipeline's time windows, which are whole minutes or hours, or
+ * calendar days in its time zone. Windows of different cadences may overlap and be loaded in any order,
+ * because merging into silver is commutative.
  */
 export type Cadence = {
   readonly every: 'minute' | 'hour' | 'day';
@@ -185,7 +191,10 @@ export type Cadence = {
   readonly lag?: number;
   /** Number of earlier windows that each request reloads, to catch values published late. Default 0. */
   readonly lookback?: number;
-  /** Max range of one request, in windows. Longer ranges are split. Default 366. */
+  /**
+   * Max time range of one request, in minutes, hours or days according to `every`. Longer ranges are split.
+   * Default 366.
+   */
   readonly requestSpan?: number;
   /**
    * Max number of consecutive missing windows that are combined into one window, in a first load or a
@@ -218,7 +227,10 @@ export type ColumnOrigin = string | { readonly slice: string } | { readonly requ
 
 export type SilverColumn = {
   readonly type: Exclude<PrimitiveType, 'binary' | 'uuid' | 'time' | `fixed[${string}]`>;
-  /** Source of the value. Default: the field with the column's name. */
+  /**
+   * The record field or request parameter that the column is filled from. Default: the field with the
+   * column's name.
+   */
   readonly from?: ColumnOrigin;
   /**
    * Format of dates and timestamps that are not ISO 8601: `dd/MM/yyyy`, `yyyy-MM-dd HH:mm:ss`, `epoch`
@@ -230,13 +242,13 @@ export type SilverColumn = {
   /** Decimal mark. With `,`, numbers are written 1.234,56. Default `.`. */
   readonly decimal?: '.' | ',';
   /**
-   * Whether the day or the month comes first in dates such as 05/03/2026, if the column accepts
-   * `writtenDates`. If unset, such dates are invalid.
+   * Whether the day or the month comes first in dates such as 05/03/2026, if the column accepts non-ISO dates
+   * (the `writtenDates` option). If unset, such dates are invalid.
    */
   readonly dateOrder?: 'dmy' | 'mdy';
   /**
-   * The lenient parsing options of this column, such as `writtenDates`. They replace those implied by
-   * `silver.rules`.
+   * The non-standard notations that this column accepts, such as `writtenDates` for `5/3/2026` or `5 mar
+   * 2026`. They replace those implied by `silver.rules`.
    */
   readonly accept?: readonly Leniency[];
   /** Whether a missing value violates the contract. Always true for key columns. Default false. */
@@ -261,7 +273,10 @@ export type ContractMode = 'evolve' | 'freeze' | 'quarantine_row' | 'quarantine_
 export type Contract = {
   /** Whether the silver table's schema may change (new columns, wider types). Default evolve. */
   readonly table?: 'evolve' | 'freeze';
-  /** Handling of fields that no column reads. Default evolve. */
+  /**
+   * Handling of record fields that no declared silver column reads. Default `evolve`: they become new text
+   * columns.
+   */
   readonly columns?: ContractMode;
   /** Handling of wrong types, missing required values and `schema` failures. Default quarantine_row. */
   readonly types?: ContractMode;
@@ -306,21 +321,24 @@ export type Silver = {
    */
   readonly sql?: string;
   /**
-   * Identifies CDC delete records: those whose `field` equals `value`. A record whose `field` equals `all` (a
-   * TRUNCATE) deletes every earlier key; `newest` determines which records of the same response come after
-   * the truncation.
+   * Identifies the records that report a deletion at the source (CDC): in them, the record field named by
+   * `field` equals `value`. If it equals `all`, the record is a TRUNCATE and deletes every earlier row; the
+   * `newest` columns determine which records of the same response come after the truncation.
    */
   readonly deletes?: { readonly field: string; readonly value: string; readonly all?: string };
   /** For tables of many rows: how silver is partitioned, for instance `{ column: 'data', by: 'year' }`. */
   readonly partition?: { readonly column: string; readonly by: 'day' | 'month' | 'year' | 'identity' };
   /** Max rows that one run may quarantine before it fails. Default: 5 % of its rows. */
   readonly budget?: { readonly rows: number } | { readonly share: number };
-  /** Returns the min number of records for a range; a response with fewer fails. Default 0. */
+  /**
+   * Returns the min number of records that the source must return for a request's time range and slice. With
+   * fewer, the window fails. Default 0.
+   */
   readonly expects?: (range: { readonly from: Date; readonly to: Date; readonly slice: Slice }) => number;
 };
 
 export type Gold = {
-  /** Table `gold.<name>`. */
+  /** The table's name without its namespace: the full name is `gold.<name>`. */
   readonly name: string;
   /** A SELECT over any tables of the lake. It is run again whenever one of them changes. */
   readonly sql: string;
@@ -329,7 +347,7 @@ export type Gold = {
    * SQL is known to mean the same there as on DuckDB.
    */
   readonly dialect?: Dialect;
-  /** Columns that identify a row, used to compute differences. */
+  /** Columns that identify a row, used to compare two versions of the table row by row. */
   readonly key: readonly string[];
   /**
    * Recomputes only the groups of rows whose input changed. `column` is the result column that identifies a
@@ -343,7 +361,10 @@ export type Gold = {
   readonly readers?: Readers;
   /** Columns with personal data, in addition to those that the table inherits from its input tables. */
   readonly personal?: Personal;
-  /** Why the table does not inherit its inputs' masks and row filters. Recorded in the audit trail. */
+  /**
+   * Set to stop the table from inheriting its input tables' column masks and row filters. The text gives the
+   * reason, which is recorded in the audit trail.
+   */
   readonly declassify?: string;
 };
 
@@ -370,14 +391,23 @@ export type OnFail = 'warn' | 'stop' | 'quarantine';
 
 /** Max age of the newest row of a table, or of each group of its rows. */
 export type TableFreshness = {
-  /** `silver.bcb_sgs`, or a gold table of the pipeline: `gold.selic_mensal`. */
+  /**
+   * The table whose age is checked: the pipeline's silver table (`silver.bcb_sgs`) or one of its gold tables
+   * (`gold.selic_mensal`).
+   */
   readonly table: string;
   /** The date or timestamp column that gives a row's age. A date counts from the end of the day. */
   readonly column: string;
   readonly hours: number;
-  /** A column that groups the rows, such as a series or a state. Each group has its own age. */
+  /**
+   * A column by which freshness is measured separately, such as a series code or a Brazilian state. The rows
+   * of each value form a group with its own age.
+   */
   readonly by?: string;
-  /** Overrides `hours` for some groups, keyed by their value as text. A listed group must exist. */
+  /**
+   * Overrides the max age (`hours`) for some groups of rows, keyed by their value in the `by` column, as
+   * text. A listed group that has no rows counts as stale.
+   */
   readonly except?: Readonly<Record<string, number>>;
 };
 
@@ -400,14 +430,17 @@ export type PipelineDeclaration = {
   /** Who may read the silver tables, and the gold tables that declare no readers of their own. Default: administrators. */
   readonly readers?: Readers;
   /**
-   * The silver columns with personal data: how each is masked, and whether `lastro erase` may find the rows
-   * to remove by it.
+   * The silver columns with personal data: how each is masked, and whether `lastro erase` may search it to
+   * find a person's rows.
    */
   readonly personal?: Personal;
   readonly silver: Silver;
   readonly gold?: readonly Gold[];
   readonly checks?: readonly Check[];
-  /** Max hours since the newest completed window ended. `tables` sets targets for the age of rows. */
+  /**
+   * Freshness targets. `hours` is the max time since the newest completed window ended; `tables` sets the max
+   * age of the newest row of individual tables.
+   */
   readonly freshness?: { readonly hours: number; readonly tables?: readonly TableFreshness[] };
   /** Cost of one API call, in the provider's currency, shown by `plan`. Default 0. */
   readonly costPerCall?: number;

@@ -15,7 +15,10 @@ import { httpSourceErrors, requestSlices } from './http-faults.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
-/** Returns the validation errors in the relations between a declaration's parts. */
+/**
+ * Returns the errors where parts of a pipeline declaration do not fit together, which its schema cannot
+ * detect.
+ */
 const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
   const { source, silver, windows, gold = [] } = declaration;
   const slices = requestSlices(declaration);

@@ -12,8 +12,8 @@ export const requestSlices = ({ source, slices = [] }: PipelineDeclaration): rea
     : slices;
 
 /**
- * Returns the reason why a path can never match in a response whose list is at `records`, or undefined if it
- * can.
+ * Returns why a declared field path, such as `meta.next`, can never match in a response, or undefined if it
+ * can. `records` is the path of the response's list of records.
  */
 const pathFault = (path: string, records: string | undefined): string | undefined => {
   if (path.split('.').includes('') || /^\$\.|\[(-?\d*|\*)\]|(^|\.)\*(\.|$)/.test(path))

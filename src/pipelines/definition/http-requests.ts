@@ -1,8 +1,11 @@
 /** Paths of the response fields that indicate the end of the list, such as `meta.total`. */
 type ListEnd = {
-  /** The number of records in the whole list. A list that ends with fewer fails. */
+  /**
+   * Path of the response field with the number of records in the whole list. The read fails if the list ends
+   * with fewer.
+   */
   readonly total?: string;
-  /** A boolean that is true if another page follows. */
+  /** Path of the response's boolean field that is true if another page follows. */
   readonly hasMore?: string;
 };
 

@@ -5,7 +5,7 @@ import type { Slice } from './declaration.ts';
 export type TemplateValues = {
   readonly from: Date;
   readonly to: Date;
-  /** Start of the range's last day or hour. */
+  /** Start of the last day, hour or minute of the request's time range. */
   readonly last: Date;
   /** For an incremental source: the time from which changes are requested. */
   readonly since?: Date | undefined;
@@ -21,7 +21,10 @@ export type TemplateValues = {
 const placeholder = /\{([a-z]+)(?:\.([A-Za-z0-9_]+))?(?::([^{}]+))?\}/g;
 const known = ['from', 'to', 'last', 'since', 'slice', 'page', 'offset', 'limit', 'cursor'];
 
-/** Whether a request's path or body has one of these placeholders. */
+/**
+ * Whether a request's path or body template contains any of the placeholders in `names`, such as `page` for
+ * `{page}`.
+ */
 export const hasPlaceholder = (
   { path, body = '' }: { readonly path: string; readonly body?: string | undefined },
   ...names: string[]

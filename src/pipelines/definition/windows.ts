@@ -30,14 +30,20 @@ const days = (zone: string | undefined): Steps => {
 export const stepsOf = ({ zone }: Pick<Pipeline, 'zone'>, { every }: Pick<Cadence, 'every'>): Steps =>
   every === 'day' ? days(zone) : evenSteps[every];
 
-/** The cadence names under which windows are recorded in the interval ledger. */
+/**
+ * The names under which the ledger records windows, one per cadence: a window length, or `full` for full
+ * snapshots.
+ */
 export const cadenceNames = ['minutely', 'hourly', 'daily', 'full'] as const;
 export type CadenceName = (typeof cadenceNames)[number];
 
 const cadenceName = ({ every }: Pick<Cadence, 'every'>): CadenceName =>
   (({ minute: 'minutely', hour: 'hourly', day: 'daily' }) as const)[every];
 
-/** Returns a pipeline's cadences, each with its name in the interval ledger and its cron schedule. */
+/**
+ * Returns a pipeline's cadences (its window lengths, such as hourly and daily), each with its name in the
+ * ledger and its cron schedule.
+ */
 export const cadencesOf = ({
   windows,
 }: Pipeline): { name: CadenceName; every: Cadence['every']; cron: string }[] =>
@@ -51,13 +57,13 @@ export const cadenceNamed = (pipeline: Pipeline, name: CadenceName): Cadence | u
   'full' in pipeline.windows ? undefined : pipeline.windows.find((cadence) => cadenceName(cadence) === name);
 
 /**
- * Returns the range of a cadence's due windows at `now`: from the first window to the last one that has
- * ended.
+ * Returns the time range that should be loaded by `now` for one cadence (such as hourly or daily): from its
+ * first window to the last one that is due.
  */
 export const dueRange = (pipeline: Pipeline, cadence: Cadence, now: Date): Window | undefined => {
   const steps = stepsOf(pipeline, cadence);
   const from = startOf(cadence.from, pipeline.zone);
-  // Lag 1 is D-1: today's window is not due until tomorrow.
+  // With `lag` 1, today's window is not due until tomorrow, so the latest due day is yesterday (D-1).
   const to = steps.add(now, -Math.max(0, (cadence.lag ?? 1) - 1));
   return from < to ? { from, to } : undefined;
 };

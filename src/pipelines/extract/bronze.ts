@@ -169,7 +169,10 @@ export const findSame = async (
   return same;
 };
 
-/** Indexes captures, in the transaction that appends their files to bronze. */
+/**
+ * Records the metadata of captured responses in PostgreSQL, in the transaction that appends their files to
+ * bronze.
+ */
 export const indexCaptures = async (
   tx: Tx,
   {

@@ -12,8 +12,9 @@ export type Progress = PageState & {
   readonly request: number;
   readonly plan: string;
   /**
-   * While the child requests of a parent list are read: the parameters (slices) of those still to be sent for
-   * the current parent page, and the position of the next parent page.
+   * While a request is repeated for each record of a parent list (such as each order's items): the parameters
+   * (slices) of the requests still to be sent for the current parent page, and the position of the next
+   * parent page.
    */
   readonly children?: { readonly slices: readonly Slice[]; readonly parent: PageState | null } | undefined;
   /**
@@ -42,10 +43,13 @@ export type CaptureSet = Window & {
 const selectSets = `SELECT set_id AS "setId", source, window_from AS "from", window_to AS "to", progress, watermark,
     opened_at AS "openedAt", completed_at AS "completedAt" FROM pipeline_sets`;
 
-/** The pipeline, cadence and window that a capture set belongs to. */
+/**
+ * Identifies what an extraction (capture set) is for: its pipeline, its cadence (such as hourly or daily) and
+ * its window.
+ */
 export type SetKey = Window & { readonly pipeline: string; readonly source: CadenceName };
 
-/** Returns the window's capture set that is in progress, or undefined. */
+/** Returns the window's unfinished extraction (capture set), or undefined. */
 export const findOpenSet = async (db: Db, key: SetKey): Promise<CaptureSet | undefined> => {
   const { rows } = await db.query<CaptureSet>(
     `${selectSets} WHERE pipeline = $1 AND source = $2 AND window_from = $3 AND window_to = $4 AND state = 'open'`,
@@ -66,7 +70,7 @@ export const openSet = async (
   );
 };
 
-/** Abandons capture sets in favour of new ones. Their captures stay in bronze. */
+/** Abandons extractions (capture sets), so that new ones replace them. Their responses stay in bronze. */
 export const abandonSets = async (tx: Tx, sets: readonly CaptureSet[]): Promise<void> => {
   await tx.query(
     `UPDATE pipeline_sets SET state = 'left' WHERE set_id = ANY ($1) AND state IN ('open', 'complete')`,
@@ -75,8 +79,8 @@ export const abandonSets = async (tx: Tx, sets: readonly CaptureSet[]): Promise<
 };
 
 /**
- * Records a set's progress, in the transaction that commits its bronze rows. A non-null `completedAt` marks
- * it complete.
+ * Records how far a window's extraction (capture set) has got, in the transaction that commits its bronze
+ * rows. A non-null `completedAt` marks the extraction complete.
  */
 export const advanceSet = async (
   tx: Tx,
@@ -104,12 +108,16 @@ const setsIn = async (db: Db, pipeline: string, states: string): Promise<Capture
     )
   ).rows;
 
-/** Returns the complete sets that are not yet merged into silver, oldest first. */
+/**
+ * Returns the complete extractions of windows (capture sets) that are not yet merged into silver, oldest
+ * first.
+ */
 export const waitingSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete'`);
 
 /**
- * Returns every complete capture set, whether it is already merged into silver or still waiting to be merged.
+ * Returns every complete extraction of a window (capture set), whether it is already merged into silver or
+ * still waiting to be merged.
  */
 export const allSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete', 'merged'`);
@@ -136,7 +144,7 @@ export const knownPageSizes = async (db: Db, pipeline: string): Promise<Map<numb
   return new Map(rows.map(({ request, size }) => [request, size]));
 };
 
-/** A capture's entry in the `pipeline_captures` index. */
+/** The metadata of a captured response, as listed in the PostgreSQL table `pipeline_captures`. */
 export type IndexedCapture = {
   readonly captureId: string;
   readonly setId: string;
@@ -162,7 +170,7 @@ const selectCaptures = `SELECT c.capture_id AS "captureId", c.set_id AS "setId",
   FROM pipeline_captures c LEFT JOIN LATERAL (
     SELECT file FROM pipeline_captures WHERE capture_id = c.same_as AND file IS NOT NULL LIMIT 1) b ON true`;
 
-/** Returns the accepted responses of these sets, in fetch order. */
+/** Returns the accepted responses of the given extractions (capture sets), in fetch order. */
 export const capturesOf = async (
   db: Db,
   sets: readonly Pick<CaptureSet, 'setId'>[],

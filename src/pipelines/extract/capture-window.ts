@@ -44,14 +44,17 @@ import { keyPathsOf, type RepeatedKeys, type StoredPage, watchRepeatedKeys } fro
 export const flushBytes = 8 * 1024 * 1024;
 const flushPages = 500;
 
-/** A capture set older than this is not resumed, because its cursors and offsets may be outdated. */
+/**
+ * An unfinished extraction (capture set) older than this is not resumed, because its cursors and offsets may
+ * be outdated.
+ */
 const resumeMs = 6 * 3_600_000;
 
 export type CaptureDeps = ReaderDeps & {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly failpoint?: FailpointHook;
-  /** The accepted responses that a capture set has in bronze. */
+  /** Reads from bronze the accepted responses of one extraction of a window (capture set). */
   readonly storedPages: (setId: string) => AsyncIterable<StoredPage>;
   readonly onPage?: (capture: Capture) => void;
 };
@@ -69,7 +72,10 @@ export type CaptureRequest = {
   readonly signal: AbortSignal;
 };
 
-/** Totals of an extraction. `resumed` is true if it continued an earlier run's capture set. */
+/**
+ * Totals of a window's extraction. `resumed` is true if it continued an extraction that an earlier run left
+ * unfinished.
+ */
 export type Captured = { readonly calls: number; readonly bytes: number; readonly resumed: boolean };
 
 /**
@@ -97,7 +103,7 @@ const resumedProgress = ({ children, ...progress }: Progress): Progress => ({
   children: children && { ...children, parent: children.parent && afterPause(children.parent) },
 });
 
-/** Resumes the window's open capture set, or starts a new one. */
+/** Resumes the window's unfinished extraction (capture set), or starts a new one. */
 const openReading = async (
   deps: CaptureDeps,
   { pipeline, cadence, window }: CaptureRequest,
@@ -135,8 +141,8 @@ export const captureWindow = async (deps: CaptureDeps, request: CaptureRequest):
       return await readWindow(deps, request, repeats);
     } catch (error) {
       if (!(error instanceof PaginationLostError)) throw error;
-      // The page position is no longer valid, so abandon the capture set: neither this run nor the next can
-      // resume it.
+      // The stored pagination position is no longer valid, so abandon this extraction of the window (capture
+      // set): neither this run nor the next can resume it.
       await transaction(deps.pool, async (tx) => {
         const open = await findOpenSet(tx, { pipeline: pipeline.name, source: cadence, ...window });
         if (open) await abandonSets(tx, [open]);

@@ -36,7 +36,10 @@ export class Refusal extends Error {
   }
 }
 
-/** Converts a ConnectionError to a Refusal. Other errors are returned unchanged. */
+/**
+ * Converts a ConnectionError to a Refusal, the error for a failed request that bronze records. Other errors
+ * are returned unchanged.
+ */
 export const asRefusal = (error: unknown): unknown => {
   if (!(error instanceof ConnectionError)) return error;
   const kinds = {

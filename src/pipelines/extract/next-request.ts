@@ -33,8 +33,9 @@ export const sinceOf = (
 };
 
 /**
- * Determines the next page to fetch: the current list's next page, the request for the next parent record, or
- * the window's next request. Also returns the captured response to store in bronze.
+ * Determines the next page to fetch: the current list's next page, the request for the next record of a
+ * parent list (such as the next order's items), or the window's next request. Also returns the captured
+ * response to store in bronze.
  * @throws PaginationLostError if a record lacks a value that later requests need
  */
 export const nextStep = (
@@ -55,8 +56,8 @@ export const nextStep = (
   const goThrough = (slices: readonly Slice[], page: PageState | null): Progress =>
     slices.length > 0 ? go(firstPage, { slices, parent: page }) : go(page);
   const capture = cursor ? { ...read.capture, watermark: cursor.watermark } : read.capture;
-  // A page of the parent list is stored in bronze, but its records do not become silver rows, so it counts as
-  // 0 records.
+  // A page of the parent list (such as the orders whose items are requested) is stored in bronze, but its
+  // records do not become silver rows, so it counts as 0 records.
   if (parent)
     return {
       capture: { ...capture, records: 0 },
@@ -109,7 +110,10 @@ const advanceCursor = (
   return { latest, watermark: new Date(Math.min(latest, openedAt.getTime())).toISOString() };
 };
 
-/** Milliseconds since 1970, or NaN. */
+/**
+ * Parses a record's change time into milliseconds since 1970. Returns NaN if it is not in the declared
+ * format.
+ */
 const timeOf = (value: unknown, { format = 'iso' }: Incremental, zone: string | undefined): number => {
   const text = String(value);
   if (format !== 'iso')

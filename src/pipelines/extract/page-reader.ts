@@ -153,11 +153,17 @@ export type PageRequest = RangeRequest &
   Pick<TemplateValues, 'last' | 'zone' | 'since'> &
   Pick<PagingFacts, 'knownSize' | 'isFullList' | 'keyPaths'> & {
     readonly watermark: string | null;
-    /** Requests the source's parent list instead of its records. */
+    /**
+     * True to request the parent list (such as orders) instead of the source's own records (such as each
+     * order's items).
+     */
     readonly isParent?: boolean;
   };
 
-/** Derives the source that requests the parent list. It shares the base URL, headers and limits. */
+/**
+ * Derives the source that requests the parent list, such as the orders whose items are requested. It shares
+ * the base URL, headers and limits of `source`.
+ */
 const parentOf = (source: HttpSource): HttpSource => {
   const {
     method: _method,
@@ -241,7 +247,10 @@ const pathOf = ({ path, pagination }: HttpSource, values: TemplateValues): strin
   return `${filled}${filled.includes('?') ? '&' : '?'}${parameter}`;
 };
 
-/** Validates a response as the page at `state`, and computes the next position. @throws Refusal */
+/**
+ * Validates a response as the page at the pagination position `state`, and computes the next page's position.
+ * @throws Refusal if the response is rejected
+ */
 const acceptPage = (
   source: HttpSource,
   { knownSize, isFullList, keyPaths }: PageRequest,

@@ -5,7 +5,10 @@ import { nextLink } from './link-header.ts';
 import { cursorLink, flagsMore, numberedLink, type Page, unfollowedLink } from './more-pages.ts';
 import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
 
-/** The position of a request's next page. It is stored with the capture set as JSON, so that another run can resume. */
+/**
+ * The position of a request's next page. It is stored as JSON with the progress of the window's extraction,
+ * so that another run can resume.
+ */
 export type PageState = {
   /** Zero-based page number. */
   readonly page: number;
@@ -14,13 +17,13 @@ export type PageState = {
   /** The cursor or absolute URL of this page, as given by the previous response. */
   readonly next: string | null;
   /**
-   * The record total or record hash that the next page must match if no row was added or removed in between
-   * (see `markOf`).
+   * Detects rows added or removed between pages: the list's total, or the hash of the previous page's last
+   * record, which must be unchanged when the next page is read (see `markOf`).
    */
   readonly mark?: string | undefined;
   /**
-   * True if the previous page must be reread to detect moved rows. `mark` is then the hash of its last
-   * record.
+   * True if the previous page must be reread to detect rows that shifted between pages. `mark` is then the
+   * hash of that page's last record.
    */
   readonly readAgain?: boolean | undefined;
   readonly before?: PagesBefore | undefined;
@@ -42,8 +45,8 @@ type PagesBefore = {
   /** The URL from which the previous page was fetched, if a link led to it. */
   readonly link?: string | null;
   /**
-   * Two hashes of the previous page's last record: `mark` as computed by `lastMark`, and `key` over its key
-   * fields alone.
+   * Two hashes of the previous page's last record, to detect rows that shift between pages. `mark` covers the
+   * whole record (with link pagination, only its key), and `key` covers only its key fields.
    */
   readonly last?: { readonly mark: string; readonly key: string };
 };
@@ -128,8 +131,8 @@ const pageHash = (page: ParsedResponse): string => {
 };
 
 /**
- * Returns the value used to detect moved rows before the next page: this page's total, or else a hash of its
- * last record.
+ * Returns the value used to detect rows that shift between this page and the next: the list's total as this
+ * page reports it, or else a hash of the page's last record.
  */
 const markOf = (
   pagination: Exclude<Paged, { kind: 'cursor' }>,
@@ -147,8 +150,8 @@ const markOf = (
 };
 
 /**
- * Whether the page is requested only to confirm the end of the list: the previous page was short, and did not
- * indicate that another follows.
+ * Whether the page is requested only to confirm the end of the list: the previous page was not full, and did
+ * not indicate that another follows.
  */
 export const mayBePastEnd = (pagination: Pagination, { before, next }: PageState): boolean =>
   isCounted(pagination) &&
@@ -164,8 +167,9 @@ const isRepeated = (pagination: Pagination, { before }: PageState, page: ParsedR
   isCounted(pagination) && page.records.length > 0 && before?.hashes.includes(pageHash(page)) === true;
 
 /**
- * Whether a page has no new records and only confirms the end of the list. The overlapping record is then
- * compared by key alone, since other fields, such as a signed URL, may differ in every response.
+ * Whether a page has no new records and only confirms the end of the list. The record that it repeats from
+ * the previous page is then compared by key alone, since other fields, such as a signed URL, may differ in
+ * every response.
  */
 const confirmsEnd = (pagination: Pagination, state: PageState, page: ParsedResponse): boolean =>
   mayBePastEnd(pagination, state) && newRecords(pagination, state, page) === 0;
@@ -260,9 +264,9 @@ export type PagingFacts = {
 };
 
 /**
- * The page after this one, or undefined if there is evidence that the list has ended. A short page is no evidence: the
- * server may cap its page size.
- * @throws PaginationLostError the list has more records, and they cannot be requested
+ * Returns the next page's position, or undefined if there is evidence that the list has ended. A page with
+ * fewer records than requested is no evidence: the server may cap its page size.
+ * @throws PaginationLostError if the list has more records, and they cannot be requested
  */
 export const pageAfter = (
   pagination: Pagination,
@@ -393,14 +397,15 @@ const declaredBy = (
   { before }: PageState,
   { json, records, text }: ParsedResponse,
 ): { total: number | undefined; hasMore: boolean | undefined } => {
-  // A page count can reveal that the list changed, but it is not a record count.
+  // Some APIs report their total in pages. Such a total can reveal that the list changed, but must not be
+  // used as the number of records.
   const countsPages = pagination.kind === 'page' && pageCountName.test(pagination.total ?? '');
   const total = countsPages ? undefined : totalOf(pagination, { json, records });
   if (pagination.hasMore === undefined) return { total, hasMore: flagsMore({ json, records }) || undefined };
   const hasMore = valueAt(json, pagination.hasMore);
   if (typeof hasMore === 'boolean') return { total, hasMore };
-  // A response with a status listed in `emptyOn` has no body, so keep the previous page's indication of
-  // whether more pages follow.
+  // A response whose status the source declares to mean "no records" (`emptyOn`) has no body, so keep the
+  // previous page's indication of whether more pages follow.
   if (text === undefined && records.length === 0) return { total, hasMore: before?.announced };
   throw new PaginationLostError(
     `expected true or false at "${pagination.hasMore}" (pagination.hasMore), found ${hasMore === undefined ? 'nothing' : hasMore === null ? 'null' : typeof hasMore}`,

@@ -14,7 +14,10 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-/** Runs a pipeline at noon of a day in January, and returns its one window. */
+/**
+ * Runs a pipeline at noon UTC on the given day of January 2024, and returns the outcome of the one window
+ * that it loads.
+ */
 const run = async (pipeline: Pipeline, day: number) => {
   api.fixture.setClock(`2024-01-0${day}T12:00:00Z`);
   const urls = { STRIPE_URL: api.url, GITHUB_URL: api.url, ASAAS_URL: api.url };

@@ -7,7 +7,8 @@ import { listAt, textOf } from './records.ts';
 import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
 
 /**
- * Whether this pagination can miss reordered rows. A total reveals added or removed rows, but not reordering.
+ * Whether rows can change order between pages without this kind of pagination noticing. The API's total
+ * record count reveals added or removed rows, but not reordering.
  */
 const mayHideMoves = (pagination: Pagination | undefined): boolean => {
   if (!pagination || pagination.kind === 'none' || pagination.kind === 'cursor') return false;
@@ -16,8 +17,8 @@ const mayHideMoves = (pagination: Pagination | undefined): boolean => {
 };
 
 /**
- * Returns the paths of the fields that identify a record or a parent. Empty if `silver.sql` computes the key,
- * in which case the whole record is used as the key.
+ * Returns the paths of the fields that identify a record of the source or, with `isParent`, of its parent
+ * list. Empty if `silver.sql` computes the key, in which case the whole record is used as the key.
  */
 export const keyPathsOf = ({ source, silver: { key, columns } }: Pipeline, isParent: boolean): string[] => {
   if (isParent && source.kind === 'http') return Object.values(source.parent?.slice ?? {});
@@ -26,12 +27,15 @@ export const keyPathsOf = ({ source, silver: { key, columns } }: Pipeline, isPar
     : [];
 };
 
-/** A response stored in bronze. `records` is 0 for a page of the parent list. */
+/**
+ * A response stored in bronze. `records` counts its records for silver, so it is 0 for a page of a parent
+ * list (such as the orders whose items are requested).
+ */
 export type StoredPage = { readonly slice: Slice; readonly records: number; readonly body: Uint8Array };
 
 /**
- * Parses a stored response. Returns undefined for an accepted response without a list, such as the body of a
- * 404 listed in `emptyOn`.
+ * Parses a response stored in bronze. Returns undefined for an accepted response without a list of records,
+ * such as a 404 that the source declares to mean "no records" (`emptyOn`).
  */
 const storedResponse = (body: Uint8Array, path: string | undefined): ParsedResponse | undefined => {
   try {
@@ -73,7 +77,7 @@ export const watchRepeatedKeys = (pipeline: Pipeline): RepeatedKeys => {
   const isWatched = (isParent: boolean): boolean => mayHideMoves(listOf(isParent)?.pagination);
   const addKeys = (slice: Slice, isParent: boolean, response: ParsedResponse, count: number): void => {
     const paths = keyPathsOf(pipeline, isParent);
-    // Ids above 2^53 may be equal once parsed.
+    // Read long numbers as text: different ids above 2^53 may become equal when parsed as JSON numbers.
     const json = /[:[,]\s*-?\d{16}/.test(response.text ?? '') ? withNumbersAsText(response) : response.json;
     const keys = listAt(json, listOf(isParent)?.records)
       .slice(-count)

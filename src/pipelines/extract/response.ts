@@ -27,9 +27,9 @@ const hasOnlyCounters = (json: unknown): boolean =>
   );
 
 /**
- * Checks the status and the body of a response, and finds its records. `mayBePastEnd`: the page before was short, so a
- * 404, a body with nothing but counters, or a list that is null also means "no records".
- * @throws Refusal
+ * Checks the status and the body of a response, and finds its records. `mayBePastEnd`: the previous page was
+ * not full, so a 404, a body with only paging counters, or a list that is null also means "no records".
+ * @throws Refusal if the response is rejected
  */
 export const parseResponse = (
   { emptyOn, records: path }: Pick<HttpSource, 'emptyOn' | 'records'>,
@@ -70,7 +70,8 @@ export const parseResponse = (
 };
 
 /**
- * Runs `work` and converts any error to a `Refusal`. Without `detail`, the refusal uses the error's message.
+ * Runs `work` and converts any error to a `Refusal`, which rejects the API response. Its message is `detail`,
+ * or else the error's message.
  */
 const orRefuse = <T>(work: () => T, kind: string, detail?: string): T => {
   try {

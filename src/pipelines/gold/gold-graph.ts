@@ -32,7 +32,10 @@ export const goldGraph = (
   return graph;
 };
 
-/** Cache of graphs. Parsing all SQL for each of many pipelines would take longer than their runs. */
+/**
+ * Cache of the gold tables' dependency graph, per list of pipelines. Parsing all SQL for each of many
+ * pipelines would take longer than their runs.
+ */
 const graphs = new WeakMap<readonly Pipeline[], Promise<GoldNode[]>>();
 
 /** Checks a pipeline's gold tables. @throws ExpectedError if one of them cannot be built */

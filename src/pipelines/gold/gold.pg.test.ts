@@ -83,7 +83,7 @@ it('refuses to overwrite a table owned by Lastro, another pipeline or another en
     "gold.envelopes: it is one of Lastro's own",
   );
   expect((await loadTable(fixture.lake, 'gold.envelopes')).metadataLocation).toBe(metadataLocation);
-  // The name is reserved even before the order desk has created the table.
+  // `gold.areas` is reserved for the order desk even before the desk has created that table.
   await expect(named('areas').take([record(1)])).rejects.toThrow("Lastro's own");
 
   const foreign = await createTable(fixture.lake, 'gold.alheia', { columns: [{ name: 'x', type: 'int' }] });
@@ -132,7 +132,8 @@ it('a new table is restricted to administrators unless its definition names the 
   const asBefore = await configuredPolicies({ LAKE_POLICIES: undefined, LAKE_DEFAULT_READERS: 'lake' });
   expect(await readable('CRD01', asBefore)).toEqual(every);
 
-  // Remove the readers and owner table properties, to simulate tables created by release 0.2.
+  // Remove the table properties that say who may read a table and which pipeline owns it, to simulate tables
+  // created by release 0.2.
   for (const name of all)
     await setProperties(fixture.lake, name, { 'lastro.readers': null, 'lastro.owner': null });
   await table.take([record(2)]);

@@ -39,8 +39,8 @@ export const goldModel = (pipeline: Pipeline, gold: Gold, reads: readonly string
   return {
     table,
     label: table,
-    // All pipelines use the same owner name, so that a gold table can move to another pipeline. `goldGraph`
-    // rejects duplicate table names.
+    // The gold tables of all pipelines record the same owner name, so that a table can move to another
+    // pipeline. `goldGraph` rejects duplicate table names.
     owner: 'pipelines',
     readers: gold.readers ?? pipeline.readers,
     personal: gold.personal,
@@ -78,8 +78,8 @@ export const isGoldStale = async (
 };
 
 /**
- * Refreshes one gold table, or its stale groups, as a separate run. An unchanged result commits no snapshot.
- * `follows` is the pipeline that triggered the refresh.
+ * Refreshes one gold table, or only the groups of its rows whose input changed, as a separate run. An
+ * unchanged result commits no snapshot. `follows` is the pipeline that triggered the refresh.
  * @throws ModelError
  * @throws TableOwnerError
  */

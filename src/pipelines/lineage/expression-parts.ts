@@ -5,7 +5,7 @@ import { isNode, lower, type Node, text } from '../../lake/lake.ts';
  * 'valor']`.
  */
 export type Parts = {
-  /** Columns that the value is computed from. */
+  /** Columns that the expression's value is computed from. */
   readonly columns: string[][];
   /** Columns in the conditions of CASE and FILTER. */
   readonly conditions: string[][];

@@ -16,7 +16,7 @@ const facet = (schema: string, body: Record<string, unknown>): Facet => ({
   ...body,
 });
 
-/** Facets by name. Undefined ones are omitted from the JSON. */
+/** OpenLineage facets (blocks of metadata) by name. Undefined ones are omitted from the JSON. */
 type Facets = Readonly<Record<string, Facet | undefined>>;
 
 type EventDataset = {

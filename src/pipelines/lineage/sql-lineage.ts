@@ -38,7 +38,8 @@ export const sqlLineage = async (
   const { tree, tables } = await parseStatement(connection, sql);
   const bare = tables.find(({ namespace }) => namespace === '');
   if (bare) {
-    // An unqualified name is ambiguous: it depends on which tables the lake has at the time.
+    // A table name without a namespace is ambiguous: what it refers to depends on which tables the lake has
+    // at the time.
     throw new QueryError(`expected a table name as namespace.table, found ${JSON.stringify(bare.table)}`);
   }
   const [statement] = nodes(tree.statements);

@@ -110,7 +110,8 @@ export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
       [target.table, measureOf(target)],
     );
     const parts = new Map(found.rows.map(({ part, newest }) => [part, newest]));
-    // A group listed in `except` must exist, so a missing one is reported as stale.
+    // A group of rows with its own age limit (in `except`) must exist in the table, so a missing one is
+    // reported as stale.
     for (const part of Object.keys(target.except ?? {})) if (!parts.has(part)) parts.set(part, null);
     if (parts.size === 0 || (target.by !== undefined && parts.size > 1)) parts.delete('');
     if (parts.size === 0) parts.set('', null);
@@ -121,7 +122,8 @@ export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
         const hours = target.except?.[part] ?? target.hours;
         return {
           table: target.table,
-          // A value of the target's `by` column; null: the whole table.
+          // The group of rows that this age is for: a value of the freshness target's grouping column (`by`).
+          // Null for the whole table.
           part: part === '' ? null : part,
           newest: newest?.toISOString() ?? null,
           // Hours since the newest row. Null if there is no row or no table.

@@ -63,7 +63,8 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     lastRuns: (await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 })).map(
       runView,
     ),
-    // Ages of the tables with a freshness target, and of their groups.
+    // Age of the newest row of each table with a freshness target, or of each group of its rows, such as a
+    // series.
     tables: await tableAges(pool, pipeline, now),
     // The WAL that the source retains, or the error from querying it.
     hold,

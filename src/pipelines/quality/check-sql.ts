@@ -11,7 +11,7 @@ export type CheckTarget = { readonly relation: string; readonly columns: readonl
  * selects one value, which `judge` evaluates.
  */
 export type CompiledCheck = {
-  /** Human-readable description of the expectation. */
+  /** What the data quality check expects, as text for people, such as `valor is not null`. */
   readonly expected: string;
 } & (
   | { readonly rows: string }
@@ -29,8 +29,8 @@ export class CheckError extends ExpectedError {
 }
 
 /**
- * Returns a check's name, by default its kind and columns (`range valor`). Its history is keyed by the name,
- * so the name must not depend on the check's position.
+ * Returns a check's name, by default its kind and columns (`range valor`). Its past results are keyed by the
+ * name, so the name must not depend on the check's position in the list.
  */
 export const checkName = (check: Check): string => {
   if (check.name !== undefined) return check.name;
@@ -101,7 +101,10 @@ const bounds = (min: number | undefined, max: number | undefined): string =>
 /** Quotes each part of a table name such as `silver.ibge_localidades`. */
 const tableName = (name: string): string => name.split('.').map(quoteName).join('.');
 
-/** Compiles a check for a target. @throws CheckError */
+/**
+ * Compiles a data quality check to SQL over the table or subquery `target`.
+ * @throws CheckError
+ */
 export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck => {
   const where = (condition: string): string => `SELECT * FROM ${target.relation} AS t WHERE ${condition}`;
   switch (check.kind) {
@@ -168,8 +171,8 @@ export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck =
 };
 
 /**
- * Whether the newest value is within `hours`. A date counts from the end of the day, a timestamp without a
- * zone is UTC, and null is stale.
+ * Whether a column's newest date or timestamp is at most `hours` old. A date counts from the end of the day,
+ * a timestamp without a zone is UTC, and null is stale.
  */
 const isFresh = (newest: unknown, hours: number, now: Date): boolean => {
   if (typeof newest !== 'string') return false;

@@ -13,7 +13,7 @@ export type CheckResult = {
   /** `error` means that the check could not run, which is neither a pass nor a fail. */
   readonly outcome: 'pass' | 'fail' | 'error';
   readonly expected: string;
-  /** The actual result, or the error message. */
+  /** What the check found in the table, as text, or the error message if it could not run. */
   readonly found: string | null;
   readonly checkedRows: number;
   readonly failingRows: number;
@@ -28,9 +28,11 @@ export type QualityReport = {
 };
 
 export type ChecksRequest = {
-  /** The table's name in reports and in the history, such as `silver.bcb_sgs`. */
+  /** The checked table's name in quality reports and stored check results, such as `silver.bcb_sgs`. */
   readonly table: string;
-  /** The relation that the checks read. Default: the table. */
+  /**
+   * The SQL relation (anything valid after FROM) that the checks read. Default: the table named by `table`.
+   */
   readonly relation?: string;
   /**
    * Columns that identify a failing row, such as its key and its position in bronze. Missing columns are
@@ -104,7 +106,10 @@ const figureOf = async (query: Query, sql: string): Promise<SqlValue> => {
 
 type Found = Pick<CheckResult, 'outcome' | 'expected' | 'found' | 'failingRows'>;
 
-/** The result for a duplicate check name. History is keyed by name, so names must be unique per table. */
+/**
+ * The result of a check whose name another check already uses. Past results are keyed by check name, so names
+ * must be unique per table.
+ */
 const nameless: Found = {
   outcome: 'error',
   expected: 'a unique name',

@@ -9,7 +9,9 @@ import { definitionFor, readSample } from './propose.ts';
 const folder = await mkdtemp(join(tmpdir(), 'lastro-sample-'));
 afterAll(() => rm(folder, { recursive: true }));
 
-/** The pipeline that the proposed file defines. */
+/**
+ * Generates a pipeline file from a sample response, evaluates it, and returns the pipeline that it defines.
+ */
 const proposed = async (sample: unknown): Promise<Pipeline> => {
   const file = join(folder, 'sample.json');
   await writeFile(file, typeof sample === 'string' ? sample : JSON.stringify(sample));

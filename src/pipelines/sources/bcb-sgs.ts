@@ -102,8 +102,8 @@ FROM gold.selic_mensal`,
     },
     {
       name: 'ipca_acumulado',
-      // Computed from the rounded monthly rates. IBGE's own figure uses its index and may differ by 0.01, as
-      // in 2022.
+      // Accumulated inflation, computed from the rounded monthly IPCA rates. IBGE's own figure uses its price
+      // index and may differ by 0.01, as in 2022.
       sql: `SELECT data AS mes, valor AS variacao,
        CAST((exp(CAST(sum(log_fator) OVER (PARTITION BY extract(YEAR FROM data) ORDER BY data) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS acumulado_no_ano,
        CASE WHEN count(*) OVER (ORDER BY data ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) = 12

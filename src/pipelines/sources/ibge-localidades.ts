@@ -30,7 +30,8 @@ export default definePipeline({
       microrregiao: { type: 'string', from: 'microrregiao.nome', doc: 'Null for the newest municipality' },
     },
     key: ['municipio_id'],
-    // Without this minimum, a truncated list would delete the missing rows.
+    // The minimum number of municipalities in a response. Without it, a truncated list would delete the
+    // missing ones from silver.
     expects: () => 5_500,
   },
   freshness: { hours: 48 },

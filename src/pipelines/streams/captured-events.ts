@@ -19,7 +19,7 @@ import { eventTable } from './event-tables.ts';
  * counts as one response.
  */
 
-/** The fields of a stream record besides `documento`. */
+/** The metadata fields that a stream event has besides its payload (`documento`). */
 export const eventFields: readonly string[] = [
   'particao',
   'posicao',
@@ -63,8 +63,8 @@ const queryEvents = async (
 };
 
 /**
- * Number of one-second polls. A stream commits every few seconds, even without events, so a window is
- * complete within a minute of its end.
+ * How many times to poll, once a second, for the stream to commit past a window's end. A stream commits every
+ * few seconds, even without events, so a minute is enough.
  */
 const tries = 60;
 

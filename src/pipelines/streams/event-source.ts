@@ -1,7 +1,7 @@
 /** One event, as read from its source. */
 export type StreamEvent = {
   readonly partition: string;
-  /** Unique in its partition. */
+  /** The event's offset, unique within its partition. */
   readonly position: bigint;
   readonly publishedAt: Date;
   readonly key: Uint8Array | null;

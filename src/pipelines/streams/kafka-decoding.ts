@@ -19,7 +19,10 @@ const isJsonContainer = (bytes: Buffer): boolean => {
   }
 };
 
-/** Decodes a framed payload to JSON text, or returns the problem. */
+/**
+ * Decodes bytes in Schema Registry's wire format to JSON text, or returns the reason why they cannot be
+ * decoded.
+ */
 const unframe = async (
   bytes: Buffer,
   registry: SchemaRegistry | undefined,
@@ -63,7 +66,7 @@ const decodeKey = async (
   const json = await unframe(key, registry);
   if ('problem' in json || !isUtf8(json)) return hex(key);
   try {
-    // A string loses its quotes; numbers and records stay JSON.
+    // A key that decodes to a JSON string loses its quotes; numbers and objects stay JSON text.
     return json[0] === 0x22 ? Buffer.from(JSON.parse(json.toString())) : json;
   } catch {
     return hex(key);

@@ -11,7 +11,7 @@ import { testDatabase } from '../../../test/services/postgres.ts';
 
 const program = fileURLToPath(new URL('../../../test/crash/stream-process.ts', import.meta.url));
 
-/** Range of consumers to kill. LASTRO_CRASH_SEEDS=0-19 kills twenty. */
+/** The range of random seeds to run, one killed consumer each. LASTRO_CRASH_SEEDS=0-19 kills twenty. */
 const [first = 0, last = 199] = (process.env['LASTRO_CRASH_SEEDS'] ?? '')
   .split('-')
   .filter(Boolean)

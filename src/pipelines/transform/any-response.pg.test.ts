@@ -37,7 +37,8 @@ it('creates columns for fields whose names are reserved, empty or equal in SQL',
   expect(Object.values(row ?? {})).toHaveLength(13);
   expect(row).toMatchObject({ visto: 'd', campo: 'g', nome: 'h', acao: 'l', motivo__2fe2da: 'a' });
 
-  // A field keeps its column, even if the field order changes later.
+  // A source field stays mapped to the same silver column, even if a later response lists the fields in
+  // another order.
   await answers.take(pipeline, '[{"id":2,"nome":"i","Nome":"h"}]');
   expect(await answers.rows('silver.nomes', 'id, nome')).toContainEqual({ id: '2', nome: 'h' });
 });

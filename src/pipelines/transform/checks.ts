@@ -20,8 +20,8 @@ const failingFile = ({ session }: CheckDeps): string =>
   join(session.folder, `failing-${randomUUID()}.ndjson`);
 
 /**
- * Runs the quarantine checks on the new rows, and moves failing rows from the `lines` relation to `faults`.
- * Returns undefined if there are no such checks.
+ * Runs on the incoming rows the quality checks that quarantine failing rows, and moves those rows out of the
+ * merge and into its validation errors (`faults`). Returns undefined if there are no such checks.
  */
 export const quarantineByChecks = async (
   deps: CheckDeps,
@@ -103,7 +103,7 @@ export const requireQuality = (pipeline: Pipeline, report: QualityReport): void 
 const shown = ({ name, outcome, expected, found }: CheckResult): string =>
   `check "${name}" ${outcome === 'error' ? 'could not be run' : 'failed'}: expected ${expected}, found ${found ?? 'nothing'}`;
 
-/** Returns a notice for each check of a report that did not pass. */
+/** Returns a message for each data quality check in the report that failed or could not be run. */
 export const qualityNotices = (report: QualityReport | undefined): string[] =>
   (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
 

@@ -52,7 +52,10 @@ const types = {
   ok: 'boolean',
 } as const;
 
-/** Generates strict and lenient spellings for each column, a quarter of them with one character mistyped. */
+/**
+ * Generates cell texts for each column, in standard and non-standard notations (such as `R$ 3,00`), a quarter
+ * of them with one character mistyped.
+ */
 const cellsOf = (mark: '.' | ','): fc.Arbitrary<string>[] =>
   [
     ['Ana', 'a\u0303o', 'NULL', '007', 'x y'],
@@ -179,7 +182,8 @@ it('silver gets one Parquet file for a batch of records, without the rows that t
   const records = [9, 8, 7, 6, 5, 4, 3, 2].map((id) => `{"id":${id},"v":1}`);
   records.push('{"id":2,"v":2}', '{"id":3,"v":2,"op":"d"}', '{"id":1,"v":-1}');
   const checks = [{ kind: 'range', column: 'v', min: 0, onFail: 'quarantine' }] as const;
-  // Row 3 is added and then removed, as it would be if its two records were on different pages.
+  // The row with id 3 counts as both added and removed, as it would if its insert and its deletion were on
+  // different pages.
   expect(await run('adopted', silver, serving(records), { checks })).toMatchObject({
     added: 8,
     removed: 1,

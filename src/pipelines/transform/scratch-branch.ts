@@ -26,7 +26,7 @@ export const scratchMaxAgeMs = 6 * hourMs;
 /** The content that a table would have after the run that a plan (dry run) previews. */
 export type Proposed = {
   readonly name: string;
-  /** The proposed rows, as a SELECT in the DuckDB session. */
+  /** The rows that the table would have after the run, as a SELECT in the DuckDB session. */
   readonly select: string;
   /** Returns the schema changes that the table would need. @throws the error with which a run would fail */
   readonly schema: (table: Table) => readonly SchemaChange[];
@@ -40,11 +40,11 @@ export type Scratch = {
    */
   readonly put: (proposed: Proposed) => Promise<{ before: string | undefined; after: string }>;
   /**
-   * Creates session views of the tables, using scratch rows if there are any. Returns false if a table does
-   * not exist.
+   * Creates DuckDB views of the tables, showing the dry run's proposed rows for those that have any. Returns
+   * false if a table does not exist.
    */
   readonly view: (names: readonly string[]) => Promise<boolean>;
-  /** Drops the branches. */
+  /** Drops the scratch branches. */
   readonly close: () => Promise<void>;
 };
 

@@ -239,7 +239,11 @@ const withPersonal = async (
   return declarePersonal(lake, described, Object.fromEntries(declared));
 };
 
-/** Applies changed `readers` and `personal` to the silver tables that exist, without waiting for new rows. @throws TableOwnerError */
+/**
+ * Applies a pipeline's current read permissions (`readers`) and personal data columns (`personal`) to its
+ * existing silver tables, without waiting for new rows.
+ * @throws TableOwnerError
+ */
 export const claimSilver = async (lake: Lake, pipeline: Pipeline): Promise<void> => {
   const { name, readers } = pipeline;
   const tables = [
@@ -260,7 +264,9 @@ export type SilverTables = {
   readonly current: Table;
   readonly history: Table;
   readonly quarantine: Table;
-  /** Adds the change of columns that must be committed with a table's new rows. */
+  /**
+   * Adds to a table's pending change the schema changes that must be committed together with its new rows.
+   */
   readonly withSchema: (change: Change) => Change;
 };
 
@@ -302,7 +308,8 @@ export const ensureSilver = async (
   const quarantine = await prepareTable(lake, quarantineTable(pipeline.name), pipeline, {
     columns: quarantineColumns,
   });
-  // `withPersonal` may reload the table, so reapply the uncommitted schema changes.
+  // Declaring the personal data columns may reload the table's metadata, so reapply the uncommitted schema
+  // changes.
   const declared = withSchemaChanges(await withPersonal(lake, pipeline, current.table), current.schema);
   const isHistory = ({ table }: Change): boolean => table === history.table;
   return {

@@ -36,7 +36,10 @@ export class ExpectationError extends PipelineError {
   }
 }
 
-/** `deferred`: the responses stay in bronze, to be merged with a later window of the same run. */
+/**
+ * `deferred`: the responses stay in bronze, to be merged into silver together with a later window of the same
+ * run.
+ */
 export type MergeSilverResult = {
   readonly state: 'done' | 'skipped' | 'deferred';
   readonly report: RunReport;
@@ -109,8 +112,9 @@ const requireExpected = async (
 };
 
 /**
- * Applies the size guard of a full list to each slice (one combination of request parameters). A slice that
- * is empty or has lost most of its rows would delete them from silver, even if the other slices are complete.
+ * Checks that no slice (one combination of request parameters) of a full list has shrunk too much. A slice
+ * that is empty or has lost most of its rows would delete them from silver, even if the other slices are
+ * complete.
  * @throws PipelineError
  */
 const requireSlices = async (
@@ -148,7 +152,8 @@ const merge = async (
   const captures = await capturesOf(deps.pool, waiting);
   const first = captures[0]?.fetchedAt;
   const isLate = hasLateVersion || (first !== undefined && state?.seenTo != null && first <= state.seenTo);
-  // Once one window's merge is deferred until a rebuild, the following windows are deferred too.
+  // Late responses force a rebuild of silver, so leave them for the run's last window. Once one window's
+  // merge is deferred, the following ones are too.
   if (request.mayDefer && (isLate || waiting.length > 1))
     return { state: 'deferred', report: request.report };
   const reshape = request.rebuild === true || (state !== undefined && state.codeHash !== codeHash);
@@ -237,8 +242,8 @@ export const withProposal = async <T>(
 };
 
 /**
- * Converts unexpected errors caused by a response to PipelineError, so that it cannot block later windows.
- * System and PostgreSQL errors, which have a `code`, are rethrown.
+ * Converts an unexpected error caused by a response to PipelineError, so that the response is discarded
+ * instead of blocking later windows. System and PostgreSQL errors, which have a `code`, are rethrown.
  */
 const asPipelineError = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promise<T> => {
   try {
@@ -247,7 +252,8 @@ const asPipelineError = async <T>(pipeline: Pipeline, step: () => Promise<T>): P
     if (expectedError(error) || (error instanceof Error && 'code' in error)) throw error;
     const [reason = ''] = messageOf(error).split('\n');
     if (/^(Out of Memory|IO) Error/.test(reason)) {
-      // Not a PipelineError, so the responses stay pending in bronze: refetching them would not help.
+      // DuckDB ran out of memory or had an I/O error. A PipelineError would discard the responses and refetch
+      // them, which would not help; with this error they stay pending in bronze.
       throw new ExpectedError(
         `${pipeline.name}: ${reason}; raise LAKE_MEMORY or LAKE_SPILL and run again`,
         1,
@@ -275,7 +281,10 @@ const stageReports = async (
   return staged;
 };
 
-/** Enforces the blocking checks. On failure, it commits only the results and failing rows, and throws. */
+/**
+ * Enforces the quality checks that can stop a merge. If one failed, it commits only the check results and
+ * failing rows, and throws.
+ */
 const requireGood = async (
   deps: PipelineDeps,
   { pipeline, run }: MergeSilverRequest,
@@ -359,7 +368,10 @@ const budgetNotices = async (
   );
 };
 
-/** Stages a full snapshot's row changes. A rebuild stages none, since they are already recorded. */
+/**
+ * For a source that returns full lists, writes the inserts, updates and deletes that the merge found, without
+ * committing them. A rebuild writes none, since they are already recorded.
+ */
 const stageSnapshotChanges = async (
   tools: SilverDeps,
   pipeline: Pipeline,
@@ -380,8 +392,8 @@ const stageSnapshotChanges = async (
 };
 
 /**
- * Returns the aggregation groups that a merge changes, for each incremental gold table that reads only this
- * silver table.
+ * For each incremental gold table that reads only this silver table, returns the groups of rows (values of
+ * `incremental.column`) that the merge changes and that must be recomputed.
  */
 const changedGroups = async (
   session: DuckSession,

@@ -3,7 +3,7 @@ import { newTruncated, truncatesAgree } from '../../../test/crash/pipeline-trunc
 import { definePipeline } from '../definition/define.ts';
 
 describe('truncate records', () => {
-  // pipelines.crash.test.ts runs 40 generated logs.
+  // Tests one randomly generated change log; pipelines.crash.test.ts tests 40.
   it('moves all earlier rows to the history on a truncate, in both a merge and a rebuild', () =>
     truncatesAgree(1));
 

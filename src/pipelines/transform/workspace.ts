@@ -25,9 +25,9 @@ export type Relation<What extends string> = string & { readonly [holds]: What };
  */
 export type Workspace = {
   /**
-   * One row per capture: `capture` (an index), `captura_id`, `_set` and `_seen_at`. Identical captures share
-   * a `response` index and are parsed only once: `batch` is the batch that parsed them, and `typed_as` is the
-   * capture that stood for them.
+   * One row per captured response: `capture` (an index), `captura_id`, `_set` (its capture set) and
+   * `_seen_at` (its fetch time). Identical captures share a `response` index and are parsed only once:
+   * `batch` is the batch that parsed them, and `typed_as` is the one capture that was parsed.
    */
   readonly captures: Relation<'captures'>;
   /**
@@ -39,15 +39,21 @@ export type Workspace = {
   /** The validation errors, as rows of `Fault`. */
   readonly faults: Relation<'faults'>;
   /**
-   * The observed silver rows: like `typed`, but with `_deletes` (the row deletes its key) instead of
+   * The incoming silver rows: like `typed`, but with the flag `_deletes` (the row deletes its key) instead of
    * `_outcome`.
    */
   readonly selected: Relation<'selected'>;
-  /** `selected` without `dropped`. */
+  /**
+   * The incoming rows that go on to the merge: those of `selected` that were not quarantined or superseded
+   * (`dropped`).
+   */
   readonly lines: Relation<'lines'>;
-  /** The `_line` ids of lines that were quarantined or superseded by a newer version. */
+  /** The ids (`_line`) of the incoming rows that were quarantined or superseded by a newer version. */
   readonly dropped: Relation<'dropped'>;
-  /** The source's truncate events: `_seen_at` and the columns of `newest`. */
+  /**
+   * The source's truncate records, which delete every row: their fetch time (`_seen_at`) and version columns
+   * (`silver.newest`).
+   */
   readonly emptied: Relation<'emptied'>;
 };
 
@@ -77,18 +83,24 @@ export const view = async <What extends string>(
 export const list = (columns: readonly string[], table?: string): string =>
   columns.map((column) => (table === undefined ? '' : `${table}.`) + quoteName(column)).join(', ');
 
-/** Selects the `_registro` of the quarantined records. */
+/** Returns SQL for the ids (`_registro`) of the quarantined source records. */
 export const rejectedSql = (faults: Relation<'faults'>): string =>
   `SELECT DISTINCT _registro FROM ${faults} WHERE scope = 'linha'`;
 
-/** Drops the lines whose `_line` is selected, and returns their number. */
+/**
+ * Excludes from the merge the incoming rows whose ids (`_line`) the query `select` returns, and returns their
+ * number.
+ */
 export const dropLines = async (
   { connection }: DuckSession,
   { dropped }: Tables<'dropped'>,
   select: string,
 ): Promise<number> => (await connection.run(`INSERT INTO ${dropped} ${select}`)).rowsChanged;
 
-/** Quarantines the records whose `_registro` is selected, and drops their lines. */
+/**
+ * Quarantines the source records whose ids (`_registro`) the query `select` returns, and excludes their rows
+ * from the merge.
+ */
 export const quarantineLines = async (
   session: DuckSession,
   tables: Tables<'lines' | 'dropped' | 'faults'>,

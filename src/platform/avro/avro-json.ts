@@ -27,7 +27,7 @@ type ObjectSchema = {
 const maxDepth = 100;
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Reads the next bytes. */
+/** Reads the next `length` bytes and advances the cursor. */
 export const readFixed = (cursor: Cursor, length: number): Buffer => {
   if (!(length >= 0) || cursor.at + length > cursor.bytes.length)
     throw new AvroError('unexpected end of data');
@@ -53,7 +53,7 @@ export const readBytes = (cursor: Cursor): Buffer => readFixed(cursor, Number(re
 /** Calls `item` for each item of an array or map. */
 export const forEachItem = (cursor: Cursor, item: () => void): void => {
   for (let count = Number(readLong(cursor)); count !== 0; count = Number(readLong(cursor))) {
-    // A negative count is followed by the block's size in bytes.
+    // In Avro, a negative item count is followed by the block's size in bytes, which is skipped here.
     if (count < 0) readLong(cursor);
     for (let left = Math.abs(count); left > 0; left--) item();
   }

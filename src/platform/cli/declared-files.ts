@@ -38,8 +38,8 @@ export const loadDeclared = async <Kit, Declaration>(
     const reason = messageOf(error);
     return [{ file: folder, error: `${about.setting}: cannot read the folder: ${reason}` }];
   }
-  // Under `LASTRO_CONFIG_ROOT`, hidden files are ignored, and definitions may import modules from sibling
-  // folders.
+  // In a folder directly under the configuration root (`LASTRO_CONFIG_ROOT`), hidden files are ignored, and
+  // definition files may import modules from sibling folders.
   const isConfigured = dirname(folder) === process.env['LASTRO_CONFIG_ROOT'];
   const files = names
     .filter((name) => /\.(ts|mts|js|mjs)$/.test(name) && !/\.(test|d)\.[mc]?ts$/.test(name))

@@ -4,7 +4,7 @@ import type { Run } from '../jobs/runs.ts';
 export type Schedule = {
   /** A kind of run such as `consolidate`, `pipeline` or `report`, or `internal` for housekeeping jobs. */
   readonly kind: string;
-  /** A table, a pipeline, a report schedule's id or a queue. */
+  /** What is scheduled: the name of a table, pipeline or job queue, or the id of a report schedule. */
   readonly name: string;
   readonly cron: string;
   readonly timeZone: string;
@@ -14,7 +14,7 @@ export type Schedule = {
    */
   readonly nextRunAt: Date | null;
   readonly lastRun: Pick<Run, 'runId' | 'state' | 'startedAt' | 'error'> | null;
-  /** Why the last trigger did not start a run. Only report schedules record this. */
+  /** Why no run started the last time the schedule was due. Only report schedules record this. */
   readonly error: string | null;
   readonly details: string;
 };

@@ -42,7 +42,7 @@ const thisMachine = (): string => {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     name = `${boot} ${readlinkSync('/proc/self/ns/pid')}`;
   } catch {
-    // No /proc.
+    // This system has no /proc, so the host name identifies the machine.
   }
   return hash('sha256', name).slice(0, 16);
 };

@@ -9,7 +9,10 @@ class RepeatedMember {
   }
 }
 
-/** Parsing and printing recurse for each level, so the stack limits the depth. */
+/**
+ * The deepest JSON nesting that is kept. Parsing and serialising recurse for each level, so deeper values
+ * could overflow the stack.
+ */
 const deepest = 1_000;
 const tooDeep = `(nested deeper than ${deepest} levels)`;
 

@@ -1,6 +1,9 @@
 import { LosslessNumber } from 'lossless-json';
 
-/** Deeper documents are left to the lossless parser, which has the rules for them. */
+/**
+ * The deepest JSON nesting handled here. Deeper documents are left to the lossless parser, which enforces the
+ * depth limit.
+ */
 const maxDepth = 100;
 
 const [quote, backslash, colon, minus, zero, nine] = [0x22, 0x5c, 0x3a, 0x2d, 0x30, 0x39];
@@ -24,7 +27,7 @@ export const parseNatively = (text: string): unknown[] | undefined => {
 /** What the native parser loses: the digits of each number, in order, and the count of members including duplicates. */
 type Tokens = { readonly numbers: readonly string[]; readonly members: number };
 
-/** `text` must be valid JSON. */
+/** Collects the number literals of a JSON text and counts its object members. `text` must be valid JSON. */
 const scanTokens = (text: string): Tokens => {
   const numbers: string[] = [];
   let members = 0;

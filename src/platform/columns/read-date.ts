@@ -55,7 +55,8 @@ const formatReader = (rule: ColumnRule, format: string): ReadValue => {
   const iso = isoReader(rule);
   return (text) => {
     const match = shape.exec(text);
-    // An instant with an offset is unambiguous, whatever the format says.
+    // An ISO 8601 timestamp with an offset is unambiguous, so accept it even if it does not match the
+    // column's date format.
     if (!match) return rule.type === 'timestamptz' && isoInstant.exec(text)?.[4] ? iso(text) : undefined;
     const [yyyy = '1900', MM = '01', dd = '01', HH = '00', mm = '00', ss = '00'] = groups.map(
       (at) => match[at],

@@ -10,7 +10,10 @@ export const sqlType = (type: ColumnType): string => renamed[type] ?? type.toUpp
 const matches = (text: string, pattern: string): string =>
   `regexp_full_match(${text}, ${quoteText(pattern)})`;
 
-/** Whether `canonicalSql` is more than a cast. JavaScript leaves time zones to DuckDB. */
+/**
+ * Whether a parsed value needs more than a SQL cast (see `canonicalSql`). The JavaScript parser leaves epochs
+ * and time zones for DuckDB to convert.
+ */
 export const needsConversion = (rule: ColumnRule): boolean =>
   isEpoch(rule) || (rule.type === 'timestamptz' && rule.zone !== undefined);
 
@@ -91,7 +94,10 @@ export const plainForms = (
   return [[conditions.filter(Boolean).join(' AND ') || 'true', text]];
 };
 
-/** Returns SQL that parses a text in a plain format. It yields null if the JavaScript parser is needed. */
+/**
+ * Returns SQL that parses a text written in one of the simple formats of `plainForms`. It yields null if the
+ * JavaScript parser is needed.
+ */
 export const plainSql = (rule: ColumnRule, text: string, cast?: string): string => {
   const forms = plainForms(rule, text, cast).map(([when, value]) => `WHEN ${when} THEN ${value}`);
   return forms.length === 0 ? `NULL::${sqlType(rule.type)}` : `CASE ${forms.join(' ')} END`;

@@ -6,7 +6,10 @@ import { isCidr } from './networks.ts';
 /** A secret: its text, or the environment variable or file that holds it. A file is read at each use. */
 export type Secret = string | { readonly env: string } | { readonly file: string };
 
-/** The schemas of connections. Relative paths start at `folder`. */
+/**
+ * Returns the Zod schemas that validate connection settings. Relative file paths are resolved against
+ * `folder`.
+ */
 export const connectionSchemas = (folder: string) => {
   const path = z
     .string()

@@ -118,8 +118,8 @@ const fixedAuthorization = ({ auth }: Pick<HttpConnection, 'auth'>): string | un
 };
 
 /**
- * A client that applies a connection to every request: credentials, TLS, headers, compression, limits and the proxy.
- * After a 401 it renews the OAuth token and repeats the request once.
+ * An HTTP client that applies a connection's settings to every request: credentials, TLS, headers,
+ * compression, limits and the proxy. After a 401 it renews the OAuth token and repeats the request once.
  */
 export const openHttpClient = (
   connection: Omit<HttpConnection, 'url'>,
@@ -187,7 +187,8 @@ export const openHttpClients = (
   options: ClientOptions = {},
 ): HttpClient => {
   const other = openHttpClient({}, options);
-  // Addresses that the operator listed are trusted, so `isAllowed` does not apply to them.
+  // The URLs of configured connections are trusted, so the IP address filter (`isAllowed`) does not apply to
+  // them.
   const listed = new Map(
     connections.map((each) => [each, openHttpClient(each, { ...options, isAllowed: undefined })]),
   );

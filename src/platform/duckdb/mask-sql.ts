@@ -16,8 +16,9 @@ export const maskRules = [
 ];
 
 /**
- * Matches every text that a rule changes, in one pass: it is the union of the rules. A looser test, such as eight digits
- * in a row, would send every contract number and CNPJ through all the replacements, at four times the cost of an export.
+ * Matches every text that a masking rule would change, in one pass: it is the union of the rules' patterns. A
+ * looser test, such as eight digits in a row, would send every contract number and CNPJ through all the
+ * replacements, making an export four times as costly.
  */
 const suspicion = quoteText(['@', ...digitRules.map(([pattern]) => pattern)].join('|'));
 

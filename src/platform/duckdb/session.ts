@@ -20,7 +20,7 @@ export type DuckSession = AsyncDisposable & {
   readonly connection: DuckDBConnection;
   /** The session's folder for staged files and DuckDB's spill files. `close` removes it. */
   readonly folder: string;
-  /** The memory limit, for work that is split to fit it. */
+  /** DuckDB's memory limit in bytes, so that callers can split their work to fit it. */
   readonly memoryBytes: number;
   /** Opens another connection for concurrent work, also in UTC. It is closed with the session. */
   readonly connect: () => Promise<DuckDBConnection>;
@@ -58,8 +58,9 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       autoinstall_known_extensions: 'false',
       autoload_known_extensions: 'false',
       allow_community_extensions: 'false',
-      // With this cache, DuckDB 1.5 uses the old footer of a file overwritten with the same size within a
-      // second. A manifest would then get the wrong column bounds, and queries would skip the file.
+      // With the external file cache on, DuckDB 1.5 uses the old Parquet footer of a file overwritten with
+      // the same size within a second. An Iceberg manifest would then get the wrong column bounds, and
+      // queries would skip the file.
       enable_external_file_cache: 'false',
     });
     const opened = instance;

@@ -54,15 +54,18 @@ export const totalText = (check: TotalCheck): string => {
 };
 
 /**
- * Returns one line for each total that was compared with the rows, and for each remark from the file format's
- * reader.
+ * Returns one message line for each totals row of a file that was compared with the data rows, and for each
+ * note from the file's parser.
  */
 export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
   ...totals.map(totalText),
   ...notes,
 ];
 
-/** One line for each kind of row that was left out. */
+/**
+ * Returns one message line for each kind of row that was skipped in reading a file, with the count and line
+ * numbers.
+ */
 export const skippedTexts = ({ skipped }: Assumptions): string[] =>
   skipped.map(({ reason, count, lines }) => {
     const [what, option] = skipWords[reason];

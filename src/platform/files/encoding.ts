@@ -3,10 +3,16 @@ import { createRequire } from 'node:module';
 import type Iconv from 'iconv-lite';
 import { FileError } from './file-error.ts';
 
-/** Turns the chunks of one file into text. `encoding` may change from `utf-8` when the first accent is seen. */
+/**
+ * Decodes the chunks of one file to text. `encoding` starts as `utf-8`, and may change at the first non-ASCII
+ * byte.
+ */
 export type Decoder = {
   readonly encoding: string;
-  /** @throws FileError naming the line */
+  /**
+   * Decodes the next chunk.
+   * @throws FileError naming the line that cannot be decoded
+   */
   readonly write: (chunk: Uint8Array) => string;
   readonly end: () => string;
 };

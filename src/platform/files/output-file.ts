@@ -75,7 +75,10 @@ const flush = async (path: string): Promise<void> => {
   await file.sync();
 };
 
-/** `link` fails if the name exists. File systems without hard links (FAT, some network shares) get a check instead. */
+/**
+ * Gives a file a new name unless that name exists, which `link` enforces atomically. On file systems without
+ * hard links (FAT, some network shares), it checks for the name and then renames.
+ */
 const renameIfAbsent = (from: string, to: string): Promise<void> =>
   link(from, to).catch(async (error: unknown) => {
     if (codeOf(error) === 'EEXIST' || (await lstat(to).catch(() => undefined))) throw error;

@@ -85,8 +85,9 @@ export type Authenticate = {
    */
   (authorization: string | undefined, options?: { session: boolean }): Promise<Principal>;
   /**
-   * Whether this exact token was valid before and has not expired. It may have been revoked since; but nobody can forge
-   * one, so a flood of invalid tokens can't lock its holder out.
+   * Whether this exact token was verified before and has not expired; it may have been revoked since. Such a
+   * token cannot be forged, so it is still checked from a blocked IP address, and a flood of invalid tokens
+   * cannot lock its holder out.
    */
   wasGood?: (authorization: string | undefined) => boolean;
 };
@@ -148,7 +149,7 @@ const tokenOf = (authorization: string | undefined): string | undefined =>
 export type TrustedIssuer = RightsRules & {
   readonly issuer: string;
   readonly jwksUrl?: string | undefined;
-  /** Keys given directly, instead of fetched. */
+  /** The issuer's public keys, if they are supplied directly instead of fetched from its JWKS URL. */
   readonly jwks?: JSONWebKeySet;
 };
 
@@ -298,8 +299,8 @@ export const forScope = (principal: Principal, scope: Scope): Principal => {
   const areas = own.areas.has('*')
     ? [...principal.areas]
     : [...own.areas].filter((area) => mayUseArea(principal, area));
-  // Clear `clients` too: with no bank departments (areas) left, it would give access to those customers in
-  // every department.
+  // Clear the token's list of bank customers (`clients`) too: with no bank departments (areas) left, it would
+  // give access to those customers in every department.
   if (areas.length === 0 && own.areas.size > 0)
     return { ...principal, scopes: new Set(), areas: new Set(), clients: new Set() };
   const held = [...principal.scopes].filter((other) =>

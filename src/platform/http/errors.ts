@@ -62,7 +62,10 @@ export const refuseConnection = (error: Error & { code?: string }, socket: Socke
   socket.destroy(error);
 };
 
-/** Fastify's own message is not passed on, because it may quote the request. */
+/**
+ * Whether Fastify itself rejected the request with 400. Its message is not sent to the client, because it may
+ * quote the request.
+ */
 const isRefusedByFastify = (error: unknown): boolean =>
   codeOf(error).startsWith('FST_') &&
   error instanceof Error &&

@@ -187,7 +187,8 @@ export const previousResponse = async (
   { owner, key, bodyHash }: IdempotencyKey,
   now: Date,
 ): Promise<StoredResponse | null> => {
-  // Outside a transaction the advisory lock is released at once. Only the stored response matters here.
+  // This call only looks up the stored response. It runs outside a transaction, so the advisory lock that it
+  // takes on the idempotency key is released at once.
   const found = await claimIdempotencyKey(db, owner, key, now);
   if (found.state !== 'answered') return null;
   if (found.bodyHash !== bodyHash)

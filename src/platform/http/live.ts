@@ -46,7 +46,10 @@ const readSnapshot = async (db: Db): Promise<DatabaseSnapshot> => {
   return rows[0];
 };
 
-/** Parses a `Last-Event-ID` into a snapshot. Returns null if it is invalid or from another epoch. */
+/**
+ * Parses a `Last-Event-ID` into a database snapshot. Returns null if it is invalid or predates a database
+ * restore or failover (its epoch differs).
+ */
 const snapshotOfEventId = async (
   db: Db,
   id: string,
@@ -82,7 +85,8 @@ type Watch = {
 async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch): AsyncGenerator<string> {
   const now = await readSnapshot(db);
   const resumed = lastEventId === undefined ? now : await snapshotOfEventId(db, lastEventId, now);
-  // Browsers also remember an id sent without an event, so the stream can be resumed from here.
+  // Send an event id with no event: browsers remember it too, so after a disconnect they resume the stream
+  // from this point.
   yield `retry: 2000\nid: ${idOf(resumed ?? now)}\n\n`;
   if (!resumed) yield `${written({ event: 'reload', data: {} })}\n`;
   let since = resumed ?? now;

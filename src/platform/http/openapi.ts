@@ -187,7 +187,8 @@ const withComponents = (document: { paths?: object; components?: object }): Docu
       ['example', 'examples', 'default', 'enum', 'const'].includes(name) ? member : walk(member),
     ]);
     const copy = Object.fromEntries(members) as JsonSchema;
-    // A tuple. Common generators cannot read `items: false`.
+    // Common client generators cannot read a tuple schema with `items: false`, so its length is limited with
+    // `maxItems` instead.
     if (copy.prefixItems && copy.items === false) {
       delete copy.items;
       copy.maxItems = copy.prefixItems.length;
@@ -295,8 +296,8 @@ const webhooks = {
 };
 
 /**
- * Finishes the OpenAPI document for clients: every response gets a description and allows later additions,
- * and the wildcard parameter `*` is renamed to `key`.
+ * Finishes the OpenAPI document for clients: every response gets a description, its schema allows fields and
+ * values that later releases may add, and the wildcard parameter `*` is renamed to `key`.
  */
 const asContract = (document: Document): object => {
   const bodies: JsonSchema[] = [];

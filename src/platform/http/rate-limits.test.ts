@@ -222,7 +222,10 @@ describe('requests through a proxy', () => {
   });
 });
 
-/** With a running clock, a pause of the test process would let a reserved time slot pass. */
+/**
+ * Creates the limiter that delays large request bodies, with the clock frozen. With a running clock, a pause
+ * of the test process could use up the delay that a test expects.
+ */
 const pacerWithStoppedClock = () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   onTestFinished(() => clock.mockRestore());

@@ -81,12 +81,15 @@ export const openLimits = (
 };
 
 /**
- * Receiving a MiB takes the event loop about 2 ms, so this rate limits one client's large bodies to a tenth
- * of the event loop's time.
+ * Limits how fast one client's large request bodies are read. Receiving a MiB takes the event loop about 2
+ * ms, so at this speed the client uses a tenth of the event loop's time.
  */
 const pacing = { fromBytes: 65_536, bytesPerMs: 50_000, maxWaitMs: 5_000 };
 
-/** Passes on a body of unknown length, and waits before each chunk once it has turned out to be large. */
+/**
+ * Streams a request body of unknown length. Once more than `pacing.fromBytes` have arrived, each chunk waits
+ * for the client's next time slot.
+ */
 async function* pacedChunks(body: Readable, reserve: (bytes: number) => number): AsyncGenerator<Buffer> {
   let received = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) {
@@ -98,9 +101,10 @@ async function* pacedChunks(body: Readable, reserve: (bytes: number) => number):
 }
 
 /**
- * Spaces out the reading of a client's large bodies: by their declared lengths or, with chunked encoding, as they
- * arrive. Dozens that arrive at once would otherwise be read in one turn of the event loop. The first is not delayed;
- * the others wait in their sockets. Returns the stream to read.
+ * Spaces out the reading of a client's large request bodies, since dozens that arrive at once would otherwise
+ * be read in one turn of the event loop. The delay depends on Content-Length or, with chunked encoding, on
+ * the chunks as they arrive. The first body is not delayed; the others wait in their sockets. Returns the
+ * stream to read.
  */
 export const openBodyPacer = (): ((
   request: Pick<FastifyRequest, 'principal' | 'ip' | 'headers'>,
@@ -109,8 +113,8 @@ export const openBodyPacer = (): ((
   const freeAt = new Map<string, number>();
   return async ({ principal, ip, headers }, body) => {
     /**
-     * Reserves the client's next time slot for reading `bytes`, and returns the milliseconds until the slot
-     * begins.
+     * Books the client's next time slot for reading `bytes` of a request body, and returns the milliseconds
+     * until the slot begins.
      */
     const reserve = (bytes: number): number => {
       const client = principal ? callerKey(principal) : ip;
@@ -120,7 +124,8 @@ export const openBodyPacer = (): ((
       freeAt.set(client, Math.min(startAt + bytes / pacing.bytesPerMs, now + pacing.maxWaitMs));
       return startAt - now;
     };
-    // Fastify stops listening once it has refused a body, and a disconnect after that must not crash the process.
+    // Fastify stops listening for stream errors once it has rejected a body. The empty listener keeps a later
+    // disconnect from crashing the process.
     if (headers['transfer-encoding'] !== undefined)
       return Readable.from(pacedChunks(body, reserve), { objectMode: false }).on('error', () => {});
     const bytes = Number(headers['content-length'] ?? 0);

@@ -37,7 +37,7 @@ declare module 'fastify' {
     parsesInThread?: boolean;
   }
   interface FastifyRequest {
-    /** Set before the handler of every route that needs a scope. */
+    /** The authenticated caller. It is set before the handler runs, on every route that needs a scope. */
     principal: Principal | undefined;
     /**
      * Key of the order that the request concerns, for the access log. If unset, the path's `orderKey` is
@@ -80,7 +80,8 @@ const createApp = ({ log, trustedProxies, bodyLimit = 1_048_576 }: HttpDeps) =>
     // Time out idle callers, so that they cannot hold a connection forever.
     connectionTimeout: 60_000,
     requestTimeout: 30_000,
-    // Longer than the load balancer's 120 s: if it reuses a connection that is just being closed, the client gets 502.
+    // Keep idle connections longer than the load balancer does (120 s): if it reuses a connection that this
+    // server is just closing, the client gets 502.
     keepAliveTimeout: 130_000,
     forceCloseConnections: 'idle',
     clientErrorHandler: refuseConnection,
@@ -94,7 +95,7 @@ const createApp = ({ log, trustedProxies, bodyLimit = 1_048_576 }: HttpDeps) =>
     },
   }).withTypeProvider<ZodTypeProvider>();
 
-/** The principal of a request on a route that needs a scope. */
+/** Returns the request's authenticated caller. Only for routes that require a token. */
 export const principalOf = (request: FastifyRequest): Principal => {
   if (!request.principal)
     throw new Error(`route ${request.routeOptions.url} was reached without a principal`);

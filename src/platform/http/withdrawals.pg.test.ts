@@ -59,7 +59,7 @@ const answered = (status: number, request: (typeof requests)[number], token: str
     return answers.every((answer) => answer.status === status) || undefined;
   });
 
-/** Returns the status of every request on every API. */
+/** Sends each of the test's requests to each API server with `token`, and returns the HTTP status codes. */
 const statuses = async (token: string): Promise<number[]> =>
   Promise.all(
     apis.flatMap((api) => requests.map(async (request) => (await ask(api, request, token)).status)),

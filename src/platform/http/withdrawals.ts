@@ -13,15 +13,18 @@ import type { Authenticate, Principal } from './auth.ts';
 export type Right = { readonly type: 'scope' | 'area' | 'document'; readonly value: string };
 
 /**
- * A revocation of an API client's rights before its tokens expire. A null `subject` means all of the client's
- * subjects, and a null `right` means all rights.
+ * A revocation of an API client's rights before its tokens expire. `subject` limits it to one token subject
+ * (a user or system); null means all who use the client. A null `right` means all rights.
  */
 export type Withdrawal = {
   readonly id: string;
   readonly clientId: string;
-  /** A subject's id, user name or e-mail address. */
+  /** The user or system that loses the right: a token's subject id, a user name or an e-mail address. */
   readonly subject: string | null;
-  /** The ids of the known subjects whose user name or e-mail address is `subject`, if there are any. */
+  /**
+   * If `subject` is a user name or e-mail address: the subject ids of the tokens in which it has been seen,
+   * if any.
+   */
   readonly subjectIds?: readonly string[];
   readonly right: Right | null;
   /** True if the withdrawal applies to the report routes only. */
@@ -54,7 +57,8 @@ export const withdrawRight = (
       by: operator,
       action: 'access.withdraw',
       resource: id,
-      // The document is personal data, so it is stored in the row but not in the audit trail.
+      // A withdrawn CPF or CNPJ is personal data, so it is stored with the withdrawal but not in the audit
+      // trail.
       detail: {
         clientId,
         subject: subject && maskText(subject),
@@ -142,15 +146,15 @@ export const withoutWithdrawn = (principal: Principal, withdrawals: readonly Wit
 const digestOf = (name: string): string => hash('sha256', name, 'base64url').slice(0, 16);
 
 /**
- * Identifies a download link's holder and the withdrawals already applied when it was issued. It uses digests
- * instead of names, because URLs end up in logs.
+ * Encodes who a download link is issued to, and which withdrawals of access already apply to them, so that
+ * later ones can invalidate the link. It uses hashes instead of names, because URLs end up in logs.
  */
 export const holderOf = ({ clientId, subject, names = [], withdrawalIds = [] }: Principal): string =>
   [`client ${clientId}`, ...[subject, ...names].map((name) => `subject ${name}`), ...withdrawalIds]
     .map(digestOf)
     .join('.');
 
-/** Whether anything was withdrawn from a link's holder since the link was issued. */
+/** Whether any right of a download link's holder has been withdrawn since the link was issued. */
 const isWithdrawnFrom = (holder: string, withdrawals: readonly Withdrawal[]): boolean => {
   const has = (name: string): boolean => holder.split('.').includes(digestOf(name));
   return withdrawals.some(

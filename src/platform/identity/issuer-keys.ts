@@ -11,7 +11,10 @@ export const recheckMs = 30_000;
 /** How long the last fetched keys stay valid while the issuer is unavailable. */
 const keysMaxAgeMs = 600_000;
 
-/** Tokens with an unknown key id share one fetch in this time, so that a flood of them does not reach the issuer. */
+/**
+ * Min time between fetches of the issuer's keys that are triggered by an unknown key id, so that a flood of
+ * such tokens does not reach the issuer.
+ */
 const reloadPauseMs = 1_000;
 
 const timeoutMs = 3_000;

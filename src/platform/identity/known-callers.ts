@@ -44,7 +44,8 @@ export const openCallerRecorder = (
   return {
     see: (caller) => {
       const key = `${caller.clientId}\n${caller.subject}\n${caller.names?.join('\n')}`;
-      // PostgreSQL refuses a zero byte, and one such row would block all others.
+      // Skip a caller whose ids or names contain a NUL byte: PostgreSQL rejects it, which would fail the
+      // whole batch of callers on every flush.
       if (!stored.has(key) && pending.size < maxRemembered && !key.includes('\0')) pending.set(key, caller);
     },
     flush: async () => {

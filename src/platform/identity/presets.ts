@@ -17,7 +17,7 @@ export type ClaimNames = {
   readonly roles: readonly string[];
   readonly areas: readonly string[];
   readonly clients: readonly string[];
-  /** User names and e-mail addresses, by which an operator can name a person. */
+  /** The claims that hold user names and e-mail addresses, by which an operator can refer to a person. */
   readonly names: readonly string[];
 };
 
@@ -81,7 +81,7 @@ export const presets = {
       (azp ?? appid) !== undefined && (nonce === undefined || scp !== undefined),
   },
   okta: {
-    // `sub` is the login, which can change.
+    // Okta's `sub` is the user's login name, which can change, so `uid` is preferred as the subject id.
     claims: {
       ...standard,
       subject: ['uid', 'sub'],
@@ -94,7 +94,7 @@ export const presets = {
   },
   auth0: {
     claims: { ...standard, roles: ['permissions'] },
-    // User ids are `connection|id`.
+    // Auth0's user ids have the form `connection|id`, so a `|` in `sub` indicates a person.
     personEvidence: ({ sub }) => (sub?.includes('|') ? 'sub' : undefined),
     isAccessToken: ({ azp, client_id, nonce }) => (azp ?? client_id) !== undefined && nonce === undefined,
   },
@@ -134,8 +134,8 @@ const systemEvidence = (payload: JWTPayload, client: Named['client']): string | 
 };
 
 /**
- * Returns a weak sign that a token belongs to a system. Unlike those of `systemEvidence`, a person's token
- * can have these signs too.
+ * Returns weak evidence, if any, that a token belongs to a system rather than a person. Unlike what
+ * `systemEvidence` finds, it can also appear in a person's token.
  */
 const systemHint = (payload: JWTPayload, { subject }: Named, preset: Preset): string | undefined => {
   const { preferred_username: user } = payload;

@@ -14,12 +14,16 @@ export type Mapping = { readonly scopes?: readonly string[]; readonly areas?: re
 export type RightsRules = {
   readonly audience: string | readonly string[];
   /**
-   * Prefix for the issuer's subject and client ids, so that it cannot impersonate those of another issuer.
+   * The issuer's name. It is prefixed to the issuer's subject and client ids, so that its tokens cannot
+   * impersonate the users or clients of another issuer.
    */
   readonly name?: string | undefined;
   readonly preset?: PresetName | undefined;
   readonly claims?: Partial<ClaimNames> | undefined;
-  /** Which tokens are granted the scopes that they carry. `api` means all but the portal's. */
+  /**
+   * Which tokens are granted the scopes that they carry: none, those of systems (not people), all but the
+   * portal's (`api`, the default), or all.
+   */
   readonly tokenScopes?: 'none' | 'systems' | 'api' | 'all' | undefined;
   /**
    * A prefix to remove from the token's scopes, such as Cognito's `lastro/`. Scopes without the prefix are
@@ -40,7 +44,7 @@ export type Grant = {
   readonly areas: readonly string[];
 };
 
-/** The rights of a verified token, with their sources. */
+/** The caller's identity and rights from a verified token, with what granted each scope, such as a role. */
 export type Rights = {
   readonly clientId: string;
   readonly subject: string;
@@ -58,7 +62,10 @@ export type Rights = {
   readonly notes: readonly string[];
 };
 
-/** A claim by its name, which may contain dots (Auth0's are URLs), or else by its path. */
+/**
+ * Looks up a token's claim by its exact name, which may contain dots (Auth0's names are URLs), or else as a
+ * dotted path into nested claims.
+ */
 const claimAt = (value: unknown, path: string): unknown => {
   if (typeof value !== 'object' || value === null) return undefined;
   const entries = Object.entries(value);
@@ -122,7 +129,8 @@ const whyScopesAreIgnored = (
 };
 
 /**
- * Reads a verified token. `session`: it was obtained by a sign-in at the portal.
+ * Derives the caller's identity and rights from a verified token's claims. `session` is true if the token
+ * came from a sign-in at the portal.
  * @returns null if the token names no client
  */
 export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boolean): Rights | null => {
@@ -131,7 +139,8 @@ export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boole
   const [clientId] = textsOf(payload, [...claims.client, 'sub']);
   if (clientId === undefined) return null;
   const [subject] = textsOf(payload, claims.subject);
-  // Without a client claim, `sub` may be a person's id, unless the operator has listed it as a client.
+  // If no claim names the OAuth client, `sub` counts as the client's id only if the operator has listed it as
+  // a client. Otherwise it may be a person's id.
   const [client = rules.clients?.has(clientId) ? clientId : undefined] = textsOf(payload, claims.client);
   const { kind, evidence } = session
     ? ({ kind: 'person', evidence: 'signed in at the portal' } as const)
@@ -141,7 +150,8 @@ export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boole
   );
   const roles = [...new Set(textsOf(payload, rolePaths))];
   const { scopePrefix = '' } = rules;
-  // Entra ID gives an application its permissions as roles.
+  // Entra ID puts the permissions of an application (as opposed to a user) in the `roles` claim, so they
+  // count as scopes.
   const carried = [
     ...wordsOf(payload, claims.scopes),
     ...(rules.preset === 'entra' && kind === 'system' ? textsOf(payload, ['roles']) : []),

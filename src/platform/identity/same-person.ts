@@ -24,7 +24,8 @@ export const isSamePerson = async (
 ): Promise<boolean> => {
   const own = [subject, ...names];
   if (isAmong(author, own)) return true;
-  // The names in the caller's token may not have been stored yet.
+  // The user names and e-mail addresses in the caller's token may not be in `known_callers` yet, so they are
+  // passed to the query too.
   const { rowCount } = await db.query(
     `SELECT FROM known_callers WHERE subject = $1 AND (name_hash = ANY ($2) OR $3 = ANY (${aliasesSql('$1')})) LIMIT 1`,
     [author, own.map(nameHash), subject],
@@ -33,7 +34,8 @@ export const isSamePerson = async (
 };
 
 /**
- * Guards the approval of something that `author` did.
+ * Enforces the four-eyes rule: the caller may not approve something if they are the same person as its
+ * `author`.
  * @param refusal a sentence that says what the author cannot do
  * @throws Problem `second-person-required`
  */

@@ -9,7 +9,7 @@ import type { HttpClient } from '../connections/http-client.ts';
 
 /** A ServiceNow instance's Table API. */
 export type ServiceNow = ServiceNowConnection & {
-  /** A fixed bearer token in place of `auth`. */
+  /** A fixed bearer token, used instead of the connection's `auth` settings. */
   readonly token?: string;
   /**
    * The host of PUBLIC_URL. It tells apart the Lastro installations, such as staging and production, that
@@ -104,7 +104,10 @@ const filterIgnored = (): Error =>
     "ServiceNow returned incidents that are not Lastro's, so it cannot find its own. Allow its user to read and query incident.correlation_id.",
   );
 
-/** Reads the incident table, and changes nothing. @throws Error with the cause */
+/**
+ * Tests access to ServiceNow by querying its incident table; changes nothing.
+ * @throws Error that says why the query failed
+ */
 export const probeServiceNow = async (serviceNow: ServiceNow): Promise<void> => {
   const { hasForeign } = await findOpen(serviceNow, 'lastro:doctor');
   if (hasForeign) throw filterIgnored();
@@ -120,7 +123,10 @@ const correlationId = (id: string): string =>
     ? id
     : `${id.replaceAll('^', '_').slice(0, 83)}:${hash('sha256', id).slice(0, 16)}`;
 
-/** The end of `correlation_display` that names the installation. It is cut to fit that field's 100 characters. */
+/**
+ * Returns the suffix that names this Lastro installation in an incident's `correlation_display` field. It is
+ * cut to fit that field's 100 characters.
+ */
 const markOf = ({ installation }: ServiceNow): string =>
   installation === undefined ? '' : ` @ ${installation.slice(0, 70)}`;
 
@@ -137,9 +143,10 @@ const hiddenField = ({ state, correlation_display: display }: Incident): string 
 };
 
 /**
- * Finds a subject's open incidents, newest first. ServiceNow ignores a query clause that is invalid or that
- * an ACL forbids, so the rows are filtered again here. `unreadable` is an incident with a field that
- * ServiceNow hides, so it may be closed or belong to another Lastro installation.
+ * Finds the open incidents about one subject (such as a table's consolidation), newest first. ServiceNow
+ * ignores a query clause that is invalid or that an ACL forbids, so the rows are filtered again here.
+ * `unreadable` is an incident with a field that ServiceNow hides, so it may be closed or belong to another
+ * Lastro installation.
  */
 const findOpen = async (
   serviceNow: ServiceNow,
@@ -214,7 +221,8 @@ export const openIncident = async (
 };
 
 /**
- * Resolves the subject's open incident, if any, and its duplicates, with `notes`. Returns the newest one's number.
+ * Resolves the open incident about `subject` (such as one table's consolidation), if any, and its duplicates,
+ * with `notes`. Returns the newest incident's number.
  * @throws Error if ServiceNow does not resolve it
  */
 export const resolveIncident = async (

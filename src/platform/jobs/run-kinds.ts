@@ -21,8 +21,8 @@ export type RunKind<Input extends object> = {
   /** Returns the resource, such as a table, that only one run at a time may work on. */
   readonly subject: (input: Input) => string;
   /**
-   * Returns the arguments of `lastro`. Paths must be absolute, since the worker has another working
-   * directory.
+   * Returns the arguments of the `lastro` command that performs the run. Paths must be absolute, since the
+   * worker has another working directory.
    */
   readonly command: (input: Input) => readonly string[];
   /**
@@ -190,8 +190,8 @@ const runOnce = async <Input extends object>(
   const about = { kind: kind.name, subject };
   const incidents = { ...deps, notice: (message: string) => log.warn(about, message) };
   if (await isHeld(db, runLease(kind.name, subject))) {
-    // The lease belongs to a manual run or a process that just died. This job's own work is still pending, so
-    // retry.
+    // The resource's lease is held by a manually started run, or by a process that just died. In an ordered
+    // queue every job must run, so this one is retried instead of skipped.
     if (kind.ordered) throw new Error(`another run is in progress for ${subject}; will retry`);
     // The previous run is still in progress, so this one is redundant.
     log.info(about, 'run skipped: another run is in progress for the same subject');

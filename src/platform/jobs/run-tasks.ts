@@ -153,14 +153,14 @@ const claimTask = async <Input>(
 };
 
 /**
- * The kind of job that makes a worker help with another run's tasks, by executing `lastro COMMAND assist
- * RUN`.
+ * Defines the kind of job in which a worker takes over some tasks of a run in another process, by executing
+ * `lastro COMMAND assist RUN`.
  */
 export const assistKind = (command: string, docs: string): RunKind<{ runId: string; slot: number }> => ({
   name: `${command}_assist`,
   input: z.strictObject({ runId: z.string(), slot: z.int() }),
-  // The subject omits the run id, so that a later successful job resolves the incident that a failed one
-  // opened.
+  // `subject` also identifies the ServiceNow incident of a failed job. It omits the run id, so that a later
+  // successful job resolves that incident.
   subject: ({ slot }) => `assistant ${slot}`,
   command: ({ runId }) => [command, 'assist', runId, '--json'],
   failure: () => `A worker could not assist a run of lastro ${command}`,

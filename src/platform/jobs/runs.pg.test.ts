@@ -11,7 +11,8 @@ import { openJobs } from './open-jobs.ts';
 import { type RunKind, retryOf, runQueue, scheduledRuns, scheduleRun, workOnRuns } from './run-kinds.ts';
 import { cancelRun, listRuns, type Run, runUnderLease } from './runs.ts';
 
-// A minimal run kind: a name, a subject and a command line. `idleCommand` does its work.
+// A minimal kind of run for these tests: it has a name, a table to work on and a command line. `idleCommand`
+// stands in for the command.
 const idle: RunKind<{ table: string }> = {
   name: 'idle',
   input: z.strictObject({ table: z.string() }),

@@ -277,7 +277,7 @@ export type LeasedRun = Omit<WatchedRun, 'stop'> & {
 };
 
 export type TrackRun = Omit<NewRun, 'fence' | 'at' | 'runId'> & {
-  /** Runs in the transaction that records the start. */
+  /** Called inside the transaction that records the run's start. */
   readonly onStart?: (tx: Tx, run: Pick<LeasedRun, 'runId' | 'fence' | 'at'>) => Promise<unknown>;
   /** Runs in the transaction that records a failure. */
   readonly onFailure?: (

@@ -25,7 +25,7 @@ export type WarmCommand = {
  */
 const limits = { runMs: 30_000, rssBytes: 512 * 1024 * 1024, commands: 100 };
 
-/** Time for the sockets and files of a finished command to close. */
+/** How long to wait for the sockets and files of a finished command to close. */
 const settle = { tries: 20, ms: 10 };
 
 const nextCommand = (): Promise<WarmCommand | undefined> =>
@@ -41,7 +41,8 @@ const nextCommand = (): Promise<WarmCommand | undefined> =>
 /** Whether the command has left no timer, socket or child process that could act during the next one. */
 const isIdle = async (): Promise<boolean> => {
   for (let attempt = 0; attempt < settle.tries; attempt++) {
-    // Pipes are this process's outputs and the channel to its parent.
+    // Open pipes do not count as activity: they are this process's stdout, stderr and IPC channel to its
+    // parent.
     if (process.getActiveResourcesInfo().every((resource) => resource === 'PipeWrap')) return true;
     await sleep(settle.ms);
   }
@@ -49,9 +50,10 @@ const isIdle = async (): Promise<boolean> => {
 };
 
 /**
- * Runs the parent's command lines one after another, which saves loading Node and Lastro for each. Every command gets
- * its own environment, connections, temporary files and copy of the users' definition modules. After any command that
- * fails, is large or leaves something running, the process ends. Returns the exit code of the last command.
+ * Runs the parent process's `lastro` commands one after another, which saves loading Node and Lastro for
+ * each. Every command gets its own environment, connections and temporary files, and reloads the modules that
+ * users wrote. The process ends after any command that fails, exceeds the time or memory in `limits`, or
+ * leaves something running. Returns the exit code of the last command.
  */
 export const serveCommands = async (run: (args: readonly string[]) => Promise<number>): Promise<number> => {
   for (let count = 1; ; count++) {

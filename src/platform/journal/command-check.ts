@@ -13,8 +13,8 @@ export const detectRestore = async (context: CliContext): Promise<boolean> => {
 };
 
 /**
- * Guards commands whose output relies on complete records. @throws ExpectedError if a restore awaits
- * reconciliation
+ * Stops a command whose output would be wrong if a database restore had lost recent changes.
+ * @throws ExpectedError if the database was restored and `lastro database restored` has not yet run
  */
 export const requireReconciled = async (context: CliContext, what = 'mandates'): Promise<void> => {
   if (await detectRestore(context))

@@ -13,8 +13,8 @@ export const recentEntryDays = (backupKeepDays: number): number => Math.max(35, 
  * that hold only order desk entries and are too old for any restore to need.
  */
 export const expireSegments = async ({ db, store }: Stores, days: number): Promise<void> => {
-  // Checkpoints are kept for a day, because in a replica of the object store `journal/head` may still name an
-  // older one.
+  // Checkpoints (journal publications without entries) are kept for a day, because in a replica of the object
+  // store the `journal/head` pointer may still name an old one.
   await db.query(`DELETE FROM journal_segments WHERE checkpoint AND created_at < now() - interval '1 day'`);
   const { rows } = await db.query<{ id: string }>(
     `SELECT segment_id AS id FROM journal_segments
@@ -22,8 +22,8 @@ export const expireSegments = async ({ db, store }: Stores, days: number): Promi
     [days, recentPrefix],
   );
   if (rows.length === 0) return;
-  // Delete the stored segments before their rows, because a segment without its row would look like a
-  // database restore.
+  // Delete journal segments from the object store before their rows in `journal_segments`: a stored segment
+  // that the database does not list would be taken as a sign of a database restore.
   await mapSettled(rows, 8, ({ id }) => store.remove(`${segmentFolder}${id}`));
   await db.query('DELETE FROM journal_segments WHERE segment_id = ANY ($1)', [rows.map(({ id }) => id)]);
 };

@@ -21,7 +21,10 @@ export type Journal = {
   readonly store: Store;
   /** The installation's secret, from which the journal's keys are derived. */
   readonly secret: () => Promise<string>;
-  /** The secrets with which entries may have been written, before and after rotations. Default: only `secret`. */
+  /**
+   * Every value of the installation's secret under which journal entries may have been written, before and
+   * after its rotations. Default: only `secret`.
+   */
   readonly knownSecrets?: () => readonly string[];
 };
 
@@ -45,7 +48,10 @@ const entryShape = z.object({
 
 export type JournalEntry = z.output<typeof entryShape>;
 
-/** Adds an entry in the transaction of its change. It is safe from a restore once `publishJournal` has returned. */
+/**
+ * Adds a journal entry in the transaction that makes the change it describes. The entry survives a database
+ * restore once `publishJournal` has returned.
+ */
 export const addJournalEntry = async (db: Db, kind: string, body: object): Promise<void> => {
   await db.query('INSERT INTO journal_entries (kind, body) VALUES ($1, $2)', [kind, JSON.stringify(body)]);
 };
@@ -53,7 +59,7 @@ export const addJournalEntry = async (db: Db, kind: string, body: object): Promi
 const keyFor = (secret: string, purpose: string): Buffer =>
   Buffer.from(hkdfSync('sha256', secret, '', `lastro journal ${purpose}`, 32));
 
-/** The secrets with which to read entries. */
+/** Returns every known value of the installation's secret, to try when decrypting journal entries. */
 export const readingSecrets = async (journal: Journal): Promise<readonly string[]> => {
   const known = journal.knownSecrets?.() ?? [];
   return known.length > 0 ? known : [await journal.secret()];
@@ -64,19 +70,25 @@ const hasherOf = (secret: string): ((document: string) => string) => {
   return (document) => createHmac('sha256', key).update(document).digest('hex');
 };
 
-/** Returns the keyed hash by which new entries name a person. */
+/**
+ * Returns the function that hashes a person's CPF (an HMAC under the current secret), so that new journal
+ * entries need not contain the CPF.
+ */
 export const subjectHasher = async (journal: Journal): Promise<(document: string) => string> =>
   hasherOf(await journal.secret());
 
-/** Returns every keyed hash by which stored entries may name a person: one for each secret. */
+/**
+ * Returns a function that gives every hash under which a person's CPF may appear in stored journal entries:
+ * one for each known value of the secret.
+ */
 export const subjectHashes = async (journal: Journal): Promise<(document: string) => string[]> => {
   const hashers = (await readingSecrets(journal)).map(hasherOf);
   return (document) => hashers.map((hashOf) => hashOf(document));
 };
 
 /**
- * The HMAC keys of `subjectHashes`, with the inner and outer padding of RFC 2104, so that PostgreSQL can
- * compute the same hashes with `sha256`.
+ * The HMAC keys with which CPFs are hashed in journal entries (`subjectHashes`), with the inner and outer
+ * padding of RFC 2104, so that PostgreSQL can compute the same hashes with `sha256`.
  */
 export const subjectPads = async (journal: Journal): Promise<{ inner: Buffer; outer: Buffer }[]> =>
   (await readingSecrets(journal)).map((secret) => {
@@ -104,7 +116,10 @@ const withoutCpfs = async (journal: Journal, entries: readonly JournalEntry[]): 
   });
 };
 
-/** This database's own entries of a kind that are not in the store yet, oldest first. */
+/**
+ * Returns this database's journal entries of one kind that are not yet copied to the object store, oldest
+ * first.
+ */
 export const unpublishedEntries = async (journal: Journal, kind: string): Promise<JournalEntry[]> => {
   const { rows } = await journal.db.query<{ entry: JournalEntry }>(
     `SELECT ${entrySql} AS entry FROM journal_entries WHERE kind = $1 ORDER BY created_at`,
@@ -117,7 +132,10 @@ export const unpublishedEntries = async (journal: Journal, kind: string): Promis
 const format = 1;
 const [ivBytes, tagBytes] = [12, 16];
 
-/** A format byte, the IV, the tag, and gzipped JSON in AES-256-GCM. The segment's id is authenticated too. */
+/**
+ * Encrypts a segment (a batch of journal entries). The result is a format byte, the IV, the authentication
+ * tag, and the entries' gzipped JSON encrypted with AES-256-GCM. The segment's id is authenticated too.
+ */
 const seal = async (key: Buffer, id: string, entries: readonly JournalEntry[]): Promise<Buffer> => {
   const iv = randomBytes(ivBytes);
   const cipher = createCipheriv('aes-256-gcm', key, iv).setAAD(Buffer.from(id));
@@ -182,8 +200,8 @@ export const publishJournal = async (journal: Journal): Promise<void> => {
 };
 
 /**
- * Assigns unpublished entries to a new segment and returns its id. A segment with only `desk.*` entries
- * expires; any other is kept forever.
+ * Assigns the unpublished journal entries to a new segment (a batch stored as one object) and returns its id.
+ * A segment with only order desk entries (`desk.*`) expires; any other is kept forever.
  */
 const startSegment = (db: Pool): Promise<string> =>
   transaction(db, async (tx) => {

@@ -47,7 +47,10 @@ export const entriesOf = <Body extends object>(
 ): (Body & { at: string })[] =>
   entries.flatMap((entry) => (entry.kind === kind ? [{ ...shape.parse(entry.body), at: entry.at }] : []));
 
-/** Returns the newest journalled row for each key. */
+/**
+ * From table rows recorded in the journal, oldest first, keeps only the newest for each value of the column
+ * `key`.
+ */
 export const newestRows = (rows: readonly Row[], key: string): Row[] => [
   ...new Map(rows.map((row) => [row[key], row])).values(),
 ];

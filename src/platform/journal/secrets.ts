@@ -7,8 +7,9 @@ import type { Undone } from './undone.ts';
 const rotation = z.object({ name: z.string(), fingerprints: z.array(z.string()), registeredAt: z.string() });
 
 /**
- * After a database restore, registers again the fingerprints from each secret's latest journalled rotation,
- * unless the database already has a later one.
+ * After a database restore, reapplies the latest journalled rotation of each installation secret, unless the
+ * database already has a later one. It restores the fingerprints by which a process checks at start-up that
+ * it has a valid value of the secret.
  */
 export const replayRotations = async ({ db }: Journal, backlog: Backlog): Promise<Undone[]> => {
   const newest = new Map(entriesOf(backlog, 'secret.rotation', rotation).map((entry) => [entry.name, entry]));

@@ -3,7 +3,7 @@ import { mapSettled } from '../concurrency.ts';
 import type { Db } from '../postgres/pool.ts';
 import { ObjectNotFoundError, readText, type Store } from '../store/store.ts';
 
-/** The database and the object store that belong together. */
+/** An installation's database, and the object store that holds its recovery journal. */
 export type Stores = { readonly db: Db; readonly store: Store };
 
 /**
@@ -28,7 +28,10 @@ export class DatabaseBehindError extends ExpectedError {
   }
 }
 
-/** Whether a restore was detected and not yet reconciled. Queries only the database, not the store. */
+/**
+ * Whether a database restore was detected and `lastro database restored` has not yet reapplied the journal.
+ * Queries only the database, not the object store.
+ */
 export const awaitsReconciliation = async (db: Db): Promise<boolean> => {
   const { rowCount } = await db.query('SELECT FROM recovery_state WHERE behind_since IS NOT NULL');
   return rowCount === 1;

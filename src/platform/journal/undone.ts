@@ -1,4 +1,4 @@
-/** One change that a restore undid. */
+/** One change that was lost when the database was restored to an earlier time. */
 export type Undone = {
   /** The bank department (area) to inform; null if the change concerns all departments, or the operator. */
   readonly area: string | null;
@@ -7,7 +7,9 @@ export type Undone = {
   readonly id: string;
   /** When the change was made, in ISO 8601. */
   readonly at: string;
-  /** Whether the change was reapplied. If not, `text` says what to do. */
+  /**
+   * Whether the change was applied again from the journal after the restore. If not, `text` says what to do.
+   */
   readonly reapplied: boolean;
   readonly text: string;
 };

@@ -77,7 +77,10 @@ export const watchJournal = async (
     if (performance.now() >= checkAt) await check();
     else if (await isPublicationDue(db, { orCheckpoint: false })) await publishJournal(journal);
   };
-  /** Checks or publishes the journal once, and resolves to the milliseconds to wait before doing so again. */
+  /**
+   * Publishes the journal's new entries or, if due, checks for a database restore. Resolves to the
+   * milliseconds to wait before the next attempt.
+   */
   const attempt = (): Promise<number> =>
     step().then(
       () => publishEveryMs,
@@ -139,8 +142,8 @@ const watchUnpublished = (deps: GaugeDeps): void =>
   );
 
 /**
- * Whether it is time to publish the journal. No process publishes just after another has, so adding processes
- * does not increase the number of segments.
+ * Whether it is time to copy the journal to the object store. No process does so just after another has, so
+ * adding processes does not increase the number of stored objects (segments).
  */
 const dueSql = prepared(
   'journal.due',

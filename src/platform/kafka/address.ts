@@ -4,7 +4,7 @@ export type KafkaAddress =
       /** Broker addresses as `host:port`. */
       readonly brokers: readonly string[];
       readonly tls?: boolean;
-      /** For SASL/SCRAM-SHA-512. */
+      /** Credentials for SASL/SCRAM-SHA-512 authentication. */
       readonly login?: { readonly username: string; readonly password: string };
     }
   | { readonly connection: string };

@@ -9,7 +9,11 @@ import { presignedQuery } from '../store/presigned-query.ts';
 import type { AwsCredentials } from '../store/sigv4.ts';
 import type { KafkaAddress } from './address.ts';
 
-/** The connection that an address stands for. @throws ExpectedError for a name that the connections file lacks */
+/**
+ * Returns the connection settings for a Kafka address: its own brokers, or the entry of the connections file
+ * that it names.
+ * @throws ExpectedError if the file has no such entry
+ */
 export const kafkaConnection = (address: KafkaAddress, defined: Connections['kafka']): KafkaConnection => {
   if ('brokers' in address) {
     const { brokers, tls, login } = address;
@@ -63,7 +67,8 @@ export const kafkaOptions = ({
   tls = auth?.type === 'aws-iam',
 }: KafkaConnection): Pick<BaseOptions, 'bootstrapBrokers' | 'tls' | 'tlsServerName' | 'sasl'> => {
   const settings = tls === true ? {} : tls;
-  // Managed clusters route by SNI, which may not be an IP address.
+  // Managed Kafka clusters route TLS connections by server name (SNI). An IP address is not allowed there, so
+  // by default SNI is sent only if all brokers have host names.
   const hasNames = brokers.every((broker) => !/^[\d.]+:/.test(broker));
   return {
     bootstrapBrokers: [...brokers],

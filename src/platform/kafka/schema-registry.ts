@@ -3,7 +3,10 @@ import { AvroError, type AvroReader, avroReader } from '../avro/avro-json.ts';
 import type { HttpConnection } from '../connections/definition.ts';
 import { openHttpClient } from '../connections/http-client.ts';
 
-/** How the payloads of one schema are read, or why they cannot be. */
+/**
+ * A schema from the registry: the format and decoder of the Kafka messages that use it, or the reason why
+ * they cannot be decoded.
+ */
 export type RegisteredSchema =
   | { readonly type: 'JSON' }
   | { readonly type: 'AVRO'; readonly read: AvroReader }

@@ -85,7 +85,7 @@ export const acquireLease = async (
     if (lease) return { acquired: true, lease: toHolder(lease) };
     const heldBy = await readLease(db, name);
     if (heldBy) return { acquired: false, heldBy };
-    // Released between the two statements: try again.
+    // The lease was released between the attempt to take it and the query for its holder, so try again.
   }
 };
 

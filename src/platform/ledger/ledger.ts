@@ -75,8 +75,9 @@ export const toInterval = ({ lease, token, ...row }: IntervalRow): Interval => (
 });
 
 /**
- * Plans windows, all or none. Idempotent: an existing window is left unchanged, whatever its state. Returns
- * each window's interval, in the given order, and the number of new ones.
+ * Adds windows to the ledger in the state `planned`, all or none. Idempotent: an existing window is left
+ * unchanged, whatever its state. Returns each window's ledger row (interval), in the given order, and the
+ * number of new rows.
  * @throws ExpectedError if a window is empty or overlaps a different window of the same source
  */
 export const plan = async (
@@ -147,7 +148,7 @@ type Move = {
   /** Columns to set besides the state: SQL with parameters from $3 on. */
   set: string;
   values: unknown[];
-  /** A further condition on the row. */
+  /** An extra SQL condition that the interval's row must meet for the transition to apply. */
   where?: string;
   detail?: string;
 };
@@ -296,7 +297,8 @@ export const markFailed = async (
   { id, fence, runId, error: words }: Run & { error: string },
 ): Promise<Interval> => {
   await assertFence(tx, fence);
-  // Masked, because it is stored and shown to operators, and an engine's error may quote a data value.
+  // Mask personal data in the error, because it is stored and shown to operators, and a query engine's error
+  // may quote a data value.
   const error = maskText(words);
   return move(tx, 'fail', id, {
     from: ['running'],

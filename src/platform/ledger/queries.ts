@@ -44,7 +44,10 @@ export const listIntervals = async (db: Db, filter: IntervalFilter = {}): Promis
   return found.rows.map(toInterval);
 };
 
-/** A missing window: given up (`interval` is its row), or never planned (`interval` is undefined). */
+/**
+ * A window whose data is missing. Either it was abandoned (`interval` is its ledger row), or it was never
+ * planned (`interval` is undefined).
+ */
 export type Hole = Window & { pipeline: string; source: string; interval?: Interval };
 
 export type HoleFilter = Pick<IntervalFilter, 'pipeline' | 'source' | 'from' | 'to'>;

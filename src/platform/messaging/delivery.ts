@@ -6,7 +6,7 @@ import type { Log } from '../log.ts';
 import { type Channel, deliveryQueue } from './outbox.ts';
 import type { DeliveredMessage, SendWebhook } from './webhooks.ts';
 
-/** Sends a message to a queue of another team. */
+/** Sends a message to the SQS queue at `url`, which another team of the bank consumes. */
 export type SendToQueue = (url: string, message: DeliveredMessage) => Promise<void>;
 
 export type DeliveryDeps = {

@@ -30,7 +30,7 @@ type Notification = {
   readonly orderKey: string;
   readonly template: keyof typeof subjects;
   readonly recipient: { readonly email: string | null };
-  /** Absent for orders placed by releases up to 0.2. */
+  /** The e-mail's subject and text. Absent for orders placed by releases up to 0.2. */
   readonly message?: Pick<Mail, 'subject' | 'text'>;
 };
 
@@ -58,7 +58,10 @@ export const sendNotification = async (
   return { id, channel: 'email' };
 };
 
-/** SMTP does not confirm delivery, so only failures are known: no address, or a server that kept refusing. */
+/**
+ * Returns those of the given notifications that failed: the recipient had no address, or the mail server kept
+ * refusing. Successes are not reported, since SMTP does not confirm delivery.
+ */
 export const failedNotifications = async (
   { db, clock }: NotificationDeps,
   ids: readonly string[],

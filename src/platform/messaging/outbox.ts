@@ -113,8 +113,8 @@ export const isMessageCursor = (text: string): boolean => {
 };
 
 /**
- * Size limit of a page: it ends with the message that takes its total past this size. A thousand large
- * messages would exceed the maximum string length.
+ * Size limit of one page of polled messages. The page ends with the message that takes it past this size,
+ * since a thousand large messages would exceed the maximum string length.
  */
 const pageBytes = 8 * 1_024 * 1_024;
 

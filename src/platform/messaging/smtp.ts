@@ -54,7 +54,7 @@ export const openMailer = ({
     try {
       await work(transport);
     } catch (error) {
-      // The next attempt gets a new token.
+      // The mail server rejected the OAuth token, so replace it for the next attempt.
       if (codeOf(error) === 'EAUTH') await tokens?.token(accessToken);
       throw error;
     } finally {

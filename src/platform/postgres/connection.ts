@@ -5,7 +5,7 @@ import { withFallbackHosts } from './hosts.ts';
 import { watchConnections } from './lost-connections.ts';
 import { passwordFrom } from './password.ts';
 
-/** PostgreSQL's own code for a statement that would write where that is not allowed. */
+/** PostgreSQL's error code (SQLSTATE) for a write in a read-only transaction, as on a replica. */
 const readOnlyCode = '25006';
 
 const readOnlyError = (): Error =>

@@ -53,7 +53,8 @@ const newline = 0x0a;
  */
 export async function* copyOutOf(client: Db, statement: string): AsyncGenerator<Buffer> {
   const copy = submit(client, copyTo(statement));
-  // The connection can fail after the last read, when the iterator no longer listens.
+  // Ignore an error after the last read: the iterator no longer listens then, and an unhandled `error` event
+  // would crash the process.
   copy.on('error', () => {});
   let chunks: Buffer[] = [];
   let bytes = 0;

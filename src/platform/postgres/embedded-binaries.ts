@@ -202,6 +202,7 @@ const giveTo = async (folder: string, { uid, gid }: Ids): Promise<void> => {
     const path = join(entry.parentPath, entry.name);
     if (path !== versionFile) await lchown(path, uid, gid);
   }
-  // PG_VERSION changes last, so that the next start repeats an interrupted change of owner.
+  // Change the owner of the file PG_VERSION last, so that the next start notices an interrupted change of
+  // ownership and repeats it.
   await lchown(versionFile, uid, gid);
 };

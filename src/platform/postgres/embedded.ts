@@ -214,7 +214,8 @@ const leave = async (target: Cluster, { client }: Lease): Promise<void> => {
     ]);
     last = rows[0]?.last === true;
   } catch {
-    // The session was lost, so the server is down or restarting. Leave it to its other users.
+    // This process lost its database session, so the server is down or restarting. Leave stopping it to the
+    // other processes that use it.
   }
   if (last) {
     const server = await findServer(target);

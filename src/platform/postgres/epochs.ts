@@ -33,7 +33,7 @@ export const ensureEpoch = async (
     // Wait for the old epoch's writers, so that no row can be added to it behind a reader's cursor.
     await tx.query('SELECT travar_ordem()');
     const { state, reason } = await due(tx);
-    // Another process has already started the epoch.
+    // Another process has already started the new transaction-id epoch.
     if (reason === undefined) return undefined;
     const epoch = Math.max(state.epoca, Number(BigInt(state.newest) >> 48n)) + 1;
     const { rows } = await tx.query<{ inicio: Date }>(

@@ -7,7 +7,7 @@ type Host = { readonly host: string; readonly port: number };
 
 const probeMs = 3_000;
 
-/** The last writable host of each host list, which is tried first. */
+/** For each list of database hosts, the host that most recently accepted writes. It is tried first. */
 const lastWritable = new Map<string, Host>();
 
 /** Returns why a host cannot be written to, or undefined if it accepts writes. */

@@ -70,7 +70,8 @@ const silentAmong = (watched: Map<Client, Silence>, idleCheckMs: number): Client
   const now = performance.now();
   return [...watched].flatMap(([client, silence]) => {
     const { bytesRead, readableLength, writableEnded } = client.connection.stream;
-    // Buffered, unread data counts as a response, however slow its reader is.
+    // Unread data in the socket's buffer means that the server has responded, however slowly the application
+    // consumes it.
     const waits = readableLength === 0 && (!client.readyForQuery || writableEnded);
     if (!waits || silence.bytes !== bytesRead) watched.set(client, { bytes: bytesRead, since: now, lost: 0 });
     return waits && silence.bytes === bytesRead && now - silence.since >= idleCheckMs ? [client] : [];
@@ -87,7 +88,7 @@ const activeAmong = async (options: pg.ClientConfig, pids: readonly number[]): P
   try {
     await client.connect();
     const { rows } = await client.query<{ self: number; active: number[] }>(
-      // A backend whose state is hidden counts as active.
+      // A backend counts as active if this role is not allowed to see its state in pg_stat_activity.
       `SELECT pg_backend_pid() AS self, ARRAY (
          SELECT pid FROM pg_stat_activity WHERE pid = ANY ($1) AND coalesce(state, '') NOT LIKE 'idle%') AS active`,
       [pids],

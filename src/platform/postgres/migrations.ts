@@ -26,7 +26,7 @@ export type AppliedMigration = Omit<Migration, 'sql'>;
 
 export const migrationsFolder = fileURLToPath(new URL('../../../migrations', import.meta.url));
 
-/** Statements that would break an older version. */
+/** Matches SQL statements that would break an older version of Lastro running on the same database. */
 const breakingStatement = /\b(DROP|RENAME|TRUNCATE|SET NOT NULL|ALTER COLUMN \w+ (SET DATA )?TYPE)\b/i;
 
 const fileName = /^(\d{4})_[a-z0-9_]+\.sql$/;
@@ -91,8 +91,9 @@ export const migrate = async (
 };
 
 /**
- * Compares a database with this version's migrations, without changing it. `newer`: unknown to this version, but
- * compatible. `too new`: unknown and incompatible. `altered`: applied with different contents.
+ * Returns each migration's state in a database, without changing the database. `newer`: applied, unknown to
+ * this version of Lastro, but compatible. `too new`: unknown and incompatible. `altered`: applied with
+ * contents that differ from this version's file.
  */
 export const schemaStatus = async (
   db: Db,

@@ -36,7 +36,7 @@ const sharesSessions = async (pool: pg.Pool): Promise<boolean> => {
 };
 
 /**
- * Checks what Lastro needs of a server. The pool must allow two connections.
+ * Checks that a PostgreSQL server meets Lastro's requirements. The pool must allow two connections.
  * @throws ExpectedError for an old version, an encoding other than UTF-8, or a pooler in transaction mode
  */
 export const checkServer = async (pool: pg.Pool): Promise<void> => {

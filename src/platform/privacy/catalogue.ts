@@ -9,14 +9,17 @@ const columns = z
   .default('')
   .transform((text) => text.split(/\s+/).filter((name) => name !== ''));
 
-/** Every text, JSON and binary column of a table, by what an erasure does with it. */
+/**
+ * A table's entry in the personal data catalogue: all its text, JSON and binary columns, grouped by how
+ * erasing a person's data treats them.
+ */
 const tableSchema = z.strictObject({
   /**
    * Columns from which the owning module's erasure code removes the person's data, unless the record must be
    * retained.
    */
   erased: columns,
-  /** Free-text columns, in which a text that names the person is replaced. */
+  /** Free-text columns. An erasure replaces each text in them that mentions the person with a placeholder. */
   redacted: columns,
   /** Columns whose whole row is deleted if they name the person. */
   deleted: columns,
@@ -25,9 +28,15 @@ const tableSchema = z.strictObject({
   expiresAfter: z.string().optional(),
   /** Columns that `lastro erase` reports but never erases. */
   kept: columns,
-  /** Those of the `kept` columns that are free text, and so are searched for names and e-mail addresses too. */
+  /**
+   * The free-text columns among those that are never erased (`kept`). They are searched for the person's
+   * names and e-mail addresses as well as the CPF.
+   */
   text: columns,
-  /** The `kept` column that holds a person's opaque id instead of their CPF. */
+  /**
+   * The column, among those that are never erased (`kept`), that holds a person's opaque id instead of their
+   * CPF.
+   */
   personId: z.string().optional(),
   /** Columns that cannot hold personal data, such as ids, states and hashes. */
   plain: columns,
@@ -38,7 +47,10 @@ const tableSchema = z.strictObject({
    * that order.
    */
   order: z.string().optional(),
-  /** A CPF column, followed by the columns with that person's name or e-mail address. */
+  /**
+   * The columns that link a CPF to a person: first the CPF column, then those with that person's name or
+   * e-mail address.
+   */
   identity: columns,
 });
 
@@ -55,7 +67,7 @@ const prefixSchema = z.strictObject({
 const activitySchema = z.strictObject({
   name: z.string(),
   purpose: z.string(),
-  /** Whose data it is, and how a person is found in it. */
+  /** Describes the data subjects of this processing activity, and how one person's data is located. */
   people: z.string(),
   ground: z.string(),
   retention: z.string(),

@@ -33,7 +33,10 @@ export const personIdsFromKeys = (current: string, known: readonly string[]): Pe
     known.flatMap((key) => (key === current ? [] : [Buffer.from(key, 'hex')])),
   );
 
-/** A person's ids under every key that the installation has had, the current one first. */
+/**
+ * Returns a person's opaque ids, one for each value of PERSON_ID_KEY that the installation has had, the
+ * current one first.
+ */
 export const idsOfPerson = async (journal: Journal, cpf: string): Promise<string[]> => {
   const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
   return [idOf(cpf), ...(idOf.others?.(cpf) ?? [])];

@@ -8,7 +8,10 @@ import { mentionSql, type Person } from './search.ts';
 /** The placeholder that replaces an erased text. */
 export const erasedText = 'Texto apagado';
 
-/** JSON in which each text or number that names the person is replaced as a whole. */
+/**
+ * Redacts a JSON document: each string or number that contains the person's CPF, name or e-mail address is
+ * replaced whole by a placeholder.
+ */
 const redactJson = (json: string, { cpf, aliases }: Person): string => {
   const pattern = new RegExp(cpfPattern(cpf));
   const names = (text: string): boolean =>

@@ -105,7 +105,10 @@ const hasMatch = async (store: Store, key: string, pattern: RegExp): Promise<boo
   return false;
 };
 
-/** Searches the prefixes that the catalogue declares as `searched`. */
+/**
+ * Searches the object store for a CPF, under the key prefixes that the personal data catalogue marks as
+ * `searched`.
+ */
 export const searchStore = async (store: Store, cpf: string): Promise<StoreFinding[]> => {
   const pattern = new RegExp(cpfPattern(cpf));
   const found = new Map<string, StoreFinding>();

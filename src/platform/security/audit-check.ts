@@ -46,7 +46,7 @@ export const checkAudit = async ({
   return verdict;
 };
 
-/** Checks the trail every night, and shows the last verdict as a metric. */
+/** Verifies the audit trail against its seals every night, and exposes the latest result as a metric. */
 export const workOnAuditChecks = async (deps: Deps): Promise<void> => {
   const { jobs, log } = deps;
   await jobs.work(auditCheckQueue, 1, async () => {

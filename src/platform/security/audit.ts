@@ -187,7 +187,7 @@ export type AuditVerdict = {
   intact: boolean;
   batches: number;
   records: number;
-  /** Rows that no seal covers yet. */
+  /** Number of audit rows that no seal covers yet. */
   unsealed: number;
   /**
    * Number of seals in the object store whose rows were lost when the database was restored to an earlier
@@ -252,7 +252,7 @@ export const verifyAudit = async ({
     const { rows } = await db.query<{ selo: string }>('SELECT selo FROM selos_auditoria WHERE lote = $1', [
       batch,
     ]);
-    // This seal was added after the table was read.
+    // Not a fault: this seal was created after the verification read the seals from the database.
     if (rows[0] && sealKey(String(batch), rows[0].selo) === key) continue;
     const published = (await (await store.get(key)).bytes()).toString('utf8');
     // The same seal was published under two object keys: by release 0.1.0, and again after the upgrade.
@@ -286,12 +286,13 @@ const readSeal = async (jwks: PublicJwks, jws: string): Promise<Seal | string> =
 const sealsAtOnce = 1_000;
 
 /**
- * Yields the table's seals in order, each with any error in its published copy. There is one seal per active
- * minute, for years, so they are read in pages and fetched from the store concurrently.
+ * Yields the audit seals in the database in order, each with any fault found in its copy in the object store.
+ * Every minute with audit activity adds a seal, for years, so seals are read in pages and their copies
+ * fetched concurrently.
  */
 async function* sealsOf(db: Pool, store: Store) {
   for (let after = '0'; ; ) {
-    // Skip the check for a recent unpublished seal, since publishing can take a few minutes.
+    // Do not look for a recent unpublished seal in the object store, since publishing can take a few minutes.
     const { rows } = await db.query<{ lote: string; selo: string; isNew: boolean }>(
       `SELECT lote, selo, publicado_em IS NULL AND selado_em > now() - interval '1 hour' AS "isNew"
        FROM selos_auditoria WHERE lote > $1 ORDER BY lote LIMIT $2`,

@@ -4,7 +4,10 @@ import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
 import type { DocumentSigner, SharedPlace } from './document-signing.ts';
 
-/** The same threshold as the alert `DocumentCertificateExpires`. */
+/**
+ * Warn when the PDF signing certificate expires within this time. The alert `DocumentCertificateExpires` has
+ * the same threshold.
+ */
 const warnSeconds = 30 * 86_400;
 
 /**

@@ -107,7 +107,8 @@ describe('the PDF signer', () => {
       DOCUMENT_CERTIFICATE_PASSWORD: 'segredo',
     });
     expect(await signByText(pdf, at)).toEqual(signed);
-    // BER with an indefinite length, as Bouncy Castle writes it.
+    // The same PKCS#12 file, re-encoded as BER with an indefinite length, as the Bouncy Castle library writes
+    // it.
     const ber = Buffer.concat([Buffer.of(0x30, 0x80), (await readFile(path)).subarray(4), Buffer.of(0, 0)]);
     const byBer = await open({
       DOCUMENT_CERTIFICATE: ber.toString('base64'),

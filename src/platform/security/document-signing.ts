@@ -14,7 +14,10 @@ import { openDocumentTimestamps, type Stamp, type TimestampSettings } from './do
 import { homeSecret } from './home-secret.ts';
 import { certificateHash, cmsSignature, type SigningIdentity } from './pades.ts';
 
-/** Signs the bank's PDFs as PAdES B-B, or B-LT with a timestamp authority, so that any reader shows who issued them. */
+/**
+ * Signs the bank's PDFs at PAdES level B-B, or B-LT if a timestamp authority is configured, so that any PDF
+ * viewer shows who issued them.
+ */
 export type DocumentSigner = {
   /** Identifies the certificate: `sha256:` and the hash of its DER form. */
   readonly certificateHash: string;
@@ -40,7 +43,8 @@ const makeIdentity = async (name: string): Promise<string> => {
   certificate.publicKey = forge.pki.publicKeyFromPem(publicKey);
   certificate.serialNumber = `01${randomBytes(15).toString('hex')}`;
   certificate.validity.notAfter.setFullYear(certificate.validity.notBefore.getFullYear() + 10);
-  // The typings declare this string type as a tag class.
+  // node-forge expects the ASN.1 string type (UTF8String) here, but its typings declare a tag class, hence
+  // the cast.
   const valueTagClass = forge.asn1.Type.UTF8 as unknown as forge.asn1.Class;
   const subject = [{ name: 'commonName', value: name, valueTagClass }];
   certificate.setSubject(subject);
@@ -88,7 +92,10 @@ const sharedIdentity = async ({ store, secret }: SharedPlace, name: string): Pro
   return fromPem(await readText(store, path), passphrase);
 };
 
-/** A certificate that is already in LASTRO_HOME stays in use. */
+/**
+ * Loads or generates the self-signed certificate for signing PDFs. One that is already in LASTRO_HOME is used
+ * even if a shared object store is given.
+ */
 const generatedIdentity = async (
   home: string,
   name: string,
@@ -100,8 +107,9 @@ const generatedIdentity = async (
 };
 
 /**
- * The MAC takes the password as UTF-16, and PBES2 (OpenSSL 3's default) as UTF-8; node-forge passes the same text to both.
- * If the MAC is right and decryption fails, the contents are read again with the password's UTF-8 bytes.
+ * Opens a PKCS#12 file. Its MAC takes the password as UTF-16, and PBES2 encryption (OpenSSL 3's default) as
+ * UTF-8, but node-forge passes the same text to both. So if the MAC is right and decryption fails, this
+ * retries with the password's UTF-8 bytes.
  */
 const openPkcs12 = (file: forge.asn1.Asn1, password: string): forge.pkcs12.Pkcs12Pfx => {
   try {
@@ -239,7 +247,7 @@ export const signaturePlaceholder = (
     SubFilter: 'ETSI.CAdES.detached',
     ByteRange: [0, later, later, later],
     Contents: Buffer.alloc(signatureBytes),
-    // pdfkit writes a String object as text, and a plain string as a name.
+    // pdfkit writes a String object as a PDF text string, and a primitive string as a PDF name (`/Name`).
     Reason: new String(reason),
     M: at,
   });

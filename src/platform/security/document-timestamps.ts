@@ -11,7 +11,10 @@ export type TimestampSettings = Partial<
 
 export type Stamp = {
   readonly token: Buffer;
-  /** The validation data that could not be found. Without it the PDF is of level B-T. */
+  /**
+   * The certificates and CRLs for long-term validation that could not be found. If any is missing, the PDF
+   * reaches only PAdES level B-T (timestamped) instead of B-LT.
+   */
   readonly missing: ValidationData['missing'];
   /** Appends the validation data to the signed PDF. */
   readonly embed: (signed: Buffer) => Promise<Buffer>;

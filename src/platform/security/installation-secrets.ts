@@ -43,8 +43,8 @@ export const newSecrets = async (): Promise<Record<SecretName, string>> => ({
 type SecretSettings = Pick<Config, SecretName | 'LASTRO_HOME' | 'DATABASE_URL'>;
 
 /**
- * Whether a secret's fingerprint is registered. Call it before reading the file: a process writes the file
- * before it registers the secret.
+ * Whether the database holds a fingerprint of this secret. Call it before reading the secret's file, since a
+ * process writes that file before it stores the fingerprint.
  */
 const isRegistered = async (db: Pool, name: SecretName): Promise<boolean> =>
   (await db.query('SELECT FROM segredos_instalacao WHERE nome = $1 LIMIT 1', [name])).rowCount === 1;
@@ -57,8 +57,8 @@ const lostFile = (name: SecretName, path: string, loss: string): ExpectedError =
 
 /**
  * Reads a secret from its setting, or else from its file in LASTRO_HOME. A missing file is generated only
- * with the embedded database, since with a DATABASE_URL each machine would generate its own. A `registered`
- * secret is never regenerated.
+ * with the embedded database, since with a DATABASE_URL each machine would generate its own. A secret whose
+ * fingerprint is already in the database (`registered`) is never regenerated.
  */
 const readText = async (
   config: SecretSettings,
@@ -90,10 +90,10 @@ const fingerprintsOfKeys = ({ jwks }: SigningKeys): string[] =>
   jwks.keys.map(({ x }) => fingerprint('CERTIFICATE_KEYS', x));
 
 /**
- * Checks this process's fingerprints of a secret against those registered in the database, and registers the
- * first in `own`. For signing keys, that is the fingerprint of the active key, so processes that start later
- * must have that key too.
- * @throws ExpectedError if this process lacks a registered fingerprint
+ * Checks that this process has the same value of a secret as the rest of the installation, by comparing its
+ * fingerprints (`own`) with those in the database. It then stores the first of `own` there. For signing keys,
+ * that is the fingerprint of the active key, so processes that start later must have that key too.
+ * @throws ExpectedError if this process lacks a fingerprint that is in the database
  */
 const check = (db: Pool, name: SecretName, own: readonly string[]): Promise<void> =>
   transaction(db, async (tx) => {

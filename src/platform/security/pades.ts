@@ -31,7 +31,10 @@ const version1 = primitive(asn1.Type.INTEGER, '\x01');
 
 const toDer = (node: Node): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary');
 
-/** Bit strings stay bytes, so that a certificate is encoded again exactly as it was. The typings lack these options. */
+/**
+ * Parses DER without decoding the contents of bit strings, so that a certificate re-encodes to exactly the
+ * same bytes. node-forge's typings lack these options.
+ */
 const fromDer = (der: Buffer): Node =>
   asn1.fromDer(der.toString('binary'), {
     parseAllBytes: false,

@@ -31,7 +31,9 @@ const publicShape = z.object({
   kid: z.string().min(1).max(200),
   alg: z.literal(algorithm).default(algorithm),
   use: z.literal('sig').default('sig'),
-  /** When the key was made, in seconds since 1970 (the name that OpenID Federation gives it). */
+  /**
+   * When the key was generated, in seconds since 1970. The member name `iat` comes from OpenID Federation.
+   */
   iat: z.int().nonnegative().optional(),
 });
 const privateShape = publicShape.extend({ d: base64Url32.optional() });
@@ -42,7 +44,10 @@ type StoredJwk = z.output<typeof privateShape>;
 /** A JWK Set (RFC 7517) of public keys. */
 export type PublicJwks = { readonly keys: readonly PublicJwk[] };
 
-/** The first key of the file signs; all of them verify. */
+/**
+ * The loaded signing keys. The first key in the key file makes new signatures, and all keys are accepted for
+ * verification.
+ */
 export type SigningKeys = {
   readonly kid: string;
   readonly privateKey: KeyObject;

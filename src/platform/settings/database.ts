@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { count, flag, type Topic, url } from '../setting-schemas.ts';
 
-/** libpq's list of hosts is not a valid URL. The hosts after the first move to a parameter, which `connectionOptions` reads. */
+/**
+ * Rewrites a libpq URL with several hosts, which is not a valid URL. The hosts after the first move to the
+ * query parameter `fallback_hosts`, which `connectionOptions` reads.
+ */
 const withOneHost = (text: string): string => {
   const [, start, first, others, rest = ''] =
     /^(postgres(?:ql)?:\/\/(?:[^/?]*@)?)([^/?,@]+),([^/?@]+)([/?].*)?$/.exec(text) ?? [];

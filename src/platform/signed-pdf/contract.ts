@@ -1,7 +1,10 @@
-/** `indeterminate`: the signature is not shown to be false, but it cannot be relied on. */
+/**
+ * The verdict on a PDF signature. `indeterminate` means that it is not proven invalid, but cannot be relied
+ * on.
+ */
 export type SignatureStatus = 'valid' | 'invalid' | 'indeterminate';
 
-/** Each cause of a result, with the status that it gives. */
+/** Maps each result code of a PDF signature check to its status: valid, invalid or indeterminate. */
 export const statusOfCode = {
   valid: 'valid',
   not_pdf: 'invalid',
@@ -30,12 +33,21 @@ export const statusOfCode = {
 
 export type CheckCode = keyof typeof statusOfCode;
 
-/** `reason` is English prose without personal data; `code` is stable. */
+/**
+ * The result of checking a PDF or one signature. `code` is a stable identifier of the cause, and `reason`
+ * explains it in English, without personal data.
+ */
 export type Outcome = { status: SignatureStatus; code: CheckCode; reason: string };
 
-/** What a certificate states about its holder. It can be relied on only if the signature is `valid`. */
+/**
+ * What an X.509 certificate states about its holder. It can be relied on only if the PDF signature made with
+ * it is `valid`.
+ */
 export type Holder = {
-  /** `unknown`: the certificate has no CPF or CNPJ, or contradicts itself. */
+  /**
+   * The kind of certificate holder; `seal` is a company's electronic seal. It is `unknown` if the certificate
+   * has no CPF or CNPJ, or has conflicting ones.
+   */
   holder: 'person' | 'company' | 'seal' | 'unknown';
   /** The holder's CPF. Null if the certificate is a company's or an electronic seal. */
   cpf: string | null;
@@ -96,7 +108,7 @@ export type TrustStore = {
 };
 
 export type CheckOptions = {
-  /** The trust store. Without it nothing is `valid`. */
+  /** The trusted certificates and CRLs. Without them, no signature can be `valid`. */
   readonly trust: TrustStore | undefined;
   readonly now: Date;
   /** Makes missing revocation data `indeterminate` instead of a caveat. */

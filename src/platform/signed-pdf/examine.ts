@@ -97,7 +97,12 @@ const checkEntries = (entries: readonly Entry[], updates: readonly Update[], val
   return { signatures, caveats, broken };
 };
 
-/** @param unproven the fields whose signatures are not valid, so that their appearances cannot be trusted */
+/**
+ * Decides whether a PDF still matches the unsigned contract, given the incremental updates that follow the
+ * contract.
+ * @param unproven the fields whose signatures are not valid, so that what they draw on a page cannot be
+ * trusted
+ */
 const matchOf = (updates: readonly Update[], unproven: ReadonlySet<string>): OriginalMatch => {
   const codes = updates.flatMap(({ refusal }) => refusal?.code ?? []);
   if (codes.includes('changed_after')) return 'differs';

@@ -78,7 +78,10 @@ export type ValidationData = {
   readonly revoked: readonly string[];
 };
 
-/** A certificate and its issuers, as far up as they are known. */
+/**
+ * Returns a certificate's chain: the certificate, then its issuers, up to the root or the last issuer found
+ * in `pool`.
+ */
 const pathOf = (certificate: Certificate, pool: readonly Certificate[]): Certificate[] => {
   const others = pool.filter(({ sha256 }) => sha256 !== certificate.sha256);
   const issuer = others
@@ -145,7 +148,8 @@ export const withValidationData = async (
   const store = PdfDict.of({ Certs: streams(certificates), ...(crls.length > 0 && { CRLs: streams(crls) }) });
   pdf.getCatalog().set('DSS', pdf.register(store));
   const saved = Buffer.from(await pdf.save({ incremental: true }));
-  // If the library cannot append, it rewrites the whole file, which would break the signature.
+  // If the PDF library cannot append an incremental update, it rewrites the whole file, which would break the
+  // signature.
   if (!saved.subarray(0, signed.length).equals(signed)) throw new Error('expected an incremental update');
   return saved;
 };

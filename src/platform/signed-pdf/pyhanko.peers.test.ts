@@ -100,8 +100,8 @@ it('Lastro rejects every signature that pyHanko rejects, and rejects others only
     for (const [position, { code }] of signatures.entries()) {
       const key = `pyHanko ${accepted[position] ? 'accepts' : 'rejects'}, ${code}`;
       counts[key] = (counts[key] ?? 0) + 1;
-      // pyHanko does not check what visible signatures cover, and accepts a signature in a new field after
-      // all fields were locked.
+      // pyHanko is more lenient in two ways: it does not check whether a visible signature hides page
+      // content, and it accepts a signature in a new field after all fields were locked.
       if (accepted[position]) expect.soft(['valid', 'covered', 'change_forbidden'], about).toContain(code);
       else expect.soft(code, about).not.toBe('valid');
     }

@@ -1,6 +1,6 @@
 import { type CheckCode, type Outcome, statusOfCode } from './contract.ts';
 
-/** Ends a check with a result other than `valid`. */
+/** Thrown to end the check of a PDF or of a signature with a result other than `valid`. */
 export class Refusal extends Error {
   readonly code: Exclude<CheckCode, 'valid'>;
 

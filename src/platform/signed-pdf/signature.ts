@@ -19,7 +19,9 @@ import { holderOf } from './pki/holder.ts';
 import { trustTimestamp, verifyTimestamp } from './pki/timestamp.ts';
 import { attempt, outcome, Refusal } from './refusal.ts';
 
-/** A signature or document timestamp whose byte range is sound and whose CMS can be read. */
+/**
+ * A parsed signature or document timestamp: its byte range is well-formed and its CMS structure is readable.
+ */
 export type Opened = {
   readonly content: readonly Buffer[];
   readonly cms: Cms;
@@ -110,7 +112,10 @@ const checkUpdates = (field: SignatureField, updates: readonly Update[]): string
     : [];
 };
 
-/** The time at which a timestamp proves that something existed, with the caveats of that proof. */
+/**
+ * The time by which a signature is proven to have existed, according to a timestamp, with any warnings from
+ * validating that timestamp.
+ */
 export type Proof = { readonly at: Date; readonly caveats: readonly string[] };
 
 export const earliest = (proofs: readonly (Proof | undefined)[]): Proof | undefined =>

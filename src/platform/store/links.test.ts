@@ -39,7 +39,8 @@ describe('signed links', () => {
     await expect(signer('a', { expiresInSeconds: 8 * 24 * 3600 })).rejects.toThrow(RangeError);
   });
 
-  // Built by hand, since `fc.string` over all characters takes seconds to initialise.
+  // Arbitrary Unicode text, generated from code points because `fc.string` over all characters takes seconds
+  // to initialise.
   const anyText = fc
     .array(fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff })))
     .map((points) => String.fromCodePoint(...points));

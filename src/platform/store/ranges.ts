@@ -1,8 +1,9 @@
 import type { GetOptions } from './store.ts';
 
 /**
- * `[start, end)` within an object of `size` bytes; an end beyond it is cut, as HTTP does.
- * @throws RangeError for a range that begins at or after the end, or is empty or negative.
+ * Resolves a requested byte range to `[start, end)` within an object of `size` bytes. An end past the
+ * object's size is reduced to that size, as in HTTP.
+ * @throws RangeError for a range that begins at or after the object's end, or is empty or negative.
  */
 export const sliceRange = (
   key: string,

@@ -102,7 +102,10 @@ const rootedByDescriptor = (root: string): RootedFiles => {
     open.clear();
   };
 
-  /** Like `folderOf`, but first empties the cache if it is full. */
+  /**
+   * Returns a folder's cached file descriptor like `folderOf`, but first closes all cached descriptors if the
+   * cache is full.
+   */
   const fewOpen = (path: string): number => {
     if (open.size > keptFolders && !open.has(path)) close();
     return folderOf(path);

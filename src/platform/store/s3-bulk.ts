@@ -15,14 +15,14 @@ import {
 import { type AwsCredentials, encodeS3Path, getSigner } from './sigv4.ts';
 import type { StoredObject } from './store.ts';
 
-/** An object as the listing showed it. */
+/** An object to fetch, with the size and ETag that it had when the bucket was listed. */
 export type BulkObject = Pick<StoredObject, 'key' | 'size' | 'etag'>;
 
 export type BulkRead = {
   readonly count: number;
   /** Returns the object at an index from 0 to `count - 1`. Called just before that object is fetched. */
   readonly object: (index: number) => BulkObject;
-  /** Only this many bytes of a larger object are fetched. */
+  /** The maximum number of bytes to fetch per object. A larger object is truncated. */
   readonly maxBytes: number;
   /**
    * Receives an object's content in `bytes[0, length)`. The buffer is reused after the call; until then the

@@ -4,7 +4,9 @@ import type { StoredObject } from './store.ts';
 export type ListRequest = {
   /** The key prefix to list. */
   readonly prefix: string;
-  /** Groups keys with a further slash into folders. */
+  /**
+   * If true, keys with a slash after the prefix are returned as folders instead of being listed one by one.
+   */
   readonly byFolder?: boolean;
   /** The continuation token of the previous page. */
   readonly token?: string;
@@ -12,7 +14,7 @@ export type ListRequest = {
 
 export type ListPage = {
   readonly objects: readonly StoredObject[];
-  /** With `byFolder`: prefixes that end in a slash. */
+  /** The subfolders found, as key prefixes that end in a slash. Filled only if the request set `byFolder`. */
   readonly folders: readonly string[];
   /** The continuation token, present if there are more pages. */
   readonly token?: string;

@@ -24,7 +24,7 @@ export type S3Options = {
   readonly region: string;
   /** A custom endpoint instead of AWS, such as a local emulator. It implies path-style addressing. */
   readonly endpoint?: string;
-  /** Default: the SDK's chain (environment, profile, container, instance). */
+  /** AWS credentials. Default: the AWS SDK's provider chain (environment, profile, container, instance). */
   readonly credentials?: AwsCredentials;
   /** Number of connections for bulk reads. */
   readonly connections?: number;

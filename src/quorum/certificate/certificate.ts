@@ -165,8 +165,8 @@ const documentIn = (text: string): 'CPF' | 'CNPJ' | undefined => {
 };
 
 /**
- * Timestamp fields, which are exempt from the check because a long fraction of a second looks like a CPF or
- * CNPJ.
+ * Timestamp fields, which are not searched for a CPF or CNPJ because a long fraction of a second looks like
+ * one.
  */
 const notIds = new Set(['/decidedAt', '/stableUntil', '/output/stableUntil']);
 

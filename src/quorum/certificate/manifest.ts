@@ -17,8 +17,8 @@ const manifestSchema = z.object({
   orderKey: z.string(),
   issuedAt: z.string(),
   /**
-   * The order's verdict. Even if a company has a quorum, this is `no_quorum` if the signers named in the
-   * order do not form one.
+   * The order's quorum verdict. It is `no_quorum` if the signers named in the order do not form a quorum,
+   * even if other representatives of the company would.
    */
   verdict: z.string().nullable(),
   /** The state of the order's signature collection when the PDF was issued. */

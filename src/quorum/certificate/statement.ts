@@ -5,7 +5,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 
 export const statementType = 'vnd.lastro.statement-manifest+jws';
 
-/** File name of the manifest attached to a statement's PDF. */
+/** File name of the signed manifest attached to the PDF of a statement of signing powers. */
 export const statementFile = 'declaracao.jws';
 
 export const statementManifestSchema = z.object({

@@ -57,7 +57,8 @@ const canBreak = (
       const broken = canBreak(classes, without, kept, maxAbsent - gone, steps);
       if (broken !== false) return broken;
     }
-    // All branches that reduce this class below `taken` have been tried.
+    // Every way to leave this class with fewer people than the coalition needs (`taken`) has been tried, so
+    // later branches keep at least that many.
     kept[own] = taken;
   }
   return false;
@@ -71,9 +72,9 @@ const canBreak = (
 const OVERDRAFT = 200_000_000;
 
 /**
- * Returns a lower bound on the number of absences that break every alternative. Alternatives with no people
- * in common need separate absences, so their bounds add up. For an alternative without `notTogether` pairs,
- * the exact number follows from the requirements with the fewest spare people.
+ * Returns a lower bound on how many signers must be absent for no alternative to be satisfied. Alternatives
+ * with no people in common need separate absences, so their bounds add up. For an alternative without
+ * `notTogether` pairs, the exact number follows from the requirements with the fewest spare people.
  */
 const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: number; isExact: boolean } => {
   const bounds: { fewest: number; alternative: ClassAlternative }[] = [];

@@ -56,8 +56,8 @@ const causesOf = (
 };
 
 /**
- * Whether a numeric minimum exceeds the group's size. "all" and "majority" never do, although they need 1
- * from an empty group.
+ * Whether a requirement's numeric minimum of signers exceeds its group's size. The minimums "all" and
+ * "majority" never do, although they need 1 signer from an empty group.
  */
 const isAboveGroupSize = ({ members, need, isNumber }: Requirement): boolean =>
   isNumber && need > members.length;

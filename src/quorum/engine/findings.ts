@@ -2,8 +2,8 @@ import type { InexactField } from '../contract.ts';
 import type { Alternative } from './rules.ts';
 
 /**
- * The combinatorial problem that the search solves: people (as ranks) and alternatives, without acts, rules
- * or dates.
+ * The combinatorial problem that the search for signer sets solves: numbered people and the rules'
+ * alternatives, without acts, rules or dates.
  */
 export type Problem = {
   /** Number of people. Ranks run from 0 to `people` − 1, in id order. */
@@ -20,7 +20,10 @@ export type Problem = {
   readonly limit: number;
 };
 
-/** A result that a bounded search may have to leave unknown. */
+/**
+ * The answer to a yes-or-no search, such as whether a coalition exists; 'unknown' if the search reached its
+ * work limit first.
+ */
 export type SearchResult = 'yes' | 'no' | 'unknown';
 
 export type AlternativeFindings = {
@@ -32,7 +35,10 @@ export type AlternativeFindings = {
   readonly filled: boolean;
 };
 
-/** The result of the search. Each set of people is a sorted list of ranks. */
+/**
+ * The result of the search for signer sets. Each set of people is a sorted list of ranks (positions in id
+ * order).
+ */
 export type Findings = {
   readonly byEligible: SearchResult;
   readonly byEligibleAndUncertain: SearchResult;

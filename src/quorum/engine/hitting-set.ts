@@ -23,7 +23,8 @@ export const smallestHittingSet = (sets: readonly number[], steps: number): numb
         fewest = choices;
         branch = free;
       }
-      // Disjoint sets each need a different person, which gives a lower bound.
+      // Signer sets with no person in common each need a different person in the hitting set, which gives a
+      // lower bound on its size.
       if ((free & packed) === 0) {
         packed |= free;
         apart += 1;

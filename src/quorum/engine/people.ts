@@ -80,7 +80,8 @@ const isInForce = (
   act: QuorumInput['act'],
   isWithin: (validity: Validity) => boolean,
 ): boolean => {
-  // Always evaluated, because even a date that does not affect this act counts towards `stableUntil`.
+  // The dates are always read, because even one that does not affect this act limits how long the decision is
+  // known to hold (`stableUntil`).
   const isOutside = reservation.kind === 'validity' && !isWithin(reservation);
   if (!isForAct(reservation, act)) return false;
   if (reservation.kind === 'value_limit')

@@ -44,15 +44,20 @@ export const prepare = (input: QuorumInput) => {
   return {
     input,
     at,
-    /** Person ids, indexed by rank. */
+    /** Person ids in sorted order. A person's index in this list is their rank. */
     ids,
     rankOf,
-    /** Each person's rank, status and reasons, in input order. */
+    /**
+     * Each person's rank (position in id order), eligibility status and the reasons for it, in input order.
+     */
     people,
     members,
     /** The rules that are valid at the time of the decision (`at`). */
     rules,
-    /** The requester's rank; `NOBODY` if there is none or the requester is not among the people. */
+    /**
+     * The position, in id order, of the person who requests the act; `NOBODY` if there is no requester or
+     * they are not among the people.
+     */
     requester: input.requester === undefined ? NOBODY : (rankById.get(input.requester) ?? NOBODY),
     signed: input.signed?.map(rankOf),
     limit: input.limit ?? 50,
@@ -64,7 +69,7 @@ export const prepare = (input: QuorumInput) => {
   };
 };
 
-/** Sentinel rank that means no person. */
+/** Stands for no person where a person's rank (position in id order) is expected. */
 export const NOBODY = -1;
 
 /** Whether the instant is inside `[from, to)`. */
@@ -73,7 +78,10 @@ export const isInside = (span: Span, at: Instant): boolean =>
 
 const OPEN: Span = { from: undefined, to: undefined };
 
-/** Parses the dates of an input and keeps the first one after `at`. */
+/**
+ * Returns a parser for an input's validity intervals, which also remembers the earliest start or end after
+ * the time of the decision (`at`).
+ */
 export const newDates = (at: Instant): { span: (validity: Validity) => Span; next: () => string | null } => {
   let next: Instant | undefined;
   const read = (text: string | null | undefined): Instant | undefined => {

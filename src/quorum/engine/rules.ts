@@ -14,7 +14,10 @@ export type Alternative = {
   readonly mandatory: readonly number[];
   /** The pairs that may not sign together, flattened: [a, b, a, b, …]. */
   readonly notTogether: ArrayLike<number>;
-  /** The requester's rank if the alternative excludes them; otherwise `NOBODY`. */
+  /**
+   * The rank (position in id order) of the person who requests the act, if the alternative bars them from
+   * signing; otherwise `NOBODY`.
+   */
   readonly excluded: number;
   /**
    * False if a required group is empty or smaller than its minimum, so that the alternative cannot be
@@ -88,7 +91,7 @@ const resolve = (
     if (need > size) possible = false;
     return { group, members: ranks, need, isNumber: typeof min === 'number' };
   });
-  // A typed array, because there can be hundreds of thousands of pairs.
+  // A typed array, because there can be hundreds of thousands of pairs of people who may not sign together.
   const pairs = new Uint16Array(2 * notTogether.length);
   for (let i = 0; i < notTogether.length; i++) {
     pairs[2 * i] = rankOf(notTogether[i]?.[0] ?? '');

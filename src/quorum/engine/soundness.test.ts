@@ -121,8 +121,8 @@ const inputOf = (one: LintSubject, more: Partial<QuorumInput> & Pick<QuorumInput
 const hasQuorum = (input: QuorumInput): boolean => decide(input).verdict === 'quorum';
 
 /**
- * Suspends the absent people and makes all others eligible, to check that a finding does not depend on who is
- * absent.
+ * Suspends the people in `absent` and makes all others eligible, to check that a lint finding holds whoever
+ * is unable to sign.
  */
 const withAbsent = (one: LintSubject, absent: readonly string[]): LintSubject => ({
   ...one,

@@ -120,8 +120,8 @@ describe('a search that runs out of steps', () => {
         coalitions: steps(),
         ways: steps(),
         indispensable: steps(),
-        // A budget of -200 million also uses up the extra steps allowed for computing the lower bound on
-        // absences.
+        // A search budget of -200 million steps also uses up the extra steps allowed for the lower bound on
+        // how many absent signers would break the quorum.
         absences: random.pick([steps(), -200_000_000]),
       });
       const exact = decideUnhashed(input);

@@ -126,7 +126,7 @@ describe('explain', () => {
     const output = decide(input);
     expect(explain(input, output, { language: 'en' })).toContain('amount BRL 0.05');
     expect(explain(input, output, { language: 'pt-BR' })).toContain('valor R$ 0,05');
-    // Summer time: UTC-2.
+    // São Paulo was on summer time (UTC-2) on this date.
     expect(explain(input, output, { language: 'en' })).toContain(
       '30 November 2018, 23:30:15 (São Paulo time)',
     );

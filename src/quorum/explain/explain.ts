@@ -45,7 +45,7 @@ export type Explained = {
   text: string;
   presentation: Presentation;
   people: Record<string, ExplainedPerson>;
-  /** Empty if there is a quorum, or if no fix leads to one. */
+  /** The ways to reach a quorum. Empty if there already is one, or if no fix leads to one. */
   remedies: Remedy[];
 };
 
@@ -101,8 +101,8 @@ export const present = (input: QuorumInput, output: QuorumOutput, options: Expla
   presentScene(namedScene(factsOf(input, output, options), options));
 
 /**
- * Returns the text of `explain` and the structured presentation behind it, with impediments and remedies as
- * separate fields.
+ * Returns the text of `explain` and the structured presentation behind it, with each person's obstacles to
+ * signing and the ways to reach a quorum as separate fields.
  */
 export const explainInParts = (
   input: QuorumInput,
@@ -303,8 +303,8 @@ const ruleLines = ({ input, output, words, person, group, fact }: Facts): string
   });
 
 /**
- * Lists the expired terms. They come first because they are the most common cause, and one document fixes
- * them.
+ * Lists the expired terms of office and powers of attorney. They come first because they are the most common
+ * cause of a missing quorum, and one document fixes them.
  */
 const lapsedLines = (facts: Facts): string[] => {
   const { output, full, words, person, group } = facts;

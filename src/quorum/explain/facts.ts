@@ -74,13 +74,16 @@ export const revocationText = (
   return isRevoked ? words.revoked(words.instant(end)) : undefined;
 };
 
-/** Like `revocationText`, for the end date of a person's membership in a group. */
+/**
+ * Returns the text saying that a person's powers were revoked, if their membership in this group ended by a
+ * revocation.
+ */
 export const revokedText = (facts: Facts, group: string, person: string): string | undefined => {
   const member = membershipOf(facts, group, person);
   return revocationText(facts, person, (member?.extension ?? member)?.to);
 };
 
-/** The last day of a term that ended. */
+/** Returns the formatted last day of a person's ended membership in a group. */
 export const endOf = (facts: Facts, group: string, person: string): string =>
   facts.words.lastDay(membershipOf(facts, group, person)?.to ?? '');
 
@@ -107,7 +110,10 @@ export const liftingFacts = (facts: Facts): string[] =>
     ),
   );
 
-/** Facts that are not on record and would lead to a combination or lift a prohibition. */
+/**
+ * Returns the facts that have no document on record and that, once documented, would let some combination of
+ * people sign or lift a prohibition.
+ */
 export const missingFacts = (facts: Facts): string[] =>
   openFacts(facts, [...facts.full.nearest.flatMap((way) => way.facts ?? []), ...liftingFacts(facts)]);
 

@@ -21,8 +21,8 @@ type Judged = QuorumOutput['people'][number];
 type Membership = NonNullable<QuorumOutput['memberships']>[number];
 
 /**
- * Builds the sections on who may sign, who may not, and whose terms ended. The first lists exactly the people
- * whom the presentation shows as signers.
+ * Builds the explanation's sections on who may sign, who may not, and whose memberships ended. The first
+ * lists exactly the people whom the presentation shows as signers.
  */
 export const peopleSections = (facts: Facts, presented: readonly PresentedPerson[]): Section[] => {
   const { words, output } = facts;
@@ -82,7 +82,8 @@ const reservationText = (facts: Facts, owner: { person: string; group?: string }
 };
 
 /**
- * Returns the memberships that do not count, or not fully, in the groups that the applicable rules require.
+ * Returns the memberships that are not in force, unconfirmed or restricted, in the groups that the applicable
+ * rules require.
  */
 const impairedMemberships = (facts: Facts): Membership[] => {
   const groups = groupsAsked(facts);
@@ -116,9 +117,9 @@ const membershipLines = (facts: Facts): string[] =>
   ]);
 
 /**
- * Says how a person lost their powers, if all their terms are over and the last one was revoked or ended
- * together with the rule that required their group. No applicable rule names such a person's group, so the
- * decision itself gives no reason.
+ * Says how a person lost their signing powers, if all their group memberships are over and the last one was
+ * revoked or ended together with the rule that required their group. No applicable rule names such a person's
+ * group, so the decision itself gives no reason.
  */
 export const lostPowers = (facts: Facts, rows: RowWording, person: string): string[] => {
   const { input } = facts;
@@ -140,10 +141,16 @@ export const lostPowers = (facts: Facts, rows: RowWording, person: string): stri
   return endedWithRule ? [rows.term.ended(facts.group(last.group), facts.words.lastDay(last.to ?? ''))] : [];
 };
 
-/** A person's groups and impediments, with one sentence per impediment. */
+/**
+ * A person's groups, and one sentence for each obstacle to their signing (impediment), such as a limit or an
+ * expired membership.
+ */
 export type ExplainedPerson = { groups: string[]; impediments: string[] };
 
-/** Returns each person's groups and impediments, by person id, for display in table rows. */
+/**
+ * Returns each person's groups and obstacles to signing (impediments), by person id, for display in table
+ * rows.
+ */
 export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, ExplainedPerson> => {
   const { words, input } = facts;
   const reservation = (owner: { person: string; group?: string }, index: number): string => {

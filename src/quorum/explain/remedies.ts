@@ -5,13 +5,17 @@ import type { RowWording } from './row-wording.ts';
 /** One way to a quorum: the steps, and who can sign afterwards. `person` is null if a document is missing. */
 export type Remedy = { steps: { person: string | null; text: string }[]; signers: string[] };
 
-/** Whether there is no combination, and fixing people or documents could produce one. */
+/**
+ * Whether no combination of people can sign now, but changing someone's status or recording a document could
+ * produce one.
+ */
 export const canBeFixed = ({ output }: Facts): boolean =>
   output.coalitions.total === 0 && output.alternatives.length > 0 && !output.reasons.includes('forbidden');
 
 /**
- * Returns the smallest sets of fixes from the version 2 decision, which include renewing ended terms. For
- * very large cases, where that search is inexact, it prefers the fixes from the version 1 decision.
+ * Returns the smallest sets of fixes that would give a quorum, from the decision under contract version 2,
+ * which can also renew expired memberships. For very large cases, where that search is inexact, it prefers
+ * the fixes from the version 1 decision.
  */
 export const nearestOf = ({ output, full }: Facts): QuorumOutput['nearest'] =>
   full.inexact.includes('nearest') && output.nearest.length > 0 ? output.nearest : full.nearest;

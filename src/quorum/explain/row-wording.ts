@@ -19,8 +19,8 @@ const periods = {
 };
 
 /**
- * Short Portuguese phrases for an impediment or its fix, shown in a row beside a person's name. Dates and
- * amounts are formatted by `Wording`.
+ * Short Portuguese phrases for why a person cannot sign, or how to fix that, shown in a row beside the
+ * person's name. Dates and amounts are formatted by `Wording`.
  */
 const ptBr = {
   reservation: (

@@ -9,7 +9,8 @@ import { barredPairs, type Scene } from './scene.ts';
 type Judged = QuorumOutput['people'][number];
 
 /**
- * How the applicable rules relate to a person: the best status among their memberships and mandatory roles.
+ * Whether the applicable rules can count a person's signature, or why not. If the rules reach the person
+ * through several groups, or as a mandatory signer, the most favourable result is used.
  */
 type Reach = 'counts' | 'uncertain' | 'lapsed' | 'requester' | 'outside';
 
@@ -38,8 +39,8 @@ const reachOf = ({ input, full, rules }: Scene): ((id: string) => Reach) => {
 };
 
 /**
- * Returns when a person's powers end, if all of their current terms have an end date or a validity
- * restriction sets one.
+ * Returns when a person's signing powers end, if all of their current group memberships have an end date or a
+ * validity restriction sets one.
  */
 const powersEnd = ({ input }: Scene, id: string, terms: readonly (Validity & { extension?: unknown })[]) => {
   const ends = terms

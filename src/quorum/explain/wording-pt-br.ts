@@ -125,7 +125,10 @@ export const ptBr = {
   },
   factsMissing: (facts: readonly string[]) =>
     `Falta registrar${facts.length > 0 ? `: ${list(facts)}` : ' um documento de que a regra depende'}. Sem isso nada se conclui.`,
-  /** Describes an expired term and the document that renews it; `end` is the last day of the term. */
+  /**
+   * Describes a person's expired term of office or power of attorney, and the document that renews it; `end`
+   * is its last valid day.
+   */
   lapsed: ({ person, group, end }: { person: string; group: string; end: string }) =>
     `O mandato de ${person} no grupo ${group} terminou em ${end}; falta registrar a ata ou a procuração que o renova.`,
   forbidden: (names: readonly RuleName[]) => `Proibição: o ato é proibido pela ${rules(names)}.`,
@@ -141,8 +144,8 @@ export const ptBr = {
   uncertain: 'Situação não confirmada (nem sim, nem não)',
   nobody: 'Ninguém.',
   /**
-   * Heading for people who have no impediment but cannot sign because the act is forbidden. `outside` is for
-   * those whom no rule requires.
+   * Heading for people who are eligible to sign, but cannot because the act itself is forbidden. `outside` is
+   * the heading for eligible people whom no rule requires.
    */
   inVain: 'Sem impedimento próprio; mas o ato é proibido, assine quem assinar',
   outside: 'Sem impedimento, mas não são chamados a assinar',

@@ -19,8 +19,8 @@ export const formatsOf = (locale: 'pt-BR' | 'en-GB', currency: string) => {
       shown(rfc3339, (date) => `${day.format(date)}, ${time.format(date).replace(/:00$/, '')}`),
     day: (rfc3339: string): string => shown(rfc3339, (date) => day.format(date)),
     /**
-     * Formats the last day before an exclusive end: a term that ends at midnight last applied on the previous
-     * day.
+     * Formats the last day before an exclusive end: a membership or rule that ends at midnight last applied
+     * on the previous day.
      */
     lastDay: (end: string): string => shown(end, (date) => day.format(date.getTime() - 1)),
   };

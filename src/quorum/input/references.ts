@@ -89,7 +89,8 @@ const checkAlternative = (value: unknown, pointer: string, references: Reference
   const pairs = asList(alternative.notTogether);
   for (let i = 0; i < pairs.length; i++) {
     const pair = asList(pairs[i]);
-    // There can be very many pairs, so pointers are built only for those with an unknown person.
+    // There can be very many `notTogether` pairs, so JSON pointers are built only for those with an unknown
+    // person.
     if (pair.length === 2 && isKnown(pair[0], references) && isKnown(pair[1], references)) continue;
     checkPeople(pair, `${pointer}/notTogether/${i}`, references);
   }

@@ -73,8 +73,8 @@ export const powersOf = ({ rules }: LintSubject): string[] =>
   distinct(rules.flatMap(({ power, exceptPowers = [] }) => [power, ...exceptPowers]));
 
 /**
- * Returns the amounts at which a decision may change: the bounds of bands, and the first cent above each
- * limit.
+ * Returns the amounts at which a decision may change: the bounds of the rules' amount ranges, and the first
+ * cent above each signer's limit.
  */
 const cutsOf = (subject: LintSubject, rules: readonly Rule[]): number[] => {
   const limits = reservationsOf(subject)
@@ -90,7 +90,8 @@ const cutsOf = (subject: LintSubject, rules: readonly Rule[]): number[] => {
 };
 
 /**
- * Yields the classes of acts of a power. Acts without an amount are included only if some rule has no band.
+ * Yields one class of acts for each channel, product and amount range that a power's rules and the signers'
+ * restrictions distinguish. Acts without an amount are included only if some rule has no amount range (band).
  */
 export function* actClassesOf(subject: LintSubject, power: string): Generator<ActClass> {
   const rules = subject.rules.filter((rule) => isForPower(rule, power));

@@ -23,12 +23,12 @@ type Side = 'from' | 'to';
 /** A membership, rule or signer restriction (reservation) that has a start or end date. */
 type Dated = {
   kind: 'rules' | 'groups' | 'people';
-  /** Id of the rule, group or person that it belongs to. */
+  /** Id of the dated rule, of the membership's group, or of the restricted person. */
   id: string;
   /** Description for messages, such as "the membership of p1 in group A". */
   what: string;
   code: 'membership_ends' | 'rule_ends' | 'reservation_ends';
-  /** Returns the linted input as if this start or end did not happen. */
+  /** Returns the linted input as if this membership, rule or restriction did not start, or did not end. */
   without: (side: Side) => LintSubject;
 };
 
@@ -36,10 +36,13 @@ type Edge = Dated & { side: Side; instant: string; pointer: string };
 
 type Loss = { actClass: ActClass; after: Decision };
 
-/** Maximum number of classes of acts to examine. */
+/** Maximum number of classes of acts (acts that the rules treat identically) to check against each expiry. */
 const maxClasses = 20_000;
 
-/** A class of acts, the rules, groups and people that its decision depends on, and its latest decision. */
+/**
+ * A class of acts that the rules treat identically, with the rules, groups and people that its quorum
+ * decision depends on, and the latest such decision.
+ */
 type Watched = {
   actClass: ActClass;
   act: Act;
@@ -164,7 +167,10 @@ const edgesOf = (subject: LintSubject): Edge[] => {
   ];
 };
 
-/** Cancels one date of a list entry: an end is removed, and an entry that would start is dropped. */
+/**
+ * Cancels the start or end date of one membership, rule or restriction in a list: an end date is removed, and
+ * an entry that would start is dropped.
+ */
 const withoutDate = <T extends Validity>(list: readonly T[], index: number, side: Side): T[] =>
   list.flatMap((one, position) => {
     if (position !== index) return [one];

@@ -22,8 +22,8 @@ export const firstValid = (
 type Add = (...finding: [Severity, LintCode, pointer: string, message: string, remedy: string]) => void;
 
 /**
- * Finds problems that need no decision: unread rules, expired rules, groups that are too small, and people in
- * no group.
+ * Finds the problems that show without running the quorum engine: uninterpreted rules, expired rules, groups
+ * that are too small, and people in no group.
  */
 export const structureFindings = (subject: LintSubject): Finding[] => {
   const findings: Finding[] = [];

@@ -48,7 +48,10 @@ export type ReplaySummary = {
   /** Number of cases with the same verdict but different combinations. */
   combinations: number;
   errors: number;
-  /** Counts by "before → after", unchanged ones included. */
+  /**
+   * Number of cases for each pair of verdicts, keyed "before → after", including those whose verdict did not
+   * change.
+   */
   transitions: Record<string, number>;
 };
 

@@ -34,7 +34,7 @@ export const listTemplates = (): TemplateSummary[] =>
   }));
 
 /**
- * Generates version 2 rules from a template, with everyone who could sign if nobody had an impediment.
+ * Generates version 2 rules from a template, with everyone who could sign if all people were eligible.
  * Omitted parameters use their example values. Violations point into `values`; an unknown template has the
  * pointer "".
  * @param power the power that the rules are for; `"*"` is every power.
@@ -141,12 +141,15 @@ const refuse = (pointer: string, message: string): FromTemplate => ({
   violations: [{ pointer, message }],
 });
 
-/** Maximum number of classes of acts, more than any template produces. */
+/**
+ * Maximum number of classes of acts (acts that the rules treat identically) to examine; more than any
+ * template produces.
+ */
 const MAX_CLASSES = 1_000;
 
 /**
- * Returns who could sign each class of acts that the rules distinguish, assuming that any missing facts are
- * recorded.
+ * Returns who could sign for each power and amount range that the rules distinguish, assuming that any
+ * documents that the rules require are on record.
  */
 const signersOf = (input: QuorumInput): Signers[] => {
   const { classes } = distinctClasses(input, powersOf(input), MAX_CLASSES);

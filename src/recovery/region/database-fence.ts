@@ -67,8 +67,9 @@ export const openDatabaseFence = (pool: Pool, name: string): DatabaseFence => {
         await tx.query('SELECT pg_advisory_xact_lock($1)', [takeoverLock]);
         const claimed = (await readClaim(pool))?.region ?? previous;
         const from = claimed === name && isTakeover ? previous : claimed;
-        // A promoted replica may lack the last commits and reuse their transaction ids. Starting a new epoch
-        // keeps readers' cursors, which are based on those ids, valid.
+        // A promoted replica may lack the last commits and reuse their transaction ids. Jobs that read tables
+        // incrementally keep their position as an epoch number and a transaction id, so starting a new epoch
+        // keeps those positions valid.
         if (from !== name)
           await ensureEpoch(pool, { by: 'lastro', reason: `failover from ${from}` }).catch(
             ignoreMissingTable,

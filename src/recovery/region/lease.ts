@@ -30,9 +30,9 @@ export type RegionLease = {
  */
 type Observed = {
   last: LeaseRecord | undefined;
-  /** When `last` was first read. */
+  /** When this process first saw the newest lease record (`last`). */
   since: number;
-  /** When the most recent successful read began. */
+  /** When the most recent successful read of the lease store began. */
   newestAt: number;
 };
 
@@ -126,8 +126,8 @@ const refuseTakeover = async (
   if (!holder.alone || holder.data !== holder.region) return undefined;
   const advice = 'Wait for that region, or accept the loss with `lastro region give-up`';
   if (!database) return `${holder.region} is not responding and has orders without a second copy. ${advice}`;
-  // A replica of the lease holder's database names the holder as its last user (`claim`). A former primary
-  // that was never demoted does not.
+  // The database records which region last used it (`claim`). In a replica of the lease holder's database,
+  // that is the holder; in a former primary that was never demoted, it is not.
   if (claim && claim.region !== holder.region)
     return `${holder.region} is not responding, and this database has not replicated its orders. ${advice}`;
   return undefined;

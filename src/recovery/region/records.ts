@@ -11,7 +11,7 @@ import type { LeaseTiming } from './timing.ts';
  * fields.
  */
 const holderSchema = z.strictObject({
-  /** The active region. It accepts orders as long as it keeps writing records. */
+  /** The active region. It accepts orders as long as it keeps writing lease records. */
   region: z.string(),
   /** The region whose database has all orders so far. */
   data: z.string(),
@@ -63,12 +63,15 @@ export const readHolder = async (store: Store, recent?: LeaseRecord): Promise<Le
     for await (const { key } of store.list(folder)) if (key > last) last = key;
     if (last === '') return undefined;
     const record = await readRecord(store, Number.parseInt(last.slice(folder.length), 10));
-    // If the record was deleted after the listing, list again.
+    // If the newest lease record was deleted after the folder was listed, list the folder again.
     if (record) return record;
   }
 };
 
-/** Writes the record that follows `last`. @returns undefined if another process wrote it first */
+/**
+ * Writes the lease record that follows `last`.
+ * @returns undefined if another process wrote it first
+ */
 export const appendRecord = async (
   store: Store,
   last: LeaseRecord | undefined,

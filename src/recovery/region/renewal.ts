@@ -16,13 +16,13 @@ export type RenewalOptions = LeaseTiming & {
 
 /** What a process knows of its region's lease. Times are those of its own clock. */
 export type LeaseView = {
-  /** The newest known record. Absent if the process started while the lease store was unreachable. */
+  /** The newest known lease record. Absent if the process started while the lease store was unreachable. */
   last: LeaseRecord | undefined;
-  /** No newer record than `last` existed at this time. */
+  /** The latest time at which `last` is known to have been the newest lease record. */
   newestAt: number;
-  /** The region has written a record at or after this time. */
+  /** The region is known to have renewed its lease at or after this time. */
   renewedAt: number;
-  /** This process wrote `last`, so it writes the next record too. */
+  /** Whether this process wrote the newest lease record, and so writes the next one too. */
   isRenewer: boolean;
 };
 
@@ -110,12 +110,13 @@ const openPoll = ({ name, store }: Region, view: LeaseView, options: PollOptions
     if (!last && !database) return lose('the lease has been deleted');
     if (last?.number === view.last?.number) missedPolls++;
     else {
-      // A restore or the WAL supervisor writes a single lease record that changes `data` or `alone`. Such a
-      // record does not mean that another process has taken over the renewals.
+      // A restore or the WAL supervisor writes a single lease record to change which region has all orders
+      // (`data`) or whether orders lack a second copy (`alone`). Such a record does not mean that another
+      // process has taken over the renewals.
       const [before, after] = [view.last?.holder, last?.holder];
       const isChange = before?.data !== after?.data || before?.alone !== after?.alone;
-      // The record was written after the previous read began. Nothing more can be known without comparing
-      // clocks.
+      // The new lease record was written after this process's previous read began, so that time counts as the
+      // renewal. A later time cannot be known without comparing two machines' clocks.
       Object.assign(view, { renewedAt: view.newestAt, isRenewer: view.isRenewer && isChange });
       missedPolls = 0;
     }

@@ -51,7 +51,7 @@ export type ReceiveWal = {
    * receiver.
    */
   readonly sender: { pid?: number };
-  /** Shorter waits, for tests. */
+  /** Overrides the timeouts, so that tests run faster. */
   readonly timing?: { readonly idleTimeoutMs?: number; readonly quietMs?: number } | undefined;
 };
 
@@ -124,11 +124,12 @@ const findStart = async (
     const { rows } = await client.query<{ content: string }>(`TIMELINE_HISTORY ${timeline}`);
     const history = String(rows[0]?.content);
     const began = await beginOf(db, `${archive.system}/${timeline}`);
-    // If this receiver was streaming from the previous server, it knows that the stream has ended and need
-    // not wait for the old timeline to go quiet.
+    // If this receiver was streaming from the previous server, it knows that the stream has ended, so it need
+    // not wait to see whether the old timeline is still being written.
     const quietMs = sender.pid === undefined ? timing?.quietMs : 0;
     await claimTimeline(archive, timeline, { history, began, signal, quietMs });
-    // The timeline has no segments before its branch point.
+    // Do not start streaming before the point where this timeline branched from its parent: it has no earlier
+    // segments.
     first.push(parseHistory(history).at(-1)?.at ?? 0n);
   }
   const { segments } = await listWal(archive);

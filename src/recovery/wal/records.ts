@@ -120,14 +120,19 @@ const isValid = (record: Buffer, previous: bigint | undefined): boolean => {
   return ~crc === record.readInt32LE(crcOffset);
 };
 
-/** Whether a record is an `XLOG_SWITCH` of the resource manager `XLOG`. */
+/**
+ * Whether a WAL record is a segment switch (`XLOG_SWITCH`), after which the rest of the segment is unused.
+ */
 const isSegmentSwitch = (record: Buffer): boolean => record[17] === 0 && ((record[16] ?? 0) & 0xf0) === 0x40;
 
 /** Sizes of the optional headers that precede a commit record's data, by their id. */
 const commitHeaderBytes: Readonly<Record<number, number>> = { 252: 5, 253: 3, 254: 5, 255: 2 };
 const postgresEpochMs = Date.UTC(2000, 0, 1);
 
-/** The time in `XLOG_XACT_COMMIT` of the resource manager `XACT`; undefined for other records. */
+/**
+ * Returns the commit time of a transaction commit record (`XLOG_XACT_COMMIT`); undefined for other WAL
+ * records.
+ */
 const commitTimeOf = (record: Buffer): Date | undefined => {
   if (record[17] !== 1 || ((record[16] ?? 0) & 0x70) !== 0) return undefined;
   for (let at = recordHeaderBytes; ; ) {

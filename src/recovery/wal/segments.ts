@@ -44,7 +44,10 @@ export const historyName = (timeline: number): string => `${hex8(timeline)}.hist
 /** The position at which a timeline branched from its parent. */
 export type Branch = { readonly parent: number; readonly at: bigint };
 
-/** The branches of a history file, oldest first: `1\t0/5000148\tno recovery target specified`. */
+/**
+ * Parses a timeline history file into its branch points, oldest first. A line looks like
+ * `1<TAB>0/5000148<TAB>no recovery target specified`.
+ */
 export const parseHistory = (text: string): Branch[] =>
   text.split('\n').flatMap((line) => {
     const [, parent, at] = /^\s*(\d+)\s+([0-9A-F]+\/[0-9A-F]+)/i.exec(line) ?? [];

@@ -9,8 +9,8 @@ const supervisorKey = 5_278_000_011;
 
 const pollIntervalMs = 1_000;
 /**
- * Maximum lag at which commits start to wait for the receiver. With more, they would wait for the whole
- * backlog.
+ * Commits start to wait for the WAL receiver only once it is at most this many bytes behind. Otherwise they
+ * would wait for its whole backlog.
  */
 const nearBytes = 4 * 1024 ** 2;
 
@@ -56,7 +56,8 @@ export type SuperviseWal = {
   readonly timeoutSeconds: number;
   readonly notice: (line: string) => void;
   /**
-   * Set if there are standby regions. The region lease then records whether every order has a second copy.
+   * Set if there are standby regions. The active region's lease then records whether every acknowledged order
+   * is also in the backup store.
    */
   readonly region?: Region | undefined;
 };
@@ -87,8 +88,9 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     const step = decide(now, performance.now() / 1_000);
     if (step === undefined) return;
     if (region && step === 'go on') {
-      // First record in the region lease that orders will have no second copy. Otherwise another region could
-      // take over without the orders acknowledged here.
+      // Before commits stop waiting for the WAL receiver, record in the active region's lease that orders may
+      // be missing from the backup store. Otherwise another region could take over without the orders
+      // acknowledged here.
       if (!(await renewLease(region, { alone: true }))) return;
       isAlone = true;
     }
@@ -123,8 +125,9 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
 };
 
 /**
- * Leaves the operator's own synchronous standbys alone. The WAL position is read only if a receiver is connected, because
- * Aurora rejects that call unless logical replication is on.
+ * Queries the WAL receiver's state, and tries to take the advisory lock unless the operator has configured
+ * other synchronous standbys. The WAL position is read only if a receiver is connected, because Aurora
+ * rejects that call unless logical replication is on.
  */
 const receiverStateSql = prepared(
   'wal.receiver',

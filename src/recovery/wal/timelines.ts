@@ -4,7 +4,10 @@ import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import { ObjectExistsError, readText } from '../../platform/store/store.ts';
 import { historyKey, listWal, type StoredHistory, type StoredWal, type WalArchive } from './archive.ts';
 
-/** A running installation writes WAL at least every 15 seconds, even without orders: it records its metrics. */
+/**
+ * How long a timeline must receive no WAL before it counts as no longer written. A running installation
+ * writes WAL at least every 15 seconds, even without orders, because it records its metrics.
+ */
 const defaultQuietMs = 20_000;
 
 /**
@@ -34,7 +37,7 @@ export const findActiveTimeline = async (
   const others = async () => [...(await listWal(archive)).ends].filter(([timeline]) => timeline !== own);
   const before = new Map(await others());
   const lastWrite = Math.max(0, ...[...before.values()].map(({ writtenAt }) => writtenAt.getTime()));
-  // The store's clock may be ahead of this machine's.
+  // Cap the last write time at the present, because the object store's clock may be ahead of this machine's.
   for (const until = Math.min(lastWrite, Date.now()) + quietMs; Date.now() < until; ) {
     await sleep(Math.min(1_000, until - Date.now() + 1), undefined, { signal });
     const grown = (await others()).find(([timeline, { lsn }]) => lsn > (before.get(timeline)?.lsn ?? 0n));
@@ -86,8 +89,8 @@ const rivalsOf = ({ histories, ends }: StoredWal, timeline: number): number[] =>
   const recorded = new Map(lines.map(([, id, lsn = '']) => [Number(id), parseLsn(lsn)]));
   return [...ends].flatMap(([id, { lsn, writtenAt }]) => {
     const endThen = recorded.get(id);
-    // History files of release 0.2.0 do not record where the other timelines ended, so compare write times
-    // instead.
+    // Timeline history files written by Lastro 0.2.0 do not record where the other timelines ended, so
+    // compare write times instead.
     const isLater = endThen === undefined ? writtenAt > history.writtenAt : lsn > endThen;
     return id < timeline && isLater ? [id] : [];
   });

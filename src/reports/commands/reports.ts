@@ -94,7 +94,7 @@ const show = (view: ReportView): string => {
 const printReport = (context: CliContext, json: boolean | undefined, view: ReportView): Promise<void> =>
   writeOutput(context, json, view, show(view));
 
-/** `lastro report kinds` */
+/** `lastro report kinds`: lists the kinds of report, with their parameters and columns. */
 export const kindsCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
   const text = reportKinds.map(({ name, about, audience, parameters, columns }) =>
     [
@@ -111,7 +111,7 @@ const checkOutput = ({ out, json }: { out?: string; json?: boolean }): void => {
     throw new ExpectedError('--json cannot be combined with --out -: both write to standard output');
 };
 
-/** `lastro report new` */
+/** `lastro report new`: requests a report and, by default, waits for it. */
 export const newCommand = async (context: CliContext, kind: string, options: NewOptions): Promise<void> => {
   if (options.out !== undefined && !options.wait)
     throw new ExpectedError('--out cannot be combined with --no-wait');
@@ -169,7 +169,7 @@ const statusOf = (text: string | undefined): ReportStatus | undefined => {
   return found;
 };
 
-/** `lastro report list` */
+/** `lastro report list`: lists the reports of all requesters, newest first. */
 export const listCommand = async (
   context: CliContext,
   { status, kind, limit, json }: ListOptions,
@@ -183,7 +183,7 @@ export const listCommand = async (
   });
 };
 
-/** `lastro report status` */
+/** `lastro report status`: prints a report's status, optionally following it until it finishes. */
 export const statusCommand = (
   context: CliContext,
   id: string,
@@ -197,7 +197,7 @@ export const statusCommand = (
     if (report.status === 'failed') process.exitCode = 1;
   });
 
-/** `lastro report cancel` */
+/** `lastro report cancel`: cancels an unfinished report. */
 export const cancelCommand = (
   context: CliContext,
   id: string,
@@ -209,7 +209,7 @@ export const cancelCommand = (
 
 export type DownloadOptions = { purpose: string; out: string; force?: boolean; json?: boolean };
 
-/** `lastro report download` */
+/** `lastro report download`: downloads a completed report's file. */
 export const downloadCommand = async (
   context: CliContext,
   id: string,
@@ -242,7 +242,7 @@ const downloadFile = async (
 
 export type SubjectOptions = { purpose: string; out?: string; force?: boolean; json?: boolean };
 
-/** `lastro report subject` */
+/** `lastro report subject`: exports all data held on one person (LGPD subject access). */
 export const subjectCommand = async (
   context: CliContext,
   cpf: string,

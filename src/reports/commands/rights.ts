@@ -32,7 +32,10 @@ export const listRightsCommand = async (context: CliContext, { json }: { json?: 
   await writeOutput(context, json, found, found.map(lineOf).join('\n') || 'No active withdrawals.');
 };
 
-/** `lastro report rights withdraw`: as `lastro access withdraw`, for the report routes only. */
+/**
+ * `lastro report rights withdraw`: withdraws an API client's access rights like `lastro access withdraw`, but
+ * only for the report routes.
+ */
 export const withdrawCommand = async (
   context: CliContext,
   clientId: string,
@@ -43,7 +46,7 @@ export const withdrawCommand = async (
   await writeOutput(context, json, view, lineOf(view));
 };
 
-/** `lastro report rights restore` */
+/** `lastro report rights restore`: lifts a withdrawal of access rights. */
 export const restoreCommand = async (
   context: CliContext,
   id: string,

@@ -30,7 +30,7 @@ export const participants = ofOrder('cliente_participante_id', 'Participantes', 
 export const created = ofOrder('data_criacao', 'Criada em', 'timestamp');
 export const status = ofOrder('status_ordem', 'Situação', 'text', {
   isKey: true,
-  // Distinguish orders that timed out or were abandoned from those without a quorum.
+  // In PDFs, distinguish failed orders that timed out or were abandoned from those without a quorum.
   onPaper: `CASE WHEN o.status_ordem <> 'falha' THEN coalesce(o.situacao_assinatura, o.status_ordem)
     ELSE CASE json_extract_string(o.metadados_ordem, '$._atributos.motivo_falha')
       WHEN 'undetermined' THEN 'prazo_encerrado' WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END`,

@@ -12,7 +12,10 @@ const listOf = (json: string): string =>
 const countOf = (json: string): string =>
   `CASE coalesce(json_type(${json}), 'NULL') WHEN 'ARRAY' THEN json_array_length(${json}) WHEN 'NULL' THEN 0 ELSE 1 END`;
 
-/** One row for each element of a JSON column: `e.n` counts from 1, `e.item` is JSON. */
+/**
+ * Expands an order into one report row per element of a JSON array column. In the row's SQL, `e.n` is the
+ * element's position, from 1, and `e.item` its JSON.
+ */
 export const eachElement = (column: string) => (): Each => ({
   list: `list_transform(${listOf(`o.${column}`)}, lambda x, i: {'n': i, 'item': x})`,
   count: countOf(`o.${column}`),

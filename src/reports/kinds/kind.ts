@@ -14,7 +14,10 @@ export type KindColumn = ReportColumnDescription & {
 
 /** How an order becomes several rows: one for each event, participant… */
 export type Each = {
-  /** SQL for a list, over the order `o`. Each item becomes a row, as `e`. */
+  /**
+   * SQL for a list taken from the order's row `o`, such as its events. Each item becomes a report row, whose
+   * columns refer to the item as `e`.
+   */
   readonly list: string;
   /** SQL that counts the items independently of `list`, to verify the number of rows written. */
   readonly count: string;

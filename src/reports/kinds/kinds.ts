@@ -79,8 +79,8 @@ const kinds: readonly ReportKind[] = [
         name: 'papel',
         title: 'Papel',
         type: 'text',
-        // The data model has no column for a participant's role, so the archive stores it in their metadata
-        // under `_atributos`.
+        // The archive table has no column for a participant's role, so the role is stored in the
+        // participant's metadata under `_atributos`.
         sql: `json_extract_string(${participantEntry('metadados_participante')}, '/_atributos/papel')`,
       },
     ],
@@ -159,7 +159,8 @@ const kinds: readonly ReportKind[] = [
     columns: [
       { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
       area,
-      // Totals use the plain status, without the failure reasons of single orders.
+      // PDFs of totals group by the stored status, without splitting failed orders by reason as other reports
+      // do.
       { ...status, onPaper: status.sql },
       { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
       {
@@ -180,7 +181,10 @@ const kinds: readonly ReportKind[] = [
 
 export const findKind = (name: string): ReportKind | undefined => kinds.find((kind) => kind.name === name);
 
-/** Returns the parameters that a kind accepts, or only those with the given `need`. */
+/**
+ * Returns the parameters that a report kind accepts, or only those marked as `need` (`required`, `one-of` or
+ * `optional`).
+ */
 export const parametersOf = ({ parameters }: ReportKind, need?: ParameterNeed): ParameterName[] =>
   (Object.keys(parameters) as ParameterName[]).filter(
     (name) => need === undefined || parameters[name] === need,

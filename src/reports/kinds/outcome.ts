@@ -33,7 +33,10 @@ type DerivedField = {
   readonly archive?: { readonly sql: string; readonly needs: string };
 };
 
-/** Derived fields that report kinds may use in addition to the archive's own columns. */
+/**
+ * Order fields that are computed rather than stored, such as the signing state. Report kinds may use them
+ * like the archive's own columns.
+ */
 export const derivedFields: Readonly<Record<string, DerivedField>> = {
   situacao_assinatura: { type: 'VARCHAR', desk: deskSigningState },
   resultado: {
@@ -74,7 +77,10 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
   },
 };
 
-/** The derived fields of an archived order, as a select list. */
+/**
+ * SQL select list that computes an archived order's outcome fields, such as its result, from the archive's
+ * columns.
+ */
 export const derivedFromArchive = Object.entries(derivedFields)
   .map(([name, { type, archive }]) => `CAST(${archive?.sql ?? 'NULL'} AS ${type}) AS ${name}`)
   .join(', ');

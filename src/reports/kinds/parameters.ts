@@ -6,7 +6,7 @@ import type { ParameterName } from '../contract.ts';
 
 /** The conditions that a report parameter puts on an order's row. All of them must hold. */
 export type ParameterCondition = {
-  /** Column conditions, which also prune the archive's files. */
+  /** Conditions on the order's columns, which are also used to skip archive files that cannot match. */
   readonly predicate?: Predicate;
   /** At least one of these clients must be involved in the order. */
   readonly client?: ClientCondition;

@@ -10,7 +10,10 @@ import { anyOf, type ClientCondition, parameterRules } from '../kinds/parameters
 export type OrderConditions = {
   readonly predicate: Predicate;
   readonly clients: readonly ClientCondition[];
-  /** Clauses for the archive's lookup index. A matching order has at least one key of each clause. */
+  /**
+   * Sets of ids (of orders, contracts or customers) to find in the archive's lookup index, which records the
+   * files that contain each id. A matching order has at least one id from each set.
+   */
   readonly keys: readonly (readonly OrderKey[])[];
   readonly status: string | undefined;
 };

@@ -23,8 +23,8 @@ const participants = `
   ) cada`;
 
 /**
- * SQL for each archive column, over a desk order `e`. JSON is returned as text, so that numbers keep all
- * their digits. Times are ISO 8601 in UTC.
+ * SQL that computes each column of the archive table from `e`, an order's row in the desk's database. JSON is
+ * returned as text, so that numbers keep all their digits. Times are ISO 8601 in UTC.
  */
 const columns: Readonly<Record<string, string>> = {
   ordem_id: 'e.envelope_id',
@@ -97,7 +97,7 @@ export async function* readDeskOrders(
   }
 }
 
-/** Columns that are always read, because the conditions are applied to them again in DuckDB. */
+/** Columns that are always read, because DuckDB applies the report's filters to them again. */
 const needed = [
   'ordem_id',
   'area_id',

@@ -53,7 +53,7 @@ export const stageEngineOrders = async (
   }: {
     table: Table;
     conditions: OrderConditions;
-    /** Names of the columns that are needed; others are null. */
+    /** Names of the order columns that the report needs; the others are returned as null. */
     fields: readonly string[];
     scratch?: Scratch | undefined;
     signal: AbortSignal;
@@ -145,7 +145,8 @@ const fromText = ({ name, type }: Field): string => {
 };
 
 /**
- * Returns the conditions, including the viewer's areas and clients, as SQL that both Trino and Athena accept.
+ * Returns a report's conditions on orders, including the areas and customers that its requester may see, as
+ * SQL that both Trino and Athena accept.
  */
 export const orderClause = (
   schema: Schema,

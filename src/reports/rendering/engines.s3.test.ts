@@ -189,7 +189,8 @@ describe('a report on any engine', () => {
     const currentOrders = async function* (): AsyncGenerator<CurrentOrderRow> {
       const created = new Date(first.data_criacao).toISOString();
       yield { ...current, data_criacao: created, hash_versao: 'h', status_ordem: 'pendente', versao: '99' };
-      // Archive another month after the operational store was read. The engine must query this new snapshot.
+      // Archive another month of orders after the report has read the unarchived ones. The query engine must
+      // use the resulting archive snapshot.
       await archiveMore();
     };
     const found = await produce(engine, area, { deps: { currentOrders } });
@@ -203,14 +204,14 @@ describe('a report on any engine', () => {
 });
 
 let year = 2027;
-/** Archives new orders, for another month and with another seed. */
+/** Archives ten more orders. Each call uses a different month and random seed. */
 const archiveMore = async (): Promise<void> => {
   const options = { count: 10, months: 1, areas: 2, lastMonth: `${year}-01`, seed: year };
   year += 1;
   await makeArchivedOrders({ ...fixture, pool: fixture.database.pool, files: fixture.deps.files }, options);
 };
 
-/** One failure for each of the SDK's retries. */
+/** Athena internal errors, enough to exhaust the AWS SDK's retries. */
 const internal = Array.from({ length: 5 }, () => ({ status: 500, type: 'InternalServerException' }));
 
 describe('Athena', () => {
@@ -222,7 +223,8 @@ describe('Athena', () => {
     const tokens = fixture.athena.calls
       .filter(({ action }) => action === 'StartQueryExecution')
       .map(({ input }) => input.ClientRequestToken);
-    // The three attempts share one idempotency token, so they start one query.
+    // The three attempts of the throttled call share one idempotency token, so Athena starts only one query
+    // for them.
     expect([tokens.length, new Set(tokens).size]).toEqual([4, 2]);
     expect(started().at(-1)?.sql).toMatch(/^UNLOAD \(SELECT .* TO 's3:\/\/desk\/lake\/reports\//s);
     expect(await left()).toEqual([]);

@@ -58,7 +58,8 @@ const column = async (expression: string, texts: readonly string[]): Promise<unk
     session.connection,
     `SELECT '|' || (${expression}) AS value FROM (VALUES ${values}) t(n, x) ORDER BY n`,
   );
-  // Strip the `|` prefix, which stops the client from dropping a leading byte order mark.
+  // Strip the `|` prefix, which the query added so that the DuckDB client would not drop a leading byte order
+  // mark.
   return rows.map((row) => String(row.value).slice(1));
 };
 
@@ -154,7 +155,8 @@ describe('masks in SQL', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(json, { minLength: 30, maxLength: 100 }), async (documents) => {
         const whole = await column(unmarkedJson(preparedJson('x', true), marker), documents);
-        // Expected: the result of token-by-token masking, with the number markers removed.
+        // The expected text comes from masking each JSON token in TypeScript, then turning the numbers that
+        // were protected as strings back into numbers.
         const expected = documents.map((found) =>
           exactJson(found, { masked: true, marker: 'M' }).replaceAll(/"M([0-9.eE+-]+)"/g, '$1'),
         );

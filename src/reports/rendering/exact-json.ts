@@ -40,7 +40,10 @@ const maskedString = (token: string): string => {
 
 const exactJsonFunction = 'lastro_exact_json';
 
-/** Adds `lastro_exact_json(text)` to a connection. */
+/**
+ * Registers the DuckDB function `lastro_exact_json(text)`, which rewrites JSON so that its numbers keep all
+ * their digits, and masks it if requested.
+ */
 export const registerExactJson = (connection: DuckDBConnection, how: ExactJson): void => {
   connection.registerScalarFunction(
     DuckDBScalarFunction.create({
@@ -64,8 +67,8 @@ export const unmarkedJson = (json: string, marker: string): string =>
   `CASE WHEN contains(${json}, '${marker}') THEN regexp_replace(${json}, '"${marker}([0-9.eE+-]+)"', '\\1', 'g') ELSE ${json} END`;
 
 /**
- * Returns SQL that removes the `marker` prefixes from a JSON member extracted as text: a string, a number, or
- * a list that may contain numbers.
+ * Returns SQL that removes the `marker` prefixes, which tag numbers protected as strings, from a JSON member
+ * extracted as text: a string, a number, or a list that may contain numbers.
  */
 export const unmarkedText = (text: string, marker: string): string =>
   `CASE WHEN starts_with(${text}, '${marker}') THEN substr(${text}, ${marker.length + 1}) ELSE ${unmarkedJson(text, marker)} END`;
@@ -83,8 +86,9 @@ const riskyNumber =
   '(?:^|[:\\[,\\s])(?:-?(?:[0-9.]{15}|[0-9]+\\.[0-9]*0(?:[,\\]}\\s]|$)|[0-9.]+[eE]|0\\.000000)|-0(?:[,\\]}\\s]|$))';
 
 /**
- * Returns SQL that prepares a JSON column for extraction: it is masked if requested, and numbers that DuckDB
- * would alter become strings with a marker prefix. Only the documents that need it go through JavaScript.
+ * Returns SQL that prepares a JSON column for extracting its members. Personal data is masked if requested,
+ * and numbers that DuckDB would alter become strings with a prefix that marks them as numbers. The JavaScript
+ * function is called only for documents that SQL alone cannot handle.
  */
 export const preparedJson = (column: string, masked: boolean): string => {
   const risk = masked ? `${riskyToMask}|${riskyNumber}` : riskyNumber;

@@ -53,6 +53,6 @@ const freeName = (wanted: string, taken: Set<string>): string => {
   return name;
 };
 
-/** Returns SQL for the member as text; null if a document lacks it. */
+/** Returns SQL that extracts a flattened column's JSON member as text; null if the JSON document lacks it. */
 export const flatSql = (sql: string, { pointer }: FlatColumn): string =>
   `json_extract_string(${sql}, ${quoteText(pointer === '' ? '$' : pointer)})`;

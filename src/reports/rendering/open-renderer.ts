@@ -48,7 +48,8 @@ const openLetterhead = async ({ BANK_NAME: name, BANK_LOGO }: Config): Promise<L
 };
 
 /**
- * Returns a report maker over the configured lake, which is opened lazily for the first report.
+ * Returns an object that produces report files from the configured lake. The lake is opened lazily, for the
+ * first report.
  * @throws ExpectedError if the settings are inconsistent
  */
 export const openReportMaker = ({

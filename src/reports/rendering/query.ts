@@ -21,15 +21,16 @@ type RowsInput = {
   readonly request: ReportRequest;
   readonly viewer: ReportViewer;
   readonly conditions: OrderConditions;
-  /** The relation from `openOrderSource`. */
+  /** A SQL FROM item with the report's orders, not yet filtered; see `openOrderSource`. */
   readonly relation: string;
 };
 
 /**
- * Creates the view `report_rows`, masked as required, and counts its rows.
- *
- * The count is an independent query over the filter columns and list lengths, whereas the rows come from
- * unnesting the lists. The number of rows written is later checked against it.
+ * Creates the view `report_rows`, with personal data masked as required, and computes how many rows it should
+ * have.
+ * That count is a separate query over the matching orders and the lengths of their lists (events,
+ * participants, rules), whereas the view unnests those lists. The number of rows written is later checked
+ * against the count.
  */
 export const makeRows = async (connection: DuckDBConnection, input: RowsInput) => {
   const { kind, request, viewer, conditions } = input;
@@ -37,10 +38,10 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const where = [predicateSql(orderSchema, conditions.predicate), ...conditions.clients.map(clientSql)].join(
     ' AND ',
   );
-  // An index lookup matches few orders, so they are read once into a table, with only the columns that the
-  // report kind uses. The columns that tell an order's versions apart (a third of that size) are added only
-  // if an order has several versions. Without a lookup, a table would be costly, so a view reads the orders
-  // twice: to count them and to write the file.
+  // A report that filters by an id in the archive's lookup index matches few orders, so they are read once
+  // into a temporary table, with only the columns that the report kind uses. The columns that tell an order's
+  // versions apart (a third of that size) are added only if an order has several versions. For other reports
+  // a table would be costly, so a view reads the orders twice: to count them and to write the file.
   const isLittle = conditions.keys.length > 0;
   const named = namedFields(kind, request);
   const read = async (fields: readonly string[]): Promise<void> => {
@@ -65,7 +66,8 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const columns = await outputColumns(connection, parts, kind.columns, request.options.json === 'flat');
   const keys = kind.isTotals ? columns.flatMap(({ from }, at) => (from.isKey ? [at + 1] : [])) : [];
   const values = `SELECT ${columns.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`).join(', ')} FROM ${parts}${keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : ''}`;
-  // A single view rather than one per step, because DuckDB would replan all earlier steps for each.
+  // Build the report's rows as a single view rather than a chain of views, because DuckDB would replan all
+  // earlier views for each new one.
   await connection.run(
     `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, masked, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM (${values}))`,
   );

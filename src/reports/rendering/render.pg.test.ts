@@ -30,7 +30,7 @@ const suiteFixture = () => ({ deps: fixture.deps, folder: fixture.folder, rows: 
 reportSuite('files of the lake', async () => suiteFixture(), [
   { formats: ['ndjson'], unmasked: [false] },
   { formats: ['csv', 'parquet', 'xlsx'], ...everyType },
-  // JSON has the same objects as NDJSON, so one kind is enough.
+  // The JSON format has the same objects as NDJSON, so testing one report kind is enough.
   { formats: ['json'], kinds: ['participant-events'], unmasked: [true] },
 ]);
 reportPdfSuite(suiteFixture, ['area-orders', 'participant-events']);
@@ -205,7 +205,8 @@ describe('produceReport', () => {
       ...change,
     });
     const staged = [
-      // With equal versions the archived row wins, a newer current row replaces it, and a new order is added.
+      // Orders from the operational store: one with the same version as its archived row (the archived row
+      // wins), one with a newer version (it wins), and new ones.
       current(first, { status_ordem: 'pendente' }),
       current(second, { status_ordem: 'pendente', versao: '99' }),
       current(third, { ordem_id: 'ord_new', status_ordem: 'em_assinatura' }),

@@ -182,13 +182,13 @@ const checkAttempts = async ({ db }: RunDeps, report: Report, run: LeasedRun): P
 };
 
 /**
- * Rechecks the requester's rights before generating.
- * @throws ReportDeniedError if a right was withdrawn or the rules changed since the request
+ * Rechecks the requester's rights before generating the report.
+ * @throws ReportDeniedError if a right was withdrawn or the authorization rules changed since the request
  */
 const checkRights = async ({ db }: RunDeps, report: Report): Promise<void> => {
   const held = withoutWithdrawnRights(report.viewer, report, await readWithdrawals(db));
-  // Fail instead of using only the remaining rights, because the file would silently lack rows that were
-  // requested.
+  // Fail if any of the requester's rights was withdrawn. Using only the remaining rights would silently omit
+  // requested rows from the file.
   if (!mayAccessFile(held, report.viewer))
     throw new ReportDeniedError('A required permission was revoked after the report was requested.');
   const mayStillAsk = held.scopes.includes('reports:write') || held.scopes.includes('admin');
@@ -241,8 +241,8 @@ const commit = async (deps: RunDeps, report: Report, file: ReportFile, run: Leas
     if (done) await run.finish(tx, { counts: { rows: file.rows, bytes: file.bytes } });
     return done;
   }).catch(async (error: unknown) => {
-    // The commit may have succeeded with its response lost, so check the row. If the outcome is unknown, keep
-    // the object: housekeeping removes it only once no row can refer to it.
+    // The commit may have succeeded with its response lost, so check the report's row. If the outcome is
+    // unknown, keep the uploaded file: housekeeping removes it only once no row can refer to it.
     const now = await findReport(deps.db, null, report.id);
     if (now.status === 'completed' && now.file?.key === file.key) return now;
     throw error;

@@ -37,7 +37,7 @@ const derivedTypes = Object.fromEntries(
 /** The candidate orders of a report, as a FROM item. Rows are not filtered yet. */
 export type OrderSource = {
   readonly relation: string;
-  /** Files that the relation reads. */
+  /** Local files that the FROM item in `relation` reads. */
   readonly files: readonly string[];
   readonly snapshotId: string | null;
   readonly coverage: Coverage;
@@ -110,7 +110,7 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
 /** The archived orders only. `relation` is null if none can match. */
 type ArchiveSource = Omit<OrderSource, 'relation' | 'coverage'> & { readonly relation: string | null };
 
-/** Opens the archive's candidate files for in-process DuckDB. */
+/** Opens the archive files that may contain matching orders, for DuckDB to read in this process. */
 const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSource> => {
   const plan = await planArchive(deps, input);
   const locations = plan ? scanLocations(plan) : [];

@@ -74,7 +74,10 @@ export type Cancelling = {
   readonly at: Date;
   readonly by: string;
   readonly requestId?: string | undefined;
-  /** The purpose to audit. Default: the report's own. */
+  /**
+   * The purpose to record in the audit trail for the cancellation. Default: the purpose given when the report
+   * was requested.
+   */
   readonly purpose?: string | undefined;
 };
 

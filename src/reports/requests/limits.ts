@@ -21,7 +21,10 @@ export type ReportLimits = {
 
 const zone = 'America/Sao_Paulo';
 
-/** The owner that limits apply to: an API client, or each individual user of the portal. */
+/**
+ * The owner of a report, to whom the request limits apply: an API client, or each individual user of the
+ * portal.
+ */
 export type Owner = Pick<Principal, 'clientId' | 'subject'>;
 
 /**

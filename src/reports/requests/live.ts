@@ -1,7 +1,10 @@
 import { type LiveTopic, writtenSinceSql } from '../../platform/http/live.ts';
 import { statusSql } from '../report.ts';
 
-/** Number of most recent reports to watch. Nobody is waiting for older ones. */
+/**
+ * Number of the caller's most recent reports that are watched for status changes. Nobody is waiting for older
+ * ones.
+ */
 const newest = 50;
 
 /** Live-update topic for status changes of the caller's own reports. */

@@ -22,11 +22,12 @@ const id = z
   )
   .refine((text) => text.isWellFormed(), 'expected text without lone surrogates');
 
-/** Orders store a CPF or CNPJ without punctuation. */
+/** A customer id. A CPF or CNPJ loses its punctuation, because orders store it that way. */
 const clientId = id.overwrite((text) => readDocument(text) ?? text);
 
 /**
- * The body of `POST /v1/reports`, without the delivery fields. Each kind's parameters are checked separately.
+ * The body of `POST /v1/reports`, without the purpose, masking and notification fields. Which parameters each
+ * report kind requires is checked separately.
  */
 export const reportRequestSchema = z.strictObject({
   kind: z.enum(reportKinds.map(({ name }) => name)),
@@ -74,7 +75,7 @@ export type ParsedReportRequest =
 /** Parses a report request. Returns all violations at once, each with its JSON pointer. */
 export const parseReportRequest = (input: unknown): ParsedReportRequest => {
   const read = readBySchema(reportRequestSchema, input);
-  // Check the kind's parameters even if the schema found other violations.
+  // Check the parameters that the report kind requires even if the schema found other violations.
   const violations = [...read.violations, ...kindViolations(input)];
   return read.data && violations.length === 0
     ? { request: read.data, violations: [] }

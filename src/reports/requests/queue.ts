@@ -15,7 +15,7 @@ export const reportQueue: Queue<object> = {
   retryLimit: 10,
   retryDelaySeconds: 2,
   retryDelayMaxSeconds: 60,
-  // Longer than any report may take: REPORT_MAX_SECONDS is at most five hours.
+  // The job timeout is longer than any report may take: REPORT_MAX_SECONDS is at most five hours.
   expireInSeconds: 6 * 3_600,
   urgent: true,
 };
@@ -137,8 +137,8 @@ export const requeue = async (
 };
 
 /**
- * Whether the owner has queued reports. They may need a new job, because a job that finds the owner at their
- * limit does nothing.
+ * Whether this API client or portal user has queued reports. Those may need a new job, because a job does
+ * nothing while their owner is at the limit of concurrent reports.
  */
 export const hasQueued = async (tx: Tx, { clientId, subject }: Owner): Promise<boolean> => {
   const { rows } = await tx.query<{ queued: boolean }>(

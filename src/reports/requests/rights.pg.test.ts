@@ -59,7 +59,7 @@ describe('withdrawn rights', () => {
       const download = async () =>
         desk.call('GET', `/v1/reports/${done.reportId}/download`, { as: await tokenOf(area) });
       await eventually('a refusal', async () => ((await download()).status === 403 ? true : undefined));
-      // A new request is rejected.
+      // After the right is withdrawn, a new report request is rejected.
       expect(await ask(fresh({ unmasked: true }), area)).toMatchObject(forbidden);
       expect(await restoreRight(desk.parts.reports, 'plantão', id)).toBe(true);
       await eventually('the file', async () => ((await download()).status === 303 ? true : undefined));

@@ -37,8 +37,8 @@ describe('viewerOf', () => {
   });
 });
 
-// A reference model of what a viewer sees, over orders with one area and one client each. The rules must
-// agree with it.
+// A reference model of which orders a report's requester may see, over orders with one area and one customer
+// each. The authorization functions must agree with it.
 const areas = ['A', 'B', 'C'];
 const clients = ['x', 'y', 'z'];
 const viewers: fc.Arbitrary<ReportViewer> = fc

@@ -21,8 +21,8 @@ export const viewerOf = (
 });
 
 /**
- * Returns a viewer's rights without those that have been withdrawn. The second argument is the client and
- * subject of the viewer's token.
+ * Returns a report requester's access rights without those that have been withdrawn. The second argument is
+ * the OAuth client and subject of the requester's token.
  */
 export const withoutWithdrawnRights = (
   { areas, clients, scopes, unmasked }: ReportViewer,

@@ -32,7 +32,7 @@ export type Caller = {
   readonly principal: Principal;
   readonly requestId: string;
   readonly origin: 'api' | 'terminal';
-  /** The operator's reason for accessing a report that may belong to someone else. */
+  /** The CLI operator's reason for accessing a report that may belong to someone else. */
   readonly purpose?: string;
 };
 

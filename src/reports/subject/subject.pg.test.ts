@@ -97,7 +97,8 @@ describe('the subject access report (LGPD, art. 18)', () => {
       { document: person, purpose: 'x' },
     ]) {
       const refused = await asked(body);
-      // Check for eight digits, because fewer could appear in the request id by chance.
+      // The error must not echo the CPF. Search for eight of its digits, because fewer could appear in the
+      // request id by chance.
       expect([refused.status, refused.text.includes('12345678')]).toEqual([422, false]);
     }
   });

@@ -10,7 +10,7 @@ export type WrittenDate = {
    */
   readonly dmy: string | undefined;
   readonly mdy: string | undefined;
-  /** Whether day and month are both numbers before the year, so that their order matters. */
+  /** Whether the date starts with two numbers, as in 01/02/2026, so that it matters which one is the day. */
   readonly ordered: boolean;
   readonly shortYear: boolean;
   /** The time of day, such as `14:30:00` or `14:30:00.250`. */
@@ -127,7 +127,7 @@ export const typedInstant = (text: string): Date | undefined => {
 /** A spreadsheet's serial date (days since 1899-12-30) as `2026-03-05` or `2026-03-05T14:30:00`, to the millisecond. */
 export const dateOfSerial = (serial: number): string | undefined => {
   if (!(serial >= 0 && serial < 2_958_466)) return undefined;
-  // Spreadsheets count a 29 February 1900, which did not exist.
+  // Spreadsheets count a 29 February 1900, which did not exist, so earlier serial dates are off by one day.
   const days = serial < 60 ? serial + 1 : serial;
   const iso = new Date(Math.round((days - 25_569) * 86_400_000)).toISOString();
   return iso.replace(/(T00:00:00)?\.000Z$|Z$/, '');

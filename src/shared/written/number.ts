@@ -47,7 +47,7 @@ export const readNumber = (text: string): WrittenNumber | undefined => {
   const bracketed = open !== undefined || inner === '(';
   const signs = [open, sign, inner, close === '-' ? close : undefined].filter(Boolean).length;
   if (signs > 1 || bracketed !== (close === ')')) return undefined;
-  // `(11)` and `11 987 654` are parts of telephone numbers.
+  // Reject text such as `(11)` and `11 987 654`, which is part of a telephone number rather than an amount.
   if (!currency && (bracketed ? /^\d\d$/ : /^\d+( \d+)+$/).test(body)) return undefined;
   const negative = signs === 1 && sign !== '+';
   const exponent = power === undefined ? undefined : Number(power);
@@ -97,6 +97,6 @@ export const readCents = (text: string, mark?: DecimalMark): bigint | undefined 
 /** Whether a number in an option, a setting or a query string is written like `30.000`, which may mean 30 or 30000. */
 export const mayHaveThousands = (text: string): boolean => /^\s*[-+]?[1-9]\d{0,2}[.,]\d{3}\s*$/.test(text);
 
-/** The error message for a number that `mayHaveThousands` flags. */
+/** The error message for an ambiguous number such as `30.000`, which may mean 30 or 30000. */
 export const thousandsSeparatorMessage =
   'expected a number without a thousands separator, such as 30000 or 1.5';

@@ -28,8 +28,8 @@ const EntryState = ({ state, revokedAt, doubt }: MandateEntryState) => {
 };
 
 /**
- * Shows a mandate entry's state and its effective term. The term may be cut short by the instrument that
- * grants it or by the delegator's own term.
+ * Shows the state and the effective period of validity of a mandate entry, such as a representative. The
+ * period may be cut short by the instrument that grants it or by the delegator's own term of office.
  */
 export const EntryTerm = ({ state }: { state: MandateEntryState | undefined }) =>
   state && (
@@ -68,7 +68,8 @@ export const EntryLines = ({
   ));
 
 /**
- * Shows how an entry's expiry affects the company's quorum. `losesQuorum` is null if the effect is unknown.
+ * Shows how the expiry of a term of office, rule or approval affects the company's quorum. `losesQuorum` is
+ * null if the effect is unknown.
  */
 export const AfterLapse = ({ kind, losesQuorum }: { kind: string; losesQuorum: boolean | null }) => {
   if (kind === 'approval' || kind === 'kept_answer')

@@ -6,7 +6,10 @@ import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
 import { instrumentName } from './words/phrases.ts';
 
-/** The company's instruments, each with its file, term and the people whom it names. */
+/**
+ * Lists the company's legal instruments, each with its file, its period of validity and the people whom it
+ * names.
+ */
 export const Instruments = ({ view }: { view: CompanyMandate }) => {
   const { cnpj, instruments = [], people = [] } = view.record;
   if (instruments.length === 0) return null;

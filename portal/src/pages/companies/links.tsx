@@ -16,7 +16,7 @@ export const companiesLink = (
 export const documentAddress = (cnpj: string, sha256: string): string =>
   `/v1/mandates/companies/${cnpj}/documents/${sha256}`;
 
-/** Whether the person represents a company rather than the bank. */
+/** Whether the signed-in user acts for a client company, rather than being bank staff. */
 export const useIsClient = (): boolean => {
   const { clients = [] } = useDesk().person;
   return clients.length > 0 && !clients.includes('*');

@@ -65,7 +65,10 @@ const valueWords = (name: string, value: unknown, names: Names): string => {
   return texts.map((text) => names[text] ?? valueNames[text] ?? text).join(', ') || 'Nenhum';
 };
 
-/** Lists every parameter that a change alters, including those altered by being omitted. */
+/**
+ * Lists every setting of a record, such as an area's limits and deadlines, that a proposed change alters,
+ * including those that it alters by omitting them.
+ */
 export const Parameters = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
   const side = (label: string, which: 'before' | 'after') => ({
     name: label,

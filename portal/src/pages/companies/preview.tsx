@@ -22,7 +22,10 @@ const peopleWords = (people: readonly string[], one: string, many: string): stri
   return [`${and.format(named)} ${people.length === 1 ? one : many}`];
 };
 
-/** Shows who gains and who loses signing power, and the lint findings. */
+/**
+ * Shows who gains and who loses signing power through a proposed change, and the warnings about the resulting
+ * mandate.
+ */
 export const Impact = ({
   preview: { name, differences, gains, loses, losesCosigner, acts, findings, isWhole, represents },
   word = name,

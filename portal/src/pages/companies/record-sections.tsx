@@ -29,8 +29,8 @@ export const missingOf = ({
   const isStuck = signing.some(({ outcome }) => outcome === 'nobody' || outcome === 'needs_review');
   const stateOf = (index: number) => states.people[index]?.state;
   const hasLapsed = (index: number) => stateOf(index) === 'expired' || stateOf(index) === 'unconfirmed';
-  // An expired term counts as renewed if the person has another term in the same role that has not expired,
-  // even one that was later revoked.
+  // An expired term of office counts as renewed if the person has another term in the same role that has not
+  // expired, even one that was later revoked.
   const isRenewed = ({ name, role }: MandateRepresentative) =>
     people.some((other, index) => other.name === name && other.role === role && !hasLapsed(index));
   return [

@@ -7,7 +7,10 @@ import type { Names } from './words/phrases.ts';
 export type Sheet = ResponseOf<'POST /v1/mandates/sheets'>;
 type Question = Sheet['questions'][number];
 
-/** The questions that the user has answered. They stay on the page, so that an answer can be changed. */
+/**
+ * The questions about ambiguous parts of the spreadsheet that the user has answered. They stay on the page,
+ * so that an answer can be changed.
+ */
 export type Choices = readonly { question: Question; answer: string }[];
 
 const columns: Names = {
@@ -171,7 +174,10 @@ const Listed = ({ tone, title, texts }: { tone: 'bad' | 'warn' | 'off'; title: s
     </Notice>
   );
 
-/** Shows a spreadsheet's errors, the rows to check, and the assumptions made while parsing it. */
+/**
+ * Shows a spreadsheet's errors, warnings about rows that the user should review, and the assumptions made
+ * while parsing it.
+ */
 export const Remarks = ({ errors, questions, notices, assumed, ignoredColumns }: Sheet) => (
   <>
     {questions.length === 0 && (

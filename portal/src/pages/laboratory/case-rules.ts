@@ -16,12 +16,15 @@ const bandOf = ({ band }: LabRule): { fromCents: number; toCents: number | null 
 const isInForce = ({ from, to }: LabRule, at: string): boolean =>
   (from == null || Date.parse(from) <= Date.parse(at)) && (to == null || Date.parse(at) < Date.parse(to));
 
-/** A rule as the page shows it. */
+/** A signing rule with the labels that the laboratory page shows for it. */
 export type ShownRule = {
   readonly rule: LabRule;
   readonly band: string;
   readonly toCents: number | null;
-  /** The note shown next to the rule's amount range. */
+  /**
+   * The note next to the rule's amount range: that the rule applies now, that it does not apply to this act,
+   * or nothing.
+   */
   readonly note: string;
 };
 
@@ -33,7 +36,7 @@ const bandWords = (fromCents: number, toCents: number | null): string => {
     : `De ${limitMoney(fromCents - 1)} a ${limitMoney(toCents)}`;
 };
 
-/** Returns the case's rules, sorted by ascending amount. */
+/** Returns the laboratory's signing rules, sorted by ascending amount. */
 export const rulesOf = ({ input: { rules, act, at }, amountCents }: LabCase): ShownRule[] =>
   rules
     .map((rule) => ({ rule, ...bandOf(rule) }))
@@ -111,7 +114,10 @@ const noteOf = (
     .filter(Boolean)
     .join(', ');
 
-/** Converts a rule's signer combinations to the format of the sentence editor. */
+/**
+ * Converts a rule's signer combinations for the editor, which shows each as a sentence with editable groups
+ * and counts.
+ */
 export const sentencesOf = ({ alternatives = [] }: LabRule, state: LabCase): Alternative[] =>
   alternatives.map((alternative, index) => ({
     id: index + 1,
@@ -123,7 +129,10 @@ export const sentencesOf = ({ alternatives = [] }: LabRule, state: LabCase): Alt
     note: noteOf(alternative, (id) => nameIn(state, id)),
   }));
 
-/** Applies edited sentences to a rule, preserving the fields that the sentences do not cover. */
+/**
+ * Replaces a rule's signer combinations with those from the editor, which shows each as a sentence. Preserves
+ * the fields that the editor does not show.
+ */
 export const withSentences = (
   state: LabCase,
   changed: LabRule,

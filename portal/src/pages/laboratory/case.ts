@@ -20,12 +20,12 @@ export type LabCompany = {
 /** A laboratory case: the quorum engine's input (`docs/reference/quorum-contract.md`) plus the user's overrides. */
 export type LabCase = {
   readonly amountCents: number;
-  /** The engine's input. It identifies people by id only. */
+  /** The quorum engine's input. It identifies people by id only. */
   readonly input: QuorumInput;
   readonly names: Readonly<Record<string, string>>;
   /** The user's overrides of whether a person may sign, by person id. They take precedence over `input`. */
   readonly switched: Readonly<Record<string, boolean>>;
-  /** The loaded company, or null for a fictitious case. */
+  /** The real company whose rules were loaded into the laboratory, or null for a fictitious example. */
   readonly company: LabCompany | null;
 };
 
@@ -50,7 +50,7 @@ export const example: LabCase = {
   company: null,
   input: {
     version: 2,
-    // Any date works, because nothing in the example expires.
+    // Any decision date works, because no power or rule in this example company expires.
     at: '2026-01-01T00:00:00Z',
     act: { power: 'sign', amountCents: null, channel: 'portal' },
     requiresChannelAccess: false,
@@ -145,14 +145,19 @@ export const edgesOf = ({ input: { act, rules, people, groups } }: LabCase): num
 /** The operator status of a person who may sign in any channel: active, with access to the account. */
 const operator = { active: true, accountAccess: true };
 
-/** Returns the person with every impediment removed except amount limits. */
+/**
+ * Returns the person with everything that could stop them from signing removed, except their amount limits.
+ */
 const freed = ({ id, reservations = [] }: Person): Person => ({
   id,
   operator,
   reservations: reservations.filter(({ kind }) => kind === 'value_limit'),
 });
 
-/** Builds the engine's input for an amount, with the user's overrides applied. Names are not included. */
+/**
+ * Builds the quorum engine's input for an amount, applying the user's overrides of who may sign. People's
+ * names are not included.
+ */
 export const inputOf = ({ input, switched }: LabCase, amountCents: number): QuorumInput => ({
   ...input,
   act: { ...input.act, amountCents },
@@ -171,11 +176,11 @@ export const inputOf = ({ input, switched }: LabCase, amountCents: number): Quor
 
 export type Decision = Exclude<QuorumBatchDecisions['decisions'][number], { error: unknown }>;
 
-/** The display names of a case's people, by id. */
+/** The display names of the people in the laboratory, by id. */
 export const namesOf = (state: LabCase): Record<string, string> =>
   Object.fromEntries(state.input.people.map(({ id }) => [id, nameIn(state, id)]));
 
-/** A person of the case, prepared for display. */
+/** A person in the laboratory, with their groups, limit and ability to sign, prepared for display. */
 export type LabPerson = {
   readonly id: string;
   readonly name: string;
@@ -189,7 +194,9 @@ export type LabPerson = {
 
 const isLimit = ({ code }: { code: string }): boolean => code === 'value_limit' || code === 'period_limit';
 
-/** Describes the impediments that the engine found for a person, excluding amount limits. */
+/**
+ * Describes the reasons that the quorum engine gave for why a person cannot sign, excluding amount limits.
+ */
 const impediments = (id: string, { people, memberships = [] }: Decision): string[] => {
   const own = people.find((person) => person.id === id)?.reasons ?? [];
   const terms = memberships.filter(({ person }) => person === id);
@@ -292,8 +299,8 @@ const repairLabels = {
 } as const;
 
 /**
- * Describes a suggested step towards a quorum. Names the specific fix if the step has only one, and otherwise
- * the people to unblock.
+ * Describes a change that the quorum engine suggests to reach a quorum. If it is a single action, such as
+ * renewing a term of office, names that action. Otherwise names the people to unblock.
  */
 export const stepWords = (state: LabCase, repairs: readonly Repair[]): string => {
   const [first] = repairs;
@@ -311,8 +318,8 @@ export const stepWords = (state: LabCase, repairs: readonly Repair[]): string =>
 };
 
 /**
- * Applies a suggested step towards a quorum: marks each person in it as able to sign, and removes their limit
- * if it is below the case's amount.
+ * Applies a change that the quorum engine suggests to reach a quorum: marks each person involved as able to
+ * sign, and removes their limit if it is below the amount being tested.
  */
 export const repaired = (state: LabCase, repairs: readonly Repair[]): LabCase =>
   [...new Set(repairs.map(({ person }) => person))].reduce((before, id) => {
@@ -334,8 +341,8 @@ export const toFragment = (state: LabCase): string =>
 export const fromFragment = (fragment: string): LabCase | null => {
   try {
     const found = JSON.parse(decodeURIComponent(fragment.replace(/^#/, ''))) as LabCase;
-    // These calls throw on a malformed case. No more checks are needed: the engine validates its input, and
-    // the page renders it only as text.
+    // These calls throw if the laboratory state from the URL is malformed. No more checks are needed: the
+    // quorum engine validates its input, and the page renders it only as text.
     edgesOf(found);
     peopleOf(found, undefined);
     return Number.isSafeInteger(found.amountCents) ? found : null;

@@ -34,7 +34,7 @@ import { ResultPanel } from './result-panel.tsx';
 import { Rules } from './rules.tsx';
 import './laboratory.css';
 
-/** Fetches the engine's verdicts for the case's amount and for each amount band. */
+/** Fetches the quorum engine's verdicts for the selected amount and for each amount range on the slider. */
 const useVerdicts = (state: LabCase) => {
   const [asked] = useDebouncedValue(state, 150);
   const edges = edgesOf(asked);

@@ -29,11 +29,11 @@ export const ResultPanel = ({
   isOld,
   change,
 }: {
-  /** The case that the decision was computed for. */
+  /** The laboratory state (people, rules and amount) that the decision was computed for. */
   asked: LabCase;
   decision: Decision | undefined;
   presentation: Presentation | undefined;
-  /** The highest amount below the case's amount for which there is a quorum. */
+  /** The highest amount that has a quorum and is below the selected amount. */
   lowerCents: number | undefined;
   /** The amount above which no rule applies. */
   uncoveredCents: number | undefined;

@@ -24,8 +24,8 @@ const outcome = {
 const outcomeOf = (decision: CreditDecision) => outcome[decision.outcome];
 
 /**
- * Explains the selected credit decision. If none is selected, lists the newest ones with a search by
- * application.
+ * Explains the selected credit decision. If none is selected, lists the newest decisions, with a search by
+ * credit application.
  */
 export const DecisionPanel = ({
   model,

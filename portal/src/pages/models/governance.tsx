@@ -77,8 +77,8 @@ const ChangeCutOff = ({
   close: () => void;
 }) => {
   const { call } = useDesk();
-  // Keep the pending cut-off request from when the dialog opened, so that the user cannot approve a newer
-  // request without seeing it.
+  // Keep the request to change the model's cut-off score that was pending when the dialog opened, so that the
+  // user cannot approve a newer request without seeing it.
   const [requested] = useState(pending.find(({ change }) => change === 'cut_off'));
   const [score, setScore] = useState(String(requested?.value ?? cutOff));
   const maxProbability = requested?.value === Number(score) ? requested.maxProbability : null;

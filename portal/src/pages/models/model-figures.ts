@@ -4,8 +4,8 @@ import { severities } from '../../words/severity.ts';
 type Month = CreditModel['figures'][number];
 
 /**
- * One month of a chart line. `estimated` is set from the last known month on, so that the dotted line joins
- * the solid one.
+ * One month of a chart line. `estimated` also has a value in the last month with known outcomes, so that the
+ * dotted line of estimates joins the solid line of observed values.
  */
 export type Point = {
   readonly month: string;

@@ -3,8 +3,8 @@ import { axis } from '../../styles/charts.ts';
 import { monthName, newest, type Point } from './model-figures.ts';
 
 /**
- * A monthly chart of one metric, under its latest value. Known values are solid, expected values dotted, and
- * the limit dashed.
+ * A monthly chart of one credit model metric, below its latest value. Observed values are a solid line,
+ * estimates for months without known outcomes are dotted, and the metric's threshold is dashed.
  */
 export const MonthChart = ({
   name,
@@ -16,7 +16,7 @@ export const MonthChart = ({
   name: string;
   line: readonly Point[];
   limit?: number | undefined;
-  /** A short note shown next to the name, such as the limit or the denominator. */
+  /** A short note shown next to the metric's name, such as its threshold or what it is a share of. */
   about?: string | undefined;
   words: (value: number) => string;
 }) => {

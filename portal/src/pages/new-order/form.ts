@@ -23,7 +23,10 @@ export type RepresentativeState = {
   readonly phone: string;
 };
 
-/** A company's signing clause: the template and the values of its parameters, by name. */
+/**
+ * A company's clause on who may sign for it: the chosen clause template and the values of its parameters, by
+ * name.
+ */
 export type ClauseState = {
   readonly template: string;
   /** The ids of the selected representatives, by parameter name. */
@@ -46,7 +49,7 @@ export type NewOrderState = {
   readonly requester: PartyState;
   readonly guarantors: readonly PartyState[];
   readonly representatives: readonly RepresentativeState[];
-  /** The signing clauses, by company CNPJ. */
+  /** Each company's clause on who may sign for it, by CNPJ. */
   readonly clauses: Readonly<Record<string, ClauseState>>;
 };
 
@@ -112,7 +115,7 @@ export const repeatedBy = (
 
 /**
  * Fills in the platform, signature method and act if the user has not chosen them. Each gets its only option
- * if there is just one, or else its value in the `last` order.
+ * if there is just one, or else its value in the previous order, `last`.
  */
 export const filledIn = (
   state: NewOrderState,
@@ -180,8 +183,8 @@ export const representativesOf = (state: NewOrderState, company: string): Repres
 type Parameter = QuorumTemplate['parameters'][number];
 
 /**
- * Returns the parameters for which the user picks people. If a template has only one people parameter, it
- * gets all of the company's representatives.
+ * Returns the clause template's parameters for which the user must pick representatives. Returns none if only
+ * one parameter takes people, because it then gets all of the company's representatives.
  */
 export const choicesOf = ({ parameters }: QuorumTemplate): Parameter[] => {
   const ofPeople = parameters.filter(({ kind }) => kind === 'people');
@@ -189,21 +192,24 @@ export const choicesOf = ({ parameters }: QuorumTemplate): Parameter[] => {
 };
 
 /**
- * Returns the text of a numeric parameter's field. A count defaults to the template's example; an amount has
- * no default.
+ * Returns the text of the field for a clause template's numeric parameter. A head count defaults to the
+ * template's example value; an amount of money has no default.
  */
 export const numberText = ({ numbers }: ClauseState, { name, kind, example }: Parameter): string =>
   numbers[name] ?? (kind === 'count' ? String(example) : '');
 
-/** The id sent to the API for a representative, so that the CPF is not needed. */
+/**
+ * The id that stands for a representative in the request that generates signing rules, so that the CPF is not
+ * needed.
+ */
 const personId = ({ id }: RepresentativeState): string => `r${id}`;
 
 export const representativeOf = (state: NewOrderState, person: string): RepresentativeState | undefined =>
   state.representatives.find((one) => personId(one) === person);
 
 /**
- * Builds the request that generates the rules of a company's clause. Returns null while the clause is
- * incomplete.
+ * Builds the API request that generates signing rules from the clause template chosen for a company. Returns
+ * null while the template or a parameter is missing.
  */
 export const rulesRequest = (
   state: NewOrderState,
@@ -233,7 +239,7 @@ export const rulesRequest = (
   return { template: template.id, power: state.power, parameters };
 };
 
-/** The rules that the API generated from the companies' clauses, by company document number. */
+/** The signing rules that the API generated from each company's clause template, by CNPJ. */
 export type GeneratedRules = Readonly<Record<string, QuorumRules>>;
 
 /**
@@ -271,8 +277,8 @@ const partyOf = ({ type, document }: PartyState): OrderBody['requester'] => ({
 });
 
 /**
- * Builds the declared representatives and rules. A company with an incomplete clause gets no rules, which the
- * API reports with the other violations.
+ * Builds the representatives and signing rules that the order itself declares. A company whose clause
+ * template is not fully filled in gets no rules, which the API reports with the other validation errors.
  */
 const declared = (
   state: NewOrderState,

@@ -41,8 +41,8 @@ export const NewOrderPage = () => {
   const last = company?.last ?? mine.data?.items[0];
   const { areas, areaId, standards } = useArea(state.areaId || last?.areaId);
   const filled = filledIn({ ...state, areaId }, standards.data, last);
-  // Once the company has been found, an edit also saves the prefilled values in the draft, so that they are
-  // no longer recomputed.
+  // Once the requesting company has been found, any edit also saves the values prefilled from the latest
+  // order in the draft, so that they are no longer recomputed.
   const change = (part: Partial<NewOrderState>): void =>
     draft.setState({ ...(company ? filled : { ...state, areaId }), ...part });
   useCopy(como, draft);

@@ -56,8 +56,8 @@ const queues: Record<string, string> = {
 export const queueName = (queue: string): string => queues[queue] ?? queue;
 
 /**
- * Returns an alert's summary with the keys of its queue, job kind and partner system replaced by display
- * names.
+ * Returns an alert's summary with the identifiers of its queue, job kind and partner system replaced by
+ * display names.
  */
 export const alertSummary = ({
   summary,
@@ -69,8 +69,8 @@ export const alertSummary = ({
     [kind, `“${queueName(kind)}”`],
     [system, `de ${partner[system] ?? system}`],
   ]);
-  // Replace only the first occurrence of each key, because the rest of the summary may use the same word in
-  // its ordinary sense.
+  // Replace only the first occurrence of each queue, job kind or partner identifier, because the rest of the
+  // alert's summary may use the same word in its ordinary sense.
   return summary.replace(/[\w-]+/g, (word) => {
     const name = names.get(word) ?? word;
     names.delete(word);

@@ -6,8 +6,9 @@ import { StateWord } from '../../parts/state.tsx';
 type Source = Operation['sources'][number];
 
 /**
- * Label suffixes by pipeline cadence. If the run ledger's `source` is one of these cadences, the heat map row
- * is labelled with the pipeline's name and this suffix.
+ * Suffixes for the heat map's row labels, by how often a pipeline runs. If a data source's `source` field
+ * holds one of these frequencies instead of a name, its row is labelled with the pipeline's name and the
+ * suffix.
  */
 const cadences: Record<string, string> = {
   full: '',

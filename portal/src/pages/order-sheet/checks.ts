@@ -9,7 +9,10 @@ import { useDesk } from '../../session/session.tsx';
 import { emptyOrder, repeatedBy } from '../new-order/form.ts';
 import type { Order } from './sheet.ts';
 
-/** A row's check result. `same` is a recent order that the row would duplicate. */
+/**
+ * The API's validation and quorum simulation of one row. `same` is a recent order that the row would
+ * duplicate.
+ */
 export type CheckedRow = CheckedOrders['items'][number] & { readonly same?: OrderSummary | undefined };
 
 /** How many days back to look for a duplicate, as in the single-order form. */
@@ -41,7 +44,10 @@ const findSame = async (
   );
 };
 
-/** Rows per request, so that the first results show while the others are still being checked. */
+/**
+ * Rows per request, so that the first results show while the other rows are still being validated and
+ * simulated.
+ */
 const rowsAtOnce = 10;
 
 /**

@@ -32,7 +32,9 @@ import './order-sheet.css';
 type Sheet = {
   readonly common: NewOrderState;
   readonly rows: readonly Row[];
-  /** Number of rows dropped for exceeding the limit. */
+  /**
+   * Number of imported rows that were dropped because the batch would exceed its maximum number of orders.
+   */
   readonly excess?: number;
 };
 

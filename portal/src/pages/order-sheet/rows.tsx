@@ -27,18 +27,22 @@ export const Rows = ({
   reader,
 }: {
   rows: readonly Row[];
-  /** The check result of each filled row, or null if the rows cannot be checked yet. */
+  /**
+   * The validation and quorum simulation result of each non-empty row, or null if the rows cannot be
+   * simulated yet.
+   */
   found: readonly (CheckedRow | undefined)[] | null;
   powers: AreaStandards['powers'];
   change: (rows: readonly Row[]) => void;
-  /** For each filled row, the id of an earlier row that it duplicates, if any. */
+  /** For each non-empty row, the id of an earlier row that it duplicates, if any. */
   repeats: readonly (number | undefined)[];
   reader: ReturnType<typeof useSource>;
 }) => {
   const filled = rows.filter(isFilled);
   const resetInput = useRef<() => void>(null);
   const open = (file: File | null): void => {
-    // Without the reset, choosing the same file again after correcting it would do nothing.
+    // Reset the file input afterwards. Otherwise, choosing the same file again after correcting it would do
+    // nothing.
     if (file) void reader.open(file, file.name).then(() => resetInput.current?.());
   };
   const paste = (event: ClipboardEvent): void => {
@@ -152,10 +156,16 @@ const SheetRow = ({
   );
 };
 
-/** JSON pointers whose violations are shown at a field of the row. */
+/**
+ * JSON pointers of the order fields that have an input in the row. Their validation errors are shown at that
+ * input.
+ */
 const inFields = ['/requester/document', '/amountCents', '/contractId', '/power'];
 
-/** Shows a row's simulation: the requester, whether there is a quorum, and the remedies if there is none. */
+/**
+ * Shows a row's quorum simulation: the requester, whether there is a quorum and, if not, what would produce
+ * one.
+ */
 const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
   if (!row) return <StateWord tone="run">Simulando</StateWord>;
   const { simulation, violations, same } = row;
@@ -184,7 +194,7 @@ const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
   );
 };
 
-/** Returns the status label of a checked row. */
+/** Returns a row's status label, from the API's validation and quorum simulation of its order. */
 export const checkedState = ({ simulation, violations }: CheckedRow): State => {
   if (violations.length > 0) return { tone: 'bad', word: 'Corrija a linha' };
   // A valid row that could not be simulated still becomes an order, which is decided once the partner system

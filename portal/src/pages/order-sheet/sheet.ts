@@ -6,7 +6,7 @@ import { type NewOrderState, orderBody } from '../new-order/form.ts';
 
 type ReadRow = OrderSheet['rows'][number];
 
-/** One order of the sheet. */
+/** One row of the bulk order table, which becomes one order. */
 export type Row = {
   readonly id: number;
   readonly document: string;
@@ -14,7 +14,7 @@ export type Row = {
   readonly contractId: string;
   /** The act's name, or empty to use the act chosen for all rows. */
   readonly act: string;
-  /** The document type, if the file stated it. */
+  /** Whether the requester's number is a CPF or a CNPJ, if the file stated it. */
   readonly documentType?: ReadRow['documentType'];
   /** Cells of the file that cannot be used. Editing a field clears its problem. */
   readonly problems?: ReadRow['problems'];
@@ -129,7 +129,10 @@ export const repetitions = (orders: readonly Order[]): number[] => {
   );
 };
 
-/** The violations of all rows, at `/orders/0/…` as the API names them. */
+/**
+ * Returns the validation errors of all rows. Each JSON pointer is prefixed with its row's index
+ * (`/orders/0/…`), as in the API's errors.
+ */
 export const violationsOf = (
   rows: readonly ({ readonly violations: readonly Violation[] } | undefined)[],
 ): Violation[] =>

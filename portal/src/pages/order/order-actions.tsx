@@ -85,7 +85,7 @@ const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
       path: { orderKey },
       query: { hold: 'true' },
     }).catch((error: unknown) => {
-      // A conflict means that the order now awaits review or has ended, which its page shows.
+      // Ignore a 409 Conflict: it means that the order now awaits review or has ended, which its page shows.
       if (!(error instanceof ApiProblem && error.type === 'conflict')) throw error;
     });
     close();

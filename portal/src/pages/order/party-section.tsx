@@ -63,8 +63,8 @@ export const PartySection = ({ order, party }: Props) => {
     (text) => text && !isSaid(text.slice(0, -1)),
   );
   if (people.length + reviews.length + unsaid.length === 0) return null;
-  // If each remedy concerns one person, it is shown in that person's row. Otherwise the remedies get their
-  // own table.
+  // A remedy is a set of steps that would give the party a quorum. If each remedy concerns one person, it is
+  // shown in that person's row. Otherwise the remedies get their own table.
   const isOneEach =
     remedies.length > 0 &&
     remedies.every(({ steps }) => steps.every(({ person }) => person && person === steps[0]?.person));
@@ -158,7 +158,7 @@ const Signers = ({ order, party }: Props) => {
   );
 };
 
-/** What prevents each person from signing, and what fixes it. */
+/** A table of a party's people: what prevents each from signing, and what would let them sign. */
 const Impediments = ({ order, party }: Props) => (
   <Table
     className="impediments stacked"

@@ -97,8 +97,8 @@ const useOptions = (): ((spec: FieldSpec) => Option[]) => {
 };
 
 /**
- * If the edited record has a built-in version that sets this field, shows the built-in value as the field's
- * default.
+ * If the record overrides one that Lastro ships with, such as a standard power or platform, shows the shipped
+ * value of this field as its default.
  */
 const withDefault = (spec: FieldSpec, { builtIn }: Loaded): FieldSpec =>
   builtIn?.[spec.name] === undefined || spec.required

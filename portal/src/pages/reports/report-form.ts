@@ -10,7 +10,7 @@ export type ReportState = {
   readonly kind: string;
   readonly parameters: Readonly<Partial<Record<ParameterName, string>>>;
   readonly period: 'month' | 'year' | 'all' | 'dates';
-  /** The first and last day, used if `period` is `dates`. */
+  /** The first and last day that the report covers. Used only if the user chose a custom date range. */
   readonly from: string;
   readonly to: string;
   readonly status: string;

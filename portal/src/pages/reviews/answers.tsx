@@ -189,7 +189,7 @@ const Keeping = ({ order, state, change }: Fields & { order: Order }) => (
   </>
 );
 
-/** Previews the verdict that the answers would produce. */
+/** Previews the quorum verdict that the order would get from the reviewer's answers. */
 const Consequence = ({
   orderKey,
   settlements,

@@ -13,8 +13,8 @@ type Settlement = Review['settlements'][number];
 export type Answer = {
   readonly outcome: 'applies' | 'does_not_apply' | 'holds' | 'does_not_hold' | 'renewed' | 'ended' | 'named';
   /**
-   * The signer combinations, any one of which is sufficient. Set if the reviewer finds that a rule permitting
-   * the act applies.
+   * The signer combinations, any one of which is sufficient. Set if the question is about a rule that permits
+   * the act, and the reviewer answers that the rule applies.
    */
   readonly alternatives?: readonly Alternative[];
   readonly cpf?: string;
@@ -28,7 +28,7 @@ export type ReviewState = {
   readonly evidence: string;
   /** The hash of the cited document, or empty. */
   readonly document: string;
-  /** Whether later orders reuse the answers. */
+  /** Whether the reviewer's answers also apply to later orders that raise the same questions. */
   readonly keeps: boolean;
   readonly sameContract: boolean;
   readonly until: string;
@@ -126,8 +126,8 @@ const settlementOf = (question: ReviewQuestion, answer: Answer): Settlement => {
 };
 
 /**
- * Returns the answered questions with their answers, in the same order as `settlements` in the review
- * request.
+ * Returns the questions that the reviewer has answered, with their answers, in the order in which the review
+ * request sends them.
  */
 export const answered = (
   questions: readonly ReviewQuestion[],
@@ -139,8 +139,8 @@ export const answered = (
   });
 
 /**
- * Builds the review request. If the maximum amount for reusing the answers cannot be parsed, it is sent as
- * -1, so that the API rejects that field.
+ * Builds the request that submits a review. The reviewer may let later orders reuse the answers up to a
+ * maximum amount; if that amount cannot be parsed, it is sent as -1, so that the API rejects that field.
  */
 export const reviewBody = (questions: readonly ReviewQuestion[], state: ReviewState): Review => ({
   reason: state.reason.trim(),

@@ -22,7 +22,10 @@ import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
 /** All kinds of quarantine: those of consolidations, pipelines, streams and loads. */
 export const quarantineKinds = [...consolidateQuarantines, ...pipelineQuarantines, ...loadQuarantines];
 
-/** The quarantine of `table`, stored in the lake table `stored`. */
+/**
+ * The quarantine of one table: `table` names the table that the input was meant for, and `stored` is the lake
+ * table that holds the rejected input.
+ */
 export type Quarantine = { readonly kind: QuarantineKind; readonly table: string; readonly stored: Table };
 
 /** A quarantined document, row or event, with the fields that all kinds have. */
@@ -32,7 +35,7 @@ export type QuarantineEntry = {
   readonly id: string;
   readonly reason: string;
   readonly message: string;
-  /** The source object, file, bronze response or stream partition. */
+  /** Where the entry came from: the source object, file, bronze response or stream partition. */
   readonly key: string;
   /** The index, line or offset within the source. A string, because an offset can exceed 2^53. */
   readonly position: string;

@@ -15,7 +15,8 @@ import { loadReportSchedules } from '../../../reports/cli.ts';
 import { withJobs } from '../operations.ts';
 
 /**
- * The kinds of schedule. For those that `remove` cannot handle, the value explains how they are configured.
+ * The kinds of schedule. If `lastro schedules remove` cannot remove a kind, its value tells the user how that
+ * kind is configured.
  */
 const kinds = {
   consolidate: undefined,

@@ -18,7 +18,10 @@ export type Job = {
 export type Reply =
   | { readonly batch: Batch }
   | { readonly end: true }
-  /** `fault` is set for a QueryError. Without it, `error` is DuckDB's raw message. */
+  /**
+   * A failed query. For a QueryError, `fault` says whether the query or the engine is to blame. Without
+   * `fault`, `error` is DuckDB's raw message.
+   */
   | { readonly error: string; readonly fault?: QueryError['fault'] };
 
 const send = (reply: Reply): Promise<void> =>

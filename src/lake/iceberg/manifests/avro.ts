@@ -43,7 +43,7 @@ const bare = (schema: AvroSchema): AvroSchema => {
   };
 };
 
-/** The part of avsc's internals that `readItems` needs. */
+/** The internals of the Avro library avsc that are needed to read the items of an array or map. */
 type Tap = {
   readonly buf: Buffer;
   readonly pos: number;

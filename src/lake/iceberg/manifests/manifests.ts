@@ -84,7 +84,7 @@ const readPartitionValue = (type: Type, raw: unknown): PartitionValue => {
     return decimalOf(type) ? fromBigEndianTwosComplement(Buffer.from(raw)) : Buffer.from(raw);
   }
   if (typeof raw === 'bigint') return type === 'int' || type === 'date' ? Number(raw) : raw;
-  // An engine may have written an int where the table now has a long.
+  // A partition value may have been written as an int although its column is now a long.
   if (typeof raw === 'number') return type === 'long' || type === 'time' ? BigInt(raw) : raw;
   return raw as PartitionValue;
 };

@@ -5,7 +5,7 @@ import type { AvroRecord, AvroSchema } from './avro.ts';
  * the schema, the writer and the reader. Fields are matched by id, because other writers may use other names.
  */
 
-/** The names that a file's writer gave the fields, by id. */
+/** The field names in an Avro file's own schema, by field id. */
 export type Names = ReadonlyMap<number, string>;
 
 /**

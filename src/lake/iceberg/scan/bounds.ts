@@ -54,11 +54,14 @@ export const fromBigEndianTwosComplement = (bytes: Buffer): bigint =>
 
 const boundLength = 16;
 
-/** A lower bound of at most 16 code points (or bytes), as Java writes it: a prefix is never above the value. */
+/**
+ * Returns a column's lower bound, truncated to 16 code points (or bytes) as in Iceberg's Java library.
+ * Truncating is safe, because a prefix never sorts above the whole value.
+ */
 export const lowerBound = (type: Type, value: Value): Uint8Array => {
   if (typeof value === 'string') return Buffer.from([...value].slice(0, boundLength).join(''));
   if (type === 'binary' && value instanceof Uint8Array) return value.slice(0, boundLength);
-  // Zero has two signs in IEEE 754 and the spec orders -0 before +0.
+  // The Iceberg spec orders -0 before +0, so a floating-point lower bound of zero is written as -0.
   return encodeValue(type, (type === 'float' || type === 'double') && value === 0 ? -0 : value);
 };
 

@@ -162,7 +162,7 @@ describe('file pruning', () => {
       ),
       { numRuns: 10 },
     );
-    // Some files must be pruned, or the property would hold trivially.
+    // Some files must have been pruned, or this property-based test would pass without testing anything.
     expect(left).toBeGreaterThan(50);
   });
 });

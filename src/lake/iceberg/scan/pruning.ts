@@ -14,9 +14,9 @@ type Range = {
   readonly upper?: Value | null;
   /** False if the values certainly include no null. */
   readonly mayBeNull: boolean;
-  /** False if the values are certainly all null. */
+  /** False if a column's values in the file or manifest are certainly all null. */
   readonly mayHaveValue: boolean;
-  /** True if the values may include NaN, which bounds do not cover. */
+  /** True if a column's values may include NaN, which its minimum and maximum do not cover. */
   readonly mayBeNan: boolean;
 };
 

@@ -50,8 +50,8 @@ const file = (path: string, more: Partial<DataFile> = {}): DataFile => ({
 type Entry = { file: DataFile; sequence: number };
 
 /**
- * Builds a table with one snapshot that holds these entries, each in its own manifest and with an explicit
- * sequence number.
+ * Builds a table with one snapshot that holds these data and delete files, each in its own manifest and with
+ * an explicit sequence number.
  */
 const tableOf = async (
   entries: readonly Entry[],

@@ -42,7 +42,10 @@ export type ScanPlan = {
   readonly snapshotId: string | null;
   readonly schema: Schema;
   readonly files: readonly ScanFile[];
-  /** All data files in the manifests that were read, before pruning by file. */
+  /**
+   * Totals over all data files in the manifests that were read, including the files that the filter then
+   * skips.
+   */
   readonly total: { readonly files: number; readonly bytes: number; readonly records: number };
 };
 

@@ -61,7 +61,7 @@ export const layoutFor = (
     const id = name === undefined ? sort['source-id'] : fields.find((field) => field.name === name)?.id;
     return id === undefined ? [] : [{ ...sort, 'source-id': id }];
   });
-  // Order 0 is reserved for "unsorted".
+  // Iceberg reserves sort order id 0 for "unsorted".
   const id =
     sorts.length === 0 ? 0 : Math.max(...metadata['sort-orders'].map((each) => each['order-id'])) + 1;
   const others = metadata['sort-orders'].filter((each) => each['order-id'] !== id);

@@ -4,9 +4,9 @@ import type { SchemaChange } from './evolution.ts';
 
 /**
  * Returns the schema change needed to roll back to an earlier snapshot, whose files use that snapshot's field
- * ids. A column replaced since then gets its old field back, and added columns stay. With `dropped`, a table
- * that has since lost or renamed a column gets exactly the snapshot's columns, because names no longer show
- * which field replaced which.
+ * ids. A column replaced since then gets its old field back, and added columns stay. If the option `dropped`
+ * is set and a column has since been dropped or renamed, the table gets exactly the snapshot's columns,
+ * because names no longer show which field replaced which.
  */
 export const restoredColumns = (
   { metadata }: Table,

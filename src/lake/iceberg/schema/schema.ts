@@ -155,7 +155,10 @@ export const childrenOf = (type: Type): Field[] => {
 export type FoundField = Field & {
   /** The field's path from its top-level column, for example `['address', 'street']`. */
   readonly path: readonly string[];
-  /** True inside a list or map, where a row has many values and the field has no bounds. */
+  /**
+   * True for a field inside a list or map. It has many values per row, so no minimum or maximum is recorded
+   * for it.
+   */
   readonly repeated: boolean;
 };
 

@@ -94,7 +94,8 @@ const partitionField = (schema: Schema, by: PartitionBy, at: number): PartitionF
     throw new Error(`${by.column} is a ${source.type.type} and cannot partition a table`);
   }
   const name = by.name ?? (isIdentity ? source.name : `${source.name}${suffixes[kind] ?? `_${kind}`}`);
-  // Java rejects this too: partition fields appear in the metadata tables next to the table's own columns.
+  // A partition field may not take another column's name, because both appear side by side in Iceberg's
+  // metadata tables. Iceberg's Java library rejects this too.
   const clash = schema.fields.find((field) => field.name === name);
   if (clash && !(isIdentity && clash.id === source.id)) {
     throw new Error(`partition field ${name} has the name of a column: give it another name`);

@@ -28,20 +28,29 @@ export type Fault = {
   readonly scope: 'linha' | 'valor';
 };
 
-/** Findings about a batch as a whole, as opposed to single records. */
+/**
+ * What validation found about a whole batch of source records: extra columns, missing fields and dropped
+ * fields.
+ */
 export type ReadingSummary = {
   /**
-   * The text columns after the declared ones, in the order of their first appearance. `field` is absent for a
-   * column that holds another column's mistyped values.
+   * The text columns added after the declared ones, in order of first appearance. Each holds either an
+   * undeclared source field, named by `field`, or the values that did not fit another column's type.
    */
   readonly extras: readonly { readonly column: string; readonly field?: string }[];
   /** Declared columns whose field no record has. */
   readonly missing: readonly string[];
-  /** The largest number of fields that any one record lost because the limit on new columns was reached. */
+  /**
+   * The largest number of undeclared fields dropped from any one record because the limit on new silver
+   * columns was reached.
+   */
   readonly tooMany: number;
 };
 
-/** Returns a pipeline's contract modes with the defaults filled in. */
+/**
+ * Returns how a pipeline's data contract treats changes of table, columns and types (such as `evolve` or
+ * `freeze`), with the defaults filled in.
+ */
 export const modesOf = ({ silver }: Pipeline): Required<NonNullable<Pipeline['silver']['contract']>> => ({
   table: 'evolve',
   columns: 'evolve',
@@ -101,13 +110,13 @@ const planColumns = (pipeline: Pipeline, paths: readonly string[]) =>
 type Column = ReturnType<typeof planColumns>[number];
 
 /**
- * Validates one batch's records against the contract, whether their fields came from the scanner or the
- * parser.
+ * Validates a batch of source records against the pipeline's data contract, whether the fast scanner or the
+ * full JSON parser extracted their fields.
  */
 export class Contract {
   /**
-   * The values of the record checked last, as canonical text: the declared columns, then the extra text
-   * columns.
+   * The column values of the record validated last, as normalised text that DuckDB can cast: the declared
+   * columns, then the text columns added for undeclared fields and mistyped values.
    */
   readonly values: (string | null)[];
   readonly #pipeline: Pipeline;
@@ -123,7 +132,10 @@ export class Contract {
   #id = 0;
   #isRejected = false;
 
-  /** `known` maps undeclared fields to their existing columns; see `openNames`. */
+  /**
+   * `known` maps source fields that the pipeline does not declare to the silver columns already created for
+   * them; see `openNames`.
+   */
   constructor(pipeline: Pipeline, known: ReadonlyMap<string, string>, report: (fault: Fault) => void) {
     const { silver } = pipeline;
     const paths = fieldPaths(pipeline);
@@ -152,8 +164,9 @@ export class Contract {
   }
 
   /**
-   * Validates a record and writes its column values to `values`. `record` is needed only for `silver.schema`.
-   * @throws ContractError if the contract says to stop
+   * Validates a source record against the data contract and writes its column values to `values`. The parsed
+   * `record` is needed only if the pipeline declares a record schema (`silver.schema`).
+   * @throws ContractError on a violation that the contract treats as fatal
    */
   check(id: number, fields: Fields, record: unknown): Outcome {
     this.#id = id;
@@ -200,8 +213,9 @@ export class Contract {
   }
 
   /**
-   * Formats a value for a text column. Unless `silver.rules` is 'common', numbers are written without an
-   * exponent and with the column's decimal separator.
+   * Formats a JSON value for a text column. Unless the pipeline uses the parsing rules of `lastro load`
+   * (`silver.rules: 'common'`), numbers are written without an exponent and with the column's decimal
+   * separator.
    */
   #asText(text: string, kind: JsonKind, mark = '.'): string {
     return kind === 'number' && this.#pipeline.silver.rules !== 'common'

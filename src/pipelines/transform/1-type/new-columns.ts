@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { asciiName, columnName } from '../../../platform/columns/names.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';
 
-/** DuckDB holds 256 KB for each column of each table, so a response with thousands of fields would take all memory. */
+/**
+ * The limit on columns created for undeclared fields. DuckDB holds 256 KB for each column of each table, so a
+ * response with thousands of fields would take all memory.
+ */
 export const maxNewColumns = 150;
 
 /** The text column that holds the values which do not fit a column's type, if the contract lets types evolve. */
@@ -31,12 +34,13 @@ export const openNames = ({ silver }: Pipeline, known: ReadonlyMap<string, strin
 };
 
 /**
- * Returns the doc string of an undeclared column. It records the source field, which later runs read back.
+ * Returns the description of a column created for a source field that the pipeline does not declare. It names
+ * that field, so that later runs can map the field to the same column.
  */
 export const fieldDoc = (field: string | undefined): string | undefined =>
   field === undefined ? undefined : `field ${JSON.stringify(field)}`;
 
-/** The undeclared columns of a table, by field. */
+/** Maps each source field that the pipeline does not declare to the table column created for it. */
 export const fieldsOf = (
   columns: readonly { name: string; doc?: string | undefined }[],
 ): Map<string, string> =>

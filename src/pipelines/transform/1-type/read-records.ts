@@ -11,7 +11,10 @@ import { findList, RecordScanner } from './scan-records.ts';
  */
 export const recordsPerResponse = 2 ** 28;
 
-/** Called for each record, while `contract.values` holds its values. */
+/**
+ * Called for each source record after its validation, while `contract.values` still holds that record's
+ * column values.
+ */
 type Visit = (position: number, outcome: Outcome) => void;
 
 /**

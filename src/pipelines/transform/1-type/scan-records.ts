@@ -15,7 +15,10 @@ const skipSpace = (text: string, from: number): number => {
   return at;
 };
 
-/** The start of the next member or item, or the closing bracket. */
+/**
+ * Skips whitespace and a comma, and returns the offset of the next JSON member or item, or of the closing
+ * bracket.
+ */
 const skipComma = (text: string, from: number): number => {
   const at = skipSpace(text, from);
   return text.charCodeAt(at) === comma ? skipSpace(text, at + 1) : at;
@@ -70,10 +73,13 @@ export const findList = (
 };
 
 type Member = {
-  /** The name with its quotes. */
+  /** The JSON member's name, including its quotes. */
   readonly literal: string;
   readonly path: string;
-  /** The member's index in `Fields`, or -1. */
+  /**
+   * The index of this JSON member's value in the arrays of `Fields`, or -1 if the pipeline does not declare
+   * the member.
+   */
   readonly slot: number;
   readonly children: Level | undefined;
   /** The sequence number of the last record that had this member. */
@@ -181,7 +187,10 @@ export class RecordScanner implements Fields {
     return member;
   }
 
-  /** Stores the value that starts at `from`, and returns its end. */
+  /**
+   * Stores the JSON value that starts at offset `from` as this member's value, and returns the offset at
+   * which it ends.
+   */
   #value(text: string, from: number, member: Member): number {
     const code = text.charCodeAt(from);
     if (code === quote) {

@@ -24,7 +24,8 @@ export class StagedValues {
   }
 
   add(response: number, position: number, outcome: string | null, values: readonly (string | null)[]): void {
-    // A UTF-16 unit takes at most three bytes, or six in hexadecimal.
+    // Reserve buffer space for the worst case: a UTF-16 code unit takes three bytes in UTF-8, or six when
+    // escaped as hexadecimal.
     let room = 256;
     for (const value of values) room += 2 + (value === null ? 0 : 6 * value.length);
     if (this.#length + room > this.#buffer.length) {
@@ -41,7 +42,10 @@ export class StagedValues {
     this.#rows++;
   }
 
-  /** The rows as a relation of `response`, `position`, `outcome`, `v0`, `v1`… Undefined if there are none. */
+  /**
+   * Finishes the file, and returns its rows as a DuckDB relation: the response's index, the record's position
+   * and outcome, and its column values (`v0`, `v1`…). Undefined if there are no rows.
+   */
   close(types: readonly string[]): { rows: number; relation: string } | undefined {
     if (this.#rows === 0) return undefined;
     this.#flush();

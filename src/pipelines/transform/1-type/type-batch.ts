@@ -45,7 +45,8 @@ export type BatchSummary = ReadingSummary & {
   readonly maxFaultBytes: number;
   readonly rowGroupSize: number;
   /**
-   * The `copyOptions` used to write `rows`. The file is a valid data file for a table with the same options.
+   * The Parquet writer options (`copyOptions`) of the batch's `rows` file. It is a valid data file for a
+   * table that uses the same options.
    */
   readonly format: string;
 };
@@ -77,7 +78,10 @@ export const typedColumns = ({ silver }: Pipeline, extras: ReadingSummary['extra
   return [...declared, ...[...fields, ...variants].map((name) => ({ name, type: 'string' as const }))];
 };
 
-/** Returns the table if it has these columns, or else the metadata of a new table with them. */
+/**
+ * Returns the table whose Parquet format a batch is written in: the existing silver table if it has these
+ * columns, or else the metadata of a new table with them.
+ */
 const formatFor = (
   table: BatchTarget['table'],
   columns: readonly ResultColumn[],
@@ -113,7 +117,10 @@ const openFaultFile = (path: string) => {
   };
 };
 
-/** The staged rows as a relation of the typed columns, `trackColumns` and `_outcome`. Undefined if there are none. */
+/**
+ * Returns a batch's converted records as a DuckDB relation: the typed columns, silver's tracking columns, and
+ * `_outcome` (row, deletion, truncate or rejected). Undefined if there are no records.
+ */
 const typedRows = (
   { silver }: Pipeline,
   { captures }: Batch,

@@ -228,7 +228,10 @@ const loadFaults = async (
   return faults;
 };
 
-/** @throws ContractError if no record has a declared field and the contract's `columns` mode is `freeze` */
+/**
+ * @throws ContractError if a declared field is missing from every record and the data contract forbids column
+ * changes (`columns: 'freeze'`)
+ */
 const noticesOf = (
   pipeline: Pipeline,
   known: ReadonlyMap<string, string>,

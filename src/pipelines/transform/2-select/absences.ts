@@ -5,8 +5,8 @@ import { count, dropLines, fill, list, type Relation, rejectedSql, type Tables, 
 import { newestOf } from './order/rules.ts';
 
 /**
- * Instants at which the source's complete set of keys is known. Any other key counts as deleted from that
- * instant.
+ * Instants at which the source's complete set of keys is known, from a full list or a truncate. A key outside
+ * that set counts as deleted from that instant.
  */
 export type Absences = {
   readonly instants: readonly { readonly mark: string; readonly at: Date }[];
@@ -90,8 +90,9 @@ export const findEmptied = async (
   const newest = newestOf(pipeline);
   const mark = 'epoch_ms(e._seen_at)::VARCHAR';
   const instants = await allRows(session.connection, `SELECT DISTINCT ${mark} AS mark FROM ${emptied} e`);
-  // Rows that were fetched with the truncate record and not dropped are newer than it, so they survive. Rows
-  // fetched earlier can be newer too.
+  // A truncate record deletes only older rows. Rows fetched together with it are newer, since the older ones
+  // were already dropped. Rows fetched earlier also survive if their version columns show that they are
+  // newer.
   const isNewer = `l._seen_at < e._seen_at AND NOT EXISTS (
     SELECT 1 FROM ${emptied} o WHERE o._seen_at = e._seen_at AND (${list(newest, 'l')}) < (${list(newest, 'o')}))`;
   const again = `SELECT DISTINCT ${list(key, 'l')}, ${mark} AS _mark FROM ${lines} l, ${emptied} e

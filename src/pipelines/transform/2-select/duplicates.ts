@@ -4,9 +4,9 @@ import { count, dropLines, fill, list, quarantineLines, type Relation, type Tabl
 import { newestOf } from './order/rules.ts';
 
 /**
- * Keeps one incoming row per key and fetch time, and per `newest` value if `newest` orders versions across
- * responses. Returns the number of duplicate or superseded rows, and the keys that had more than one row,
- * whatever their fetch times.
+ * Keeps one incoming row per key and fetch time, and per value of the version columns (`silver.newest`) if
+ * those order versions across responses. Returns the number of duplicate or superseded rows, and the keys
+ * that had more than one row, whatever their fetch times.
  */
 export const removeDuplicates = async (
   session: DuckSession,
@@ -44,8 +44,8 @@ export const removeDuplicates = async (
 };
 
 /**
- * Returns SQL for the `_line` id of each row superseded by another with the same key and fetch time. The row
- * with the greatest `newest` value wins.
+ * Returns SQL for the id (`_line`) of each incoming row superseded by another with the same key and fetch
+ * time. The row with the greatest version columns (`silver.newest`) wins.
  */
 const outrankedSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const order = [
@@ -59,7 +59,7 @@ const outrankedSql = (lines: string, key: readonly string[], newest: readonly st
 
 /**
  * Returns SQL for the record ids (`_registro`) of conflicting rows: those with the same key, fetch time and
- * `newest` values, but different contents.
+ * version columns (`silver.newest`), but different contents.
  */
 export const conflictsSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const rank = [...new Set([...key, ...newest])];

@@ -14,7 +14,7 @@ import { stageEmptied } from './absences.ts';
 
 export type SilverDeps = TypingDeps & { readonly signal?: AbortSignal | undefined };
 
-/** The silver rows read from the responses of some capture sets, before any merge. */
+/** The incoming rows for silver, read from sets of captured responses and not yet merged. */
 export type Lines = Typed &
   Tables<'selected' | 'lines' | 'dropped'> & {
     readonly emptied?: Relation<'emptied'>;
@@ -24,7 +24,10 @@ export type Lines = Typed &
     readonly count: number;
   };
 
-/** Returns the silver table, its columns, and a map from undeclared fields to their columns. */
+/**
+ * Returns the silver table, its columns, and a map from each source field that the pipeline does not declare
+ * to the column created for it.
+ */
 export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipeline) => {
   const table = await findTable(lake, silverTable(name));
   const stored = table ? currentSchema(table.metadata).fields : [];
@@ -43,7 +46,8 @@ export const readLines = async (
   { sets, reshape = false }: { sets: readonly CaptureSet[]; reshape?: boolean | undefined },
 ): Promise<Lines> => {
   const { session } = deps;
-  // A response without records may still have a body, such as the text of a 404 that means "none here".
+  // Skip responses without records: their body may not be data, such as the text of a 404 that means "no
+  // results".
   const captures = (await capturesOf(deps.pool, sets)).filter(({ records }) => records > 0);
   const { table, stored, known } = await storedColumns(deps, pipeline);
   const typed = await typeRecords(deps, pipeline, captures, { known, table });
@@ -91,8 +95,8 @@ export const readLines = async (
 };
 
 /**
- * Throws if `silver.ignore` has a column's name instead of its field's name, which would leave the column and
- * its values in silver.
+ * Throws if `silver.ignore`, the list of source fields to leave out, names a silver column instead of its
+ * source field. The column and its values would otherwise stay in silver.
  */
 const requireIgnored = ({ name, silver }: Pipeline, { columns }: Typed): void => {
   for (const [field, column] of fieldsOf(columns)) {
@@ -104,7 +108,10 @@ const requireIgnored = ({ name, silver }: Pipeline, { columns }: Typed): void =>
   }
 };
 
-/** A SELECT of the columns of `lines`: the typed records themselves, or the result of `silver.sql`. */
+/**
+ * Returns a SELECT of the incoming silver rows, and its columns: the typed source records themselves, or the
+ * result of the pipeline's own SQL (`silver.sql`).
+ */
 export const selectRows = async (
   session: DuckSession,
   { name, silver: { sql } }: Pipeline,
@@ -116,7 +123,8 @@ export const selectRows = async (
       select: `SELECT * EXCLUDE (_outcome), _outcome = 'delete' AS _deletes FROM ${accepted}`,
       columns,
     };
-  // `registros` and `_registro` are the names that `silver.sql` uses.
+  // A pipeline's own SQL (`silver.sql`) reads the source records from the view `registros`, whose `_registro`
+  // column is the record id.
   await view(
     session,
     'registros',

@@ -27,13 +27,12 @@ const acceptsTypedFiles = ({ metadata }: Table, key: readonly string[]): boolean
 };
 
 /**
- * Adds the typed Parquet files to the table as data files. A file whose rows all became current is stored
- * unchanged. A file in which at least half did is copied without the other rows, so a quarantined row never
- * reaches the table's files. Files with fewer than `minRows` rows, or in another format, are left for the
- * normal data file writer.
- *
- * `losers` selects the `_line` id of each row that does not enter the current table unchanged. The returned
- * `isStored` is a SQL condition that is true if a `_line` is in one of the returned files.
+ * Adds the Parquet files of incoming rows to the silver table as data files, instead of writing the rows
+ * again. A file whose rows all became current silver rows is stored unchanged. A file in which at least half
+ * did is copied without the other rows, so a quarantined row never reaches the table's files. Files with
+ * fewer than `minRows` rows, or written with other Parquet options, are left for the normal data file writer.
+ * `losers` selects the `_line` id of each row that does not enter silver unchanged. The returned `isStored`
+ * is a SQL condition that is true if a `_line` is in one of the returned files.
  */
 export const adoptFiles = async (
   deps: ReadDeps,

@@ -16,8 +16,8 @@ import { mergeOnCluster } from './on-cluster.ts';
 import { mergeOnDuckDb } from './on-duckdb.ts';
 
 /**
- * The capture sets to merge. With `rebuild` they cover all of bronze, and with `reshape` they also decide the
- * silver tables' columns.
+ * The sets of captured responses to merge. With `rebuild` they cover all of bronze. With `reshape`, silver's
+ * columns are also derived anew from them instead of kept from the existing tables.
  */
 export type MergeScope = {
   readonly sets: readonly CaptureSet[];
@@ -72,8 +72,8 @@ export const mergeLines = async (
 
   const input = { ...read, repeatedKeys, ordered, absences, rebuild, reshape };
   const table = lake.cluster && (await findTable(lake, silverTable(pipeline.name)));
-  // Athena keeps only milliseconds, but `valido_desde` needs no check for that: it comes from this process's
-  // clock, which has no finer precision.
+  // Columns whose values the engine would alter force a merge in DuckDB, and Athena keeps only milliseconds.
+  // `valido_desde` is exempt: it comes from this process's clock, which has no finer precision.
   const stored = table
     ? currentSchema(table.metadata).fields.filter(({ name }) => name !== 'valido_desde')
     : [];
@@ -81,8 +81,8 @@ export const mergeLines = async (
     lake.cluster && alteredColumns(lake.cluster.name, [...input.columns, ...stored]).length > 0;
   await using held = new AsyncDisposableStack();
   const merge = held.use(
-    // Trino and Athena remove rows with delete files, so a copy-on-write table, whose readers do not support
-    // those, is merged in DuckDB.
+    // Trino and Athena remove rows with delete files. A copy-on-write table must have none, because the
+    // engines that read it may not support them, so it is merged in DuckDB.
     lake.cluster && !isAltered && !(table && isCopyOnWrite(table))
       ? await mergeOnCluster(deps, lake.cluster, pipeline, input)
       : await mergeOnDuckDb(deps, pipeline, input),

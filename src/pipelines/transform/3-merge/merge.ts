@@ -9,16 +9,19 @@ import type { Relation } from '../workspace.ts';
 export type MergeInput = Pick<Lines, 'lines' | 'dropped' | 'typed' | 'captures' | 'batches' | 'columns'> & {
   /** The keys that had more than one incoming row. */
   readonly repeatedKeys: Relation<'repeated_keys'>;
-  /** `lines` with their rank among the versions of their key (see `orderLines`). */
+  /** The incoming rows, each with its rank among the versions of its key (see `orderLines`). */
   readonly ordered: Relation<'ordered'>;
   readonly absences: Absences | undefined;
-  /** Starts from nothing instead of silver's present rows. */
+  /** If true, the merge ignores silver's existing rows and builds the table from the incoming rows alone. */
   readonly rebuild: boolean;
-  /** If true, the tables get exactly `columns`. Requires `rebuild`. */
+  /**
+   * If true, the silver and history tables get exactly the columns in `columns`, and lose any others.
+   * Requires `rebuild`.
+   */
   readonly reshape: boolean;
 };
 
-/** `added`: rows that are new or have a new version. */
+/** A merge's row counts. `added` counts the rows that are new or have a new version. */
 export type MergeCounts = { readonly added: number; readonly restated: number; readonly removed: number };
 
 /**
@@ -38,6 +41,9 @@ export type Merge = AsyncDisposable & {
    * the merge.
    */
   readonly remoteRows?: () => Promise<{ query: Query; relation: string }>;
-  /** Writes the files, and returns the changes of the current table and of the history. */
+  /**
+   * Writes the merge's data files, and returns the changes to commit to the silver table and its history
+   * table.
+   */
   readonly write: (tables: SilverTables) => Promise<Change[]>;
 };

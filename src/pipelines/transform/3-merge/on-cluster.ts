@@ -69,8 +69,8 @@ export const mergeOnCluster = async (
     ? {
         ...absences,
         present: await upload(absences.present, [...keyColumns, markColumn]),
-        // Upload the lists' fetch times as a table: a rebuild has one for every full list ever fetched, too
-        // many to inline in an Athena statement.
+        // Upload the instants at which missing keys count as deleted as a table. A rebuild has one for every
+        // full list ever fetched, too many to inline in an Athena statement.
         table: await upload(instantsSql(absences), [markColumn, { name: '_seen_at', type: 'timestamptz' }]),
       }
     : undefined;

@@ -21,8 +21,8 @@ import type { Merge, MergeInput } from './merge.ts';
 import { countConditions, currentSql, historySql, sameKey, versionsSql } from './versions-sql.ts';
 
 /**
- * A typed Parquet file with fewer rows than this is not added as it is. Its rows are combined with the small
- * data files that the merge rewrites.
+ * A Parquet file of incoming rows with fewer rows than this does not become a silver data file as it is. Its
+ * rows are combined with the small data files that the merge rewrites.
  */
 const minAdoptedRows = 20_000;
 
@@ -100,7 +100,8 @@ export const mergeOnDuckDb = async (
       counts.restated + counts.removed > 0
         ? await writeDataFiles(deps, history, `(${historySql(withEnded(decided), columns)})`)
         : [];
-    // The change is based on the table state that was read, so a compaction since then causes a conflict.
+    // Commit against the table snapshot that the merge read, so that a compaction since then causes a
+    // conflict.
     return [
       { table: table ?? tables.current, replace: rows.replace, with: [...adopted.files, ...rows.with] },
       rebuild ? { table: history, replace: 'all', with: closed } : { table: history, append: closed },
@@ -121,7 +122,7 @@ export const mergeOnDuckDb = async (
 };
 
 /**
- * Returns a SQL condition for the incoming rows whose version depends on other incoming rows, assuming that
+ * Returns a SQL condition for the incoming rows that other incoming data may replace or delete, assuming that
  * silver has none of the keys. Every other row is its key's only version, so a first load need not sort it.
  */
 const contestedSql = (key: readonly string[], { lines, repeatedKeys, absences }: MergeInput): string =>
@@ -129,8 +130,8 @@ const contestedSql = (key: readonly string[], { lines, repeatedKeys, absences }:
     '_deletes',
     '_copy',
     `EXISTS (SELECT 1 FROM ${repeatedKeys} k WHERE ${sameKey(key, 'k', lines)})`,
-    // A row's key may be missing from any full list other than the one that it came from, which would end its
-    // version.
+    // A row also needs sorting if the merge has a full list other than the one that the row came from: that
+    // list may lack the row's key, which deletes the row.
     ...(absences?.instants ?? []).slice(0, 2).map(({ mark }) => `_set <> ${quoteText(mark)}`),
   ].join(' OR ');
 

@@ -42,11 +42,14 @@ export type VersionsInput = {
   /** A relation of silver's current rows that covers at least the new rows' keys, or undefined. */
   readonly current: string | undefined;
   /**
-   * The instants at which missing keys count as deleted. `table` names a table with the rows of
-   * `instantsSql`; if it is unset, those rows are inlined in the statement.
+   * The instants (of full lists or truncates) at which keys missing from the source count as deleted. `table`
+   * names a table of those instants (see `instantsSql`); if it is unset, they are inlined in the statement.
    */
   readonly absences: (Absences & { readonly table?: string }) | undefined;
-  /** If true, the result also has `hash_linha`, `captura_id` and `posicao`. */
+  /**
+   * If true, the result also has each row's hash (`hash_linha`), source response (`captura_id`) and position
+   * in that response (`posicao`).
+   */
   readonly provenance: boolean;
 };
 
@@ -89,7 +92,7 @@ export const countConditions = {
 const storedList = (columns: readonly string[]): string =>
   `${list(columns)}, valido_desde, captura_id, posicao, hash_linha`;
 
-/** The rows that a merge adds to the current table. */
+/** Returns SQL for the row versions that a merge adds to the silver table: those that are still current. */
 export const currentSql = (versions: string, columns: readonly string[]): string =>
   `SELECT ${storedList(columns)} FROM ${versions} AS v WHERE valido_ate IS NULL`;
 

@@ -17,11 +17,11 @@ export type MergeSilverRequest = {
   readonly session: LazySession;
   readonly run: LeasedRun;
   readonly report: RunReport;
-  /** Rebuilds silver from all of bronze, even if its code is unchanged. */
+  /** Rebuilds silver from all of bronze, even if the pipeline's definition is unchanged. */
   readonly rebuild?: boolean;
   /**
-   * True if more windows follow in this run. Responses that need a rebuild then wait, so that one rebuild
-   * covers them all.
+   * True if more windows follow in this run. Responses that would force a rebuild of silver then stay
+   * unmerged, so that one later rebuild covers them all.
    */
   readonly mayDefer?: boolean;
 };
@@ -95,7 +95,8 @@ const closeWindow = async (
   );
   if (!interval) return;
   const { id, state } = interval;
-  // A reloaded window is reopened only now, so that a failed reload leaves it marked done.
+  // A finished window that was fetched again is reopened in the ledger only at this commit, so that a failed
+  // refetch leaves it marked done.
   if (state === 'done')
     await ledger.reopen(tx, { id, fence, to: 'planned', reason: `refetched by ${runId}` });
   if (state === 'hole') await ledger.refill(tx, { id, reason: runId });

@@ -12,7 +12,7 @@ const positions = z.union([
 
 export type Positions = z.output<typeof positions>;
 
-/** The arguments of `slice` for these positions. */
+/** Converts a field's positions (from 1, inclusive) to the start and end arguments of `String.slice`. */
 export const boundsOf = (at: Positions): [from: number, to: number] => {
   const [first = 1, last = first] = String(at).split('-').map(Number);
   return [first - 1, last];
@@ -27,16 +27,28 @@ const field = z.strictObject({
 
 const check = z.strictObject({
   at: positions,
-  /** The record types to count. The record that states the count is included if its type is listed. */
+  /**
+   * The record types to count for a control total. The record that states the total, such as a trailer, is
+   * counted too if its type is listed.
+   */
   count: z.union([z.literal('all'), z.array(z.string())]).optional(),
-  /** The field to add up. The stated total has as many implied decimals as that field. */
+  /**
+   * The field to add up for a control total. The total stated in the file has as many implied decimals as
+   * that field.
+   */
   sum: z.string().optional(),
-  /** The type of record at which counting starts again. Default: the start of the file. */
+  /**
+   * The record type, such as a batch header, that resets this count or sum to zero. By default it runs from
+   * the start of the file.
+   */
   since: z.string().optional(),
 });
 
 const recordType = z.strictObject({
-  /** The text at these positions identifies the type. The first type that matches a line applies. */
+  /**
+   * The text that a line must have at each position to be of this record type. The first record type that
+   * matches a line applies.
+   */
   when: z
     .record(z.string().regex(/^[1-9]\d*$/), z.string('expected text in quotes, such as "3"'))
     .default({}),
@@ -64,7 +76,7 @@ export type FixedField = z.output<typeof field>;
 export const fieldsOf = ({ records }: FixedLayout): Map<string, FixedField> =>
   new Map(Object.values(records).flatMap(({ fields }) => Object.entries(fields)));
 
-/** The type that holds every value of a field. */
+/** Returns a column type that can hold every possible value of a fixed-width field. */
 export const typeOfField = ({ at, decimals, date }: FixedField): ColumnType => {
   const [from, to] = boundsOf(at);
   if (decimals === undefined) return date ? 'date' : 'string';

@@ -62,7 +62,10 @@ const openChecks = (layout: FixedLayout, fail: Fail) => {
   return { add, notes: (): string[] => [...passed] };
 };
 
-/** Joins each row with the headers above it and the continuations below it. */
+/**
+ * Builds table rows: each data record gets the fields of the header records above it and of the continuation
+ * records below it.
+ */
 const openRows = (header: readonly string[], fail: Fail) => {
   type Draft = { line: number; cells: Cell[]; problem?: RowProblem };
   const columns = new Map(header.map((name, at) => [name, at]));
@@ -155,7 +158,8 @@ export const openFixedWidth = (
         'the line is of no record type in the layout; add its type, with the role skip if it is not needed',
       );
     const record = { line, text, name: found.name, type: found.type };
-    // Editors drop trailing spaces, but a number that ends early has lost digits.
+    // A short line is allowed, since editors drop trailing spaces, but one that ends inside a numeric field
+    // has lost digits.
     const isCut = ({ at, decimals }: FixedField): boolean =>
       decimals !== undefined && text.length > boundsOf(at)[0] && text.length < boundsOf(at)[1];
     if (text.length < layout.width && Object.values(found.type.fields).some(isCut))

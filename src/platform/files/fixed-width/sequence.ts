@@ -42,7 +42,10 @@ const trailersOf = ({ records }: FixedLayout): Map<string, string> =>
     ),
   );
 
-/** Requires each row's headers and continuations, and each group's trailer, unless they are optional. */
+/**
+ * Checks that each data record has its header and continuation records, and each header its closing trailer,
+ * unless the layout marks them optional.
+ */
 export const openSequence = (layout: FixedLayout, fail: Fail) => {
   const headers = Object.entries(layout.records).flatMap(([name, { role, optional }]) =>
     role === 'header' && !optional ? [name] : [],
@@ -53,8 +56,8 @@ export const openSequence = (layout: FixedLayout, fail: Fail) => {
   let row: { readonly line: number; readonly awaited: Set<string> } | undefined;
 
   /**
-   * The first missing record. It is reported at the end, because a trailer mismatch is a better error: it
-   * shows that the record was lost rather than optional.
+   * The first record that the layout requires and the file lacks. It is reported only at the end of the file,
+   * because a wrong trailer total is a better error: it shows that the record was lost rather than optional.
    */
   let first: { readonly line: number; readonly expected: string } | undefined;
 

@@ -8,7 +8,10 @@ export type FileStart = {
   readonly start: string;
 };
 
-/** A format with neither `open` nor `relation` is recognised only so that it can be refused by name. */
+/**
+ * A file format and how to read it. One with neither `open` nor `relation` is unsupported, and is recognised
+ * only so that the error can name it.
+ */
 export type FileFormat = {
   /** The format's name in messages, such as `a Parquet file`. */
   readonly label: string;
@@ -29,6 +32,9 @@ export type FileFormat = {
   readonly isGrid?: boolean;
   /** True if a file can have several sheets, which are loaded separately. */
   readonly hasSheets?: boolean;
-  /** True if records omit empty fields, so that a missing column does not suggest a rename. */
+  /**
+   * True if the format's records omit empty fields, so that a column missing from a file is no sign that it
+   * was renamed.
+   */
   readonly isSparse?: boolean;
 };

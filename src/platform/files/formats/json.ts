@@ -8,7 +8,10 @@ import type { FileFormat } from './format.ts';
 import { openJsonRows } from './json-rows.ts';
 import { ndjson, openJsonLines } from './ndjson.ts';
 
-/** A string, punctuation, or a run of other characters. An unfinished string does not match. */
+/**
+ * Matches one JSON token: a string, a punctuation mark, or a run of other characters. An unfinished string
+ * does not match.
+ */
 const token = /\s*("[^"\\]*(?:\\[\s\S][^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+)/y;
 
 type Listener = {

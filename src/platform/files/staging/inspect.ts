@@ -11,7 +11,7 @@ import type { StagedRows, StageOptions } from './stage.ts';
 export type Inspected = {
   readonly columns: readonly Column[];
   readonly assumptions: Assumptions;
-  /** The titles of the file's header, even if the caller gave other names. */
+  /** The column titles in the file's header row, even if the caller gave the columns other names. */
   readonly titles?: readonly string[];
   /**
    * The file's rows, already written to a staging file with `columns`, if the fast CSV path could do so while

@@ -15,7 +15,7 @@ import { isZip, openZip } from '../zip.ts';
 
 export type LocalFile = { readonly name: string; readonly path: string };
 
-/** A file that is not an archive. */
+/** A local file with its detected format; never a gzip or zip archive. */
 export type DataFile = LocalFile & { readonly format: FileFormat };
 
 export type Scratch = {

@@ -125,7 +125,10 @@ const conversion = (column: Column): Omit<StagedColumn, 'type'> | undefined => {
 
 const hasFractions = ({ type }: Column): boolean => /^(decimal|float|double)/.test(type);
 
-/** Whether DuckDB's CSV reader can take decimal commas itself. Its setting applies to all columns with fractions. */
+/**
+ * Whether DuckDB's CSV reader can parse decimal commas itself. It has one decimal separator setting per file,
+ * so every decimal and float column must use the comma.
+ */
 export const readsDecimalCommas = (columns: readonly Column[], separator: string): boolean =>
   separator !== ',' && columns.filter(hasFractions).every(({ decimal }) => decimal === ',');
 
@@ -138,7 +141,8 @@ export const canonicalColumn = (column: Column): StagedColumn => {
 };
 
 /**
- * If the verbatim cells need no conversion, DuckDB's CSV reader parses the column itself, which is faster.
+ * Describes how DuckDB reads a column of the staging file. If the cells copied verbatim from the input need
+ * no conversion, DuckDB's CSV reader parses the column itself, which is faster.
  */
 export const stagedColumn = (column: Column, hasDecimalCommas = false): StagedColumn => {
   const missing = plainMissing(column);

@@ -207,7 +207,8 @@ it.each(Object.entries(layouts))(
     const file = await fileOf([...start, ...lines.flatMap((line) => [line, plain]), ...end].join(ending));
     const careful = await staged(file, columns, { ...options, bulkBytes: Infinity });
     expect(await staged(file, columns, { ...options, bulkBytes: 0 })).toEqual(careful);
-    // Another file of the same load may turn any column into text.
+    // Compare the fast and slow paths with all columns as text too, since another file of the same load may
+    // force any column to that type.
     const texts = columns.map((column): Column => ({ ...column, type: 'string' }));
     expect(await staged(file, texts, { ...options, bulkBytes: 0 })).toEqual(
       await staged(file, texts, { ...options, bulkBytes: Infinity }),

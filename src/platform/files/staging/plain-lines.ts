@@ -9,8 +9,8 @@ import { totalLineStart } from '../tables/totals.ts';
 import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
 
 /**
- * A column and the digit limits of the cells that the fast path accepts. `digits` can only narrow what the
- * column's type allows.
+ * A column, and the most digits that its numbers may have on the fast CSV path. `digits` can only narrow what
+ * the column's type allows.
  */
 export type PlainColumn = { readonly column: Column; readonly digits?: Digits };
 

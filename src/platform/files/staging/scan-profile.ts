@@ -17,30 +17,36 @@ import { isSameReading, openStage, type Stage, type StagedRows, type StageOption
 
 /** The number of initial batches, of 256 kB each, whose rows are all profiled. */
 const firstBatches = 4;
-/** One in this many plain lines is profiled, throughout the file. */
+/**
+ * Type inference samples one in this many of the lines that match the guessed column types, throughout the
+ * file.
+ */
 const sampleEvery = 500;
 /**
- * The number of valid values to sample for each invalid value: twice the ratio that a column needs to keep
- * its type.
+ * The number of valid values to sample for each invalid value: twice the ratio at which type inference still
+ * keeps a column's type.
  */
 const fitsPerMisfit = 40;
 
 const plainColumn = (column: Column, { digits, document }: Profile): PlainColumn => {
   const seen = digits[column.decimal ?? '.'];
-  // Until the decimal mark is known, every number with a fraction must be profiled.
+  // Until the decimal mark is known, type inference must examine every number with a fraction.
   return { column: { ...column, document }, digits: column.decimal ? seen : { ...seen, scale: 0 } };
 };
 
 /**
- * Counts a column's dates and decimal numbers. In such columns, a few invalid values are errors and do not
- * make the column text.
+ * Counts a column's dates and decimal numbers. In a column of such values, a few invalid ones are treated as
+ * errors instead of changing its inferred type to text.
  */
 const measures = ({ counts, digits, flags }: Profile): number =>
   counts.date + (!flags.code && digits['.'].scale + digits[','].scale > 0 ? counts.number : 0);
 
 const total = ({ counts }: Profile): number => counts.number + counts.date + counts.boolean + counts.text;
 
-/** Returns how many more valid values must be sampled to outweigh a column's invalid ones. */
+/**
+ * Returns how many more valid values must be sampled so that a column's invalid ones do not change its
+ * inferred type or format.
+ */
 const shortfall = (profile: Profile): number => {
   const against = (counts: readonly number[]): number =>
     fitsPerMisfit * Math.min(...counts) - Math.max(...counts);
@@ -56,8 +62,8 @@ const kindOf = ({ type }: Column): string =>
   type === 'string' || type === 'boolean' ? type : isTemporal(type) ? 'date' : 'number';
 
 /**
- * Whether a column's final type or format could be wrong, because lines went unprofiled while the column was
- * taken to be `assumed`.
+ * Whether a column's inferred type or format could be wrong, because type inference skipped lines that
+ * matched an earlier guess (`assumed`).
  */
 const isInDoubt = (assumed: Column, final: Column, profile: Profile): boolean => {
   if (assumed.empty) return false;
@@ -97,7 +103,10 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
         throw error;
       }
     },
-    /** The pattern of the lines that need not be profiled while the table has these columns. */
+    /**
+     * Records a provisional guess of the columns, and returns the pattern of the lines that match it, which
+     * type inference may skip.
+     */
     assume: (columns: readonly Column[]): string => {
       const plain = columns.map((column, at) => plainColumn(column, profiles[at] as Profile));
       const pattern = plainLine(table, plain);

@@ -14,7 +14,10 @@ export type StagedRows = {
    * the file's order.
    */
   readonly relation: string;
-  /** SQL relation of the rows that do not fit, with `line`, `reason`, `message` and `cells` (a JSON array). */
+  /**
+   * SQL relation of the rows rejected for not fitting the table's columns, with `line`, `reason`, `message`
+   * and `cells` (a JSON array).
+   */
   readonly rejects: string | undefined;
   readonly assumptions: Assumptions;
 };
@@ -23,7 +26,7 @@ export type StageOptions = {
   /** The folder for the temporary files. */
   readonly folder: string;
   readonly withLines?: boolean;
-  /** Called for each row that does not fit. */
+  /** Called for each row that is rejected because it does not fit the table's columns. */
   readonly onReject?: (line: number, problem: RowProblem) => void;
 };
 
@@ -53,7 +56,8 @@ const openStagingFile = async (
   const path = join(folder, `${randomUUID()}.csv`);
   const file = await open(path, 'wx', 0o600);
   let pending: string[] = [];
-  // The buffer is reused for each batch; see `blocksOf` for the reason.
+  // The buffer is reused for each batch, because a new one each time makes garbage collection expensive (see
+  // `blocksOf`).
   let buffer = Buffer.alloc(0);
   let longest = 0;
   let isKept = false;
@@ -119,7 +123,8 @@ export const openStage = async (
   const syntax: Syntax = scan
     ? { ...scan.dialect, hasDecimalCommas: readsDecimalCommas(columns, scan.dialect.separator) }
     : ownSyntax;
-  // The line number also prevents a row with a single null from being written as an empty line.
+  // Off the fast CSV path, always write line numbers: without one, a row with a single null would be an empty
+  // line.
   const withLines = options.withLines || !scan;
   const staged = columns.map(
     (column): StagedColumn =>

@@ -8,7 +8,7 @@ import { isSameReading, openStage, type StagedRows, type StageOptions } from './
 
 export type StageRowsOptions = InspectOptions & {
   readonly stage: StageOptions;
-  /** Fail at the first row that does not fit. */
+  /** Fail at the first row that does not fit the table's columns, instead of rejecting only that row. */
   readonly strict?: boolean;
   /**
    * The result of calling `inspect` with the same `stage` options. If that call already wrote a staging file

@@ -10,7 +10,10 @@ import { widerType } from './widening.ts';
 
 export type { ColumnType };
 
-/** One value for the whole file, or values by column title, where `*` stands for the other columns. */
+/**
+ * A column option, such as the type or decimal mark: one value for the whole file, or values by column title,
+ * where `*` stands for all other columns.
+ */
 export type PerColumn<Value> = Value | Readonly<Record<string, Value>>;
 
 /** What earlier files of the same table established about a column. */
@@ -30,11 +33,16 @@ export type KnownColumn = Conventions & {
 };
 
 export type KnownColumns = {
-  /** Looks up a known column by its alias. */
+  /**
+   * Returns what earlier files established about a column, by the name that the caller gives it (its alias).
+   */
   readonly column: (name: string) => KnownColumn;
   /** The CSV separator of the earlier files from which the decimal marks and date orders were inferred. */
   readonly separator?: string;
-  /** If true, types are never widened. The wider type is only reported in `needs`. */
+  /**
+   * If true, a column keeps its type even if some values need a wider one. That wider type is only reported,
+   * in the column's `needs`.
+   */
   readonly keepsTypes?: boolean;
 };
 
@@ -47,13 +55,19 @@ export type ColumnOptions = {
   readonly types?: PerColumn<ColumnType>;
   readonly decimal?: PerColumn<DecimalMark>;
   readonly dateOrder?: PerColumn<DateOrder>;
-  /** First year of the 100-year window for two-digit years. */
+  /** The first of the 100 years that a two-digit year can mean: with 1950, `50` is 1950 and `49` is 2049. */
   readonly centuryStart?: number;
-  /** Accept values such as `2.02612E+11`, which otherwise count as shortened by a spreadsheet. */
+  /**
+   * Accept values such as `2.02612E+11` as numbers. By default they are taken for long numbers that lost
+   * digits in a spreadsheet.
+   */
   readonly scientific?: boolean;
   /**
-   * `query`: a column with one odd value is text, and plain fractions are doubles, as in DuckDB.
-   * `store`: money is an exact decimal, and a few odd values do not change the type of a column of amounts or dates.
+   * What the types are inferred for.
+   * `query` (ad hoc SQL): one value that does not fit makes a column text, and plain decimal numbers are
+   * doubles, as in DuckDB.
+   * `store` (loading into a table): money is an exact decimal, and a few values that do not fit do not change
+   * the type of a column of amounts or dates.
    */
   readonly purpose?: 'query' | 'store';
   /** The names that the caller gives the columns. Options may name a column by its title or by this name. */
@@ -94,7 +108,10 @@ export type Column = {
   readonly note?: string;
 };
 
-/** The option's value for a column. Titles match whatever their case, accents and punctuation. */
+/**
+ * Returns the value that a per-column option has for one column. Column titles are matched ignoring case,
+ * accents and punctuation.
+ */
 export const optionFor = <Value extends string>(
   option: PerColumn<Value> | undefined,
   title: string,
@@ -199,14 +216,17 @@ const numberNote = (
   return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
 };
 
-/** A column with all the inputs needed to decide how it is read. */
+/**
+ * Everything needed to decide one column's type and notation: its names, the statistics of its values, and
+ * what earlier files established.
+ */
 type Subject = {
   readonly name: string;
   readonly title: string;
   readonly alias: string | undefined;
   readonly profile: Profile;
   readonly known: KnownColumn;
-  /** The type set by an option or by an earlier file. */
+  /** The column's type, if an option or an earlier file of the table has set it. */
   readonly given: ColumnType | undefined;
   readonly widens: boolean;
   readonly kind: ValueKind;
@@ -231,8 +251,9 @@ const keptOrWidenedType = (
 };
 
 /**
- * Returns the time zone of the values without an offset. UTC is assumed only for an ad hoc query, or if the
- * column's type was declared. @throws FileError
+ * Returns the time zone for a column's timestamps that have no UTC offset. If none is given, UTC is assumed
+ * only for an ad hoc query, or if the column's type was declared.
+ * @throws FileError
  */
 const zoneOf = (
   subject: Subject,

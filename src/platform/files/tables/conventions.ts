@@ -15,7 +15,10 @@ export const minFit = 0.95;
 export type Conventions = {
   readonly decimal?: DecimalMark;
   readonly dateOrder?: DateOrder;
-  /** True if these conventions were inherited from the table's other columns. */
+  /**
+   * True if the decimal mark and date order are the table's usual ones, because earlier files established
+   * none for this column itself.
+   */
   readonly isInherited?: boolean;
 };
 
@@ -35,21 +38,27 @@ const provedChoices = <Choice extends string>(
 export type Context<Choice extends string> = {
   readonly choices: readonly Choice[];
   /**
-   * The decimal marks or date orders that the evidence supports. The suggestion is used only if there is
-   * exactly one.
+   * The decimal marks or date orders that the file's other columns and separator suggest. Used only if the
+   * list has exactly one.
    */
   readonly suggested: readonly Choice[];
-  /** True if some column's values show a different convention than that column had in earlier files. */
+  /**
+   * True if some column's values show a different decimal mark or date order than that column had in earlier
+   * files.
+   */
   readonly hasSwitched: boolean;
-  /** True if the file was saved differently from earlier ones, so their conventions may not apply. */
+  /**
+   * True if the file's separator, decimal mark or date order differs from that of the table's earlier files,
+   * so what those established may not apply.
+   */
   readonly isResaved: boolean;
   readonly advice: string;
 };
 
 /**
- * Chooses a column's convention, and reports whether its own values prove it. Returns no choice if both
- * conventions give the same values.
- * @throws FileError if the convention stays ambiguous
+ * Chooses a column's decimal mark or date order, and reports whether the column's own values prove it.
+ * Returns no choice if the values read the same either way.
+ * @throws FileError if the choice stays ambiguous
  */
 export const chooseConvention = <Choice extends string>(
   where: { name: string; title: string },

@@ -22,7 +22,7 @@ export type CsvDialect = {
 
 type Parsed = {
   readonly cells: Cell[];
-  /** Where the record's line ending starts. */
+  /** The offset in the text at which the record's line ending starts. */
   readonly end: number;
   /** Whether a quote was not where RFC 4180 allows one. */
   readonly stray: boolean;
@@ -61,7 +61,10 @@ const skipSpaces = (text: string, from: number): number => {
 
 type Field = { readonly value: string; readonly end: number; readonly stray: boolean };
 
-/** The field that opens at `start`. `open`: no closing quote yet. `plain`: the opening quote is ordinary text. */
+/**
+ * Parses the quoted field that begins at `start`. Returns `open` if the text has no closing quote yet, and
+ * `plain` if the opening quote is ordinary text.
+ */
 const quotedField = (text: string, start: number, separator: string): Field | 'open' | 'plain' => {
   const quote = text.charAt(start);
   const endAfter = (at: number): number | undefined => {
@@ -154,7 +157,10 @@ const openQuoteJudge = (dialect: CsvDialect) => {
   };
 };
 
-/** A sticky pattern for one whole line with its ending. */
+/**
+ * Selects the lines, from `fromLine` on, that need not be split into cells. `pattern` is a sticky regex that
+ * matches one whole line with its line ending.
+ */
 type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
 
 const plainRun = (text: string, start: number, line: number, pattern: RegExp): PlainLines | undefined => {
@@ -201,7 +207,8 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
           { name, line },
           `the row is longer than the limit of ${tableLimits.rowLength} characters`,
         );
-      // The last character may be the CR of a CRLF.
+      // Wait for the next chunk if the record is incomplete or ends at the last character, which may be the
+      // CR of a CRLF.
       if (!parsed || (!isLast && parsed.end >= text.length - 1)) break;
       const { cells, end, problem }: Parsed = hasQuotes ? resolveQuotes(text, at, parsed) : parsed;
       isClean ??= cleanText(text) === text;
@@ -238,7 +245,10 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
     /** The records that this chunk completes. @throws FileError if one is too long */
     write: (chunk: string): Row[] => rowsOf(chunk, false),
     end: (chunk = ''): Row[] => rowsOf(chunk, true),
-    /** As `write` or `end`, but lines that match the pattern are not split. */
+    /**
+     * Parses a chunk like `write` or `end`, but returns lines that match the given pattern as raw text,
+     * without splitting them into cells.
+     */
     scan,
   };
 };

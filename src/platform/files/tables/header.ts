@@ -14,7 +14,7 @@ export type Start = {
 /** Column titles known from earlier files. `isAbsent` means that the table's files have no header row. */
 export type KnownHeader = {
   readonly titles: readonly string[];
-  /** One title for each column. */
+  /** Exactly one title per column of the table, whereas `titles` lists every title that a column has had. */
   readonly columns?: readonly string[];
   readonly isAbsent?: boolean;
 };
@@ -149,8 +149,8 @@ export const findStart = (
     return names.some((one, column) => titleKey(one) === titleKey(cellText(rows[at]?.cells[column])));
   };
   if (isHeader(titles)) return { titles, hasHeader: true };
-  // The last row taken for a caption may be a header in which some columns, such as an index column, have no
-  // name.
+  // The last of the rows skipped as captions above the table may really be its header, with some columns
+  // unnamed, such as an index column.
   const usualExtent = mode(rows.map(extentOf));
   const above = rows[titles - 1];
   if (above && isHeader(titles - 1) && (extentOf(above) >= usualExtent || filledCount(above) > 1))

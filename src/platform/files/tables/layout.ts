@@ -11,7 +11,7 @@ export type LayoutOptions = {
   readonly knownHeader?: KnownHeader;
   /** Read rows that the sheet hides or filters out. */
   readonly hiddenRows?: boolean;
-  /** Read total, footer and unit rows as data. */
+  /** Read total rows, footers and the row of units of measure as data instead of skipping them. */
   readonly keepTotals?: boolean;
   /** Skip a first or last row that may be either a total or data. */
   readonly skipTotals?: boolean;
@@ -30,13 +30,13 @@ export const skipReasons = [
 ] as const;
 export type SkipReason = (typeof skipReasons)[number];
 
-/** Rows that are not data. `lines` has the first ten. */
+/** The rows that were skipped as non-data for one reason. `lines` has the line numbers of the first ten. */
 export type Skipped = { readonly reason: SkipReason; count: number; readonly lines: number[] };
 
 export type Layout = {
   /** Column titles as written in the file; empty for an unnamed column. */
   readonly titles: readonly string[];
-  /** The titles, or the names that the caller gave. */
+  /** The column names in use: the file's own titles, or the names that the caller gave instead. */
   readonly header: readonly string[];
   /** True if the first column is usually filled, so that an empty first cell suggests a total row. */
   readonly hasKeys: boolean;
@@ -85,8 +85,9 @@ export const findLayout = (
   const body = rows.slice(titles + (head ? 1 : 0));
   const usualLength = mode(body.map(({ cells }) => cells.length));
   const headLength = head?.cells.length ?? usualLength;
-  // In a sheet, unlike CSV, cells cannot shift sideways, so values to the right of the header are extra
-  // columns. Rows with no value under the header do not count.
+  // In a CSV file, a row longer than the header may be malformed. In a spreadsheet, cells keep their columns,
+  // so values to the right of the header are extra columns, unless their row is empty in all of the header's
+  // columns.
   const inTable = body.filter(({ cells }) =>
     isSheet ? !cells.slice(0, headLength).every(isEmpty) : cells.length === headLength,
   );

@@ -19,12 +19,12 @@ export type Evidence<Choice extends string> = {
 
 export type ValueKind = 'number' | 'date' | 'boolean' | 'text';
 
-/** Digits before and after the decimal mark. */
+/** How many digits a column's numbers have before (`whole`) and after (`scale`) the decimal mark. */
 export type Digits = {
   whole: number;
   scale: number;
   minScale: number;
-  /** The scale without trailing zeros. */
+  /** The most decimal places that any value has, not counting trailing zeros. */
   usedScale?: number;
 };
 
@@ -47,7 +47,10 @@ export type Profile = {
   readonly flags: Partial<Record<Flag, true>>;
   /** The document type (CPF or CNPJ) that the column title names. */
   readonly document: DocumentKind | undefined;
-  /** Counts of values too short for the document type, by whether they are valid once padded with zeros. */
+  /**
+   * Counts of the values that have too few digits for a CPF or CNPJ, by whether they are valid once padded
+   * with leading zeros.
+   */
   readonly short: { valid: number; invalid: number };
 };
 
@@ -75,7 +78,7 @@ export const documentOfTitle = (title: string): DocumentKind | undefined => {
   return named.length === 1 && !isOther ? named[0] : undefined;
 };
 
-/** The profile of a column without values. */
+/** Creates an empty profile: the statistics of a column's values from which its type is inferred. */
 export const emptyProfile = (title: string): Profile => ({
   counts: { number: 0, date: 0, boolean: 0, text: 0 },
   first: {},
@@ -130,12 +133,16 @@ const weigh = <Choice extends string>(
   evidence.first[only ?? 'ambiguous'] ??= example;
 };
 
-/** Records how a number is written, without counting it. False if the text is not a number. */
+/**
+ * Records a number's notation (decimal mark, digits, unit) in the column's profile, without adding to its
+ * count of numbers. Returns false if the text is not a number.
+ */
 const addNotation = (profile: Profile, text: string, line: number): boolean => {
   const number = readNumber(text);
   if (!number) return false;
   const { flags } = profile;
-  // Leading zeros, or the plus sign of a telephone number.
+  // Leading zeros, or the plus sign of a telephone number, mark the value as an identifier rather than a
+  // quantity.
   if (/^(0\d[^,]*$|\+\d{10})/.test(text)) flags.code = true;
   if (/[CD]$/.test(text)) flags.debitCredit = true;
   addSpelling(profile, text, line);
@@ -190,7 +197,7 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
   }
 };
 
-/** Adds one value to a column's profile. */
+/** Updates a column's profile (the statistics from which its type is inferred) with one cell. */
 export const addValue = (profile: Profile, cell: Cell | undefined, line: number): void => {
   if (!cell) return;
   const text = typeof cell === 'string' ? cell : cell.text;

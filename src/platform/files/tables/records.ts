@@ -38,7 +38,7 @@ export type FileFacts = {
   readonly notes?: readonly string[];
 };
 
-/** All rows of a file, before titles and totals are separated from data. */
+/** All rows of a file, before captions, the header and total rows are separated from the data. */
 export type Records = AsyncDisposable & {
   readonly facts: () => FileFacts;
   readonly batches: AsyncGenerator<Row[]>;
@@ -56,13 +56,16 @@ export type Records = AsyncDisposable & {
 export type Scan = {
   readonly dialect: CsvDialect & { readonly lineEnding: '\n' | '\r\n' };
   /**
-   * `pattern` is called before each batch and returns the regex of lines to leave unsplit. It applies from
-   * `fromLine` on.
+   * Yields the file's rows in batches. From line `fromLine` on, lines that match the regex from `pattern`
+   * stay raw text instead of being split into cells. `pattern` is called before each batch.
    */
   readonly batches: (
     pattern: () => string | undefined,
     fromLine: number,
   ) => AsyncIterable<(Row | PlainLines)[]>;
-  /** The file's last few records, as a hint only: their line numbers are infinite, and their accents may be wrong. */
+  /**
+   * Reads the file's last few records ahead of the rest. Use them only as a hint: their line numbers are
+   * unknown (`Infinity`), and accented characters may be decoded wrongly.
+   */
   readonly lastRecords: () => Promise<Row[]>;
 };

@@ -49,8 +49,8 @@ const tables = fc
   );
 
 /**
- * Conventions that real programs write: Brazilian files never use comma separators, and American files never
- * semicolons.
+ * Generates the CSV formats that real programs write: Brazilian files never use commas as separators, and
+ * American files never use semicolons.
  */
 const conventions = fc
   .record({

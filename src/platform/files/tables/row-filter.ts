@@ -90,8 +90,9 @@ export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[
 type Held = { readonly row: Row; readonly reason: SkipReason; readonly checks: readonly TotalCheck[] };
 
 /**
- * Picks the data rows out of a file's records. Of CSV lines left unsplit, only the columns in `lineSums` are
- * added up for checking totals.
+ * Separates a file's data rows from rows such as totals and footnotes. CSV lines that were not split into
+ * cells are data; only their columns listed in `lineSums` are added up, for comparison with the file's total
+ * rows.
  */
 export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?: LineSums) => {
   const width = layout.header.length;
@@ -163,7 +164,10 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
         totals?.confirm(checks);
       }
     },
-    /** Returns the skipped rows and the checks of totals. The result is complete only after `end`. */
+    /**
+     * Returns the skipped rows, and the comparisons of the file's total rows with the column sums. The result
+     * is complete only after `end`.
+     */
     findings: (): { skipped: readonly Skipped[]; totals?: readonly TotalCheck[] } => {
       const checks = totals?.checks(previousLine) ?? [];
       return checks.length > 0 ? { skipped, totals: checks } : { skipped };

@@ -4,7 +4,10 @@ import type { FileErrorCode } from '../file-error.ts';
 export type TypedCell = {
   /** `error` is a failed formula or one without a stored value; `text` is a string that must not become a number. */
   readonly kind: 'number' | 'date' | 'boolean' | 'text' | 'error';
-  /** A number with a decimal point and no grouping, a date in ISO 8601, `true` or `false`. */
+  /**
+   * The value in canonical form: a number with a decimal point and no thousands separators, a date in ISO
+   * 8601, `true` or `false`.
+   */
   readonly text: string;
   /** Decimal places that the cell's format shows. */
   readonly places?: number;
@@ -24,7 +27,7 @@ export type Row = {
   /** Set if the cells cannot be trusted, for example because there are more than the header has. */
   readonly problem?: RowProblem;
   readonly hidden?: boolean;
-  /** A cell has a formula that adds cells above it in its own column. */
+  /** True if one of the row's cells has a formula that adds up cells above it in its own column. */
   readonly sumsAbove?: boolean;
 };
 
@@ -36,13 +39,13 @@ export const isPlainLines = (item: Row | PlainLines): item is PlainLines => 'cou
 /** Limits of every table. Larger input is rejected as soon as it is seen. */
 export const tableLimits = {
   columns: 2_000,
-  /** Characters of one row or JSON line. */
+  /** Max characters of one row or JSON line. */
   rowLength: 4 * 1024 * 1024,
-  /** Levels of nested JSON or XML. */
+  /** Max levels of nested JSON or XML. */
   depth: 100,
-  /** Uncompressed bytes of one sheet. */
+  /** Max uncompressed bytes of one sheet of a workbook. */
   sheetBytes: 4 * 1024 ** 3,
-  /** Uncompressed bytes of a workbook's shared strings, which are held in memory. */
+  /** Max uncompressed bytes of a workbook's shared strings, which are held in memory. */
   sharedStringBytes: 256 * 1024 ** 2,
 } as const;
 

@@ -1,5 +1,6 @@
-// Running sums of a table's columns, for comparing with its total rows. The decimal mark is not known while the rows
-// are read, so each column has a sum for either mark. The sums are compensated, which keeps cents exact over millions of rows.
+// Running sums of a table's columns, for comparing with its total rows. The decimal mark is not known while
+// the rows are read, so each column has one sum for a decimal point and one for a comma. Kahan summation
+// keeps cents exact over millions of rows.
 
 import { readNumber } from '../../../shared/written/number.ts';
 import type { Cell, PlainLines } from './rows.ts';
@@ -41,7 +42,10 @@ const cellEnd = (text: string, from: number, terminator: number): number => {
 
 export const openSums = (width: number) => {
   const [sums, errors] = [new Float64Array(2 * width), new Float64Array(2 * width)];
-  /** A counter per column, positive if more values prove a decimal comma than a decimal point. */
+  /**
+   * For each column: the number of values that can only have a decimal comma, minus the number that can only
+   * have a decimal point.
+   */
   const commas = new Float64Array(width);
   let rows = 0;
 
@@ -53,8 +57,8 @@ export const openSums = (width: number) => {
   };
 
   /**
-   * Adds a number made of digits, separators and a minus sign to the sums, without allocating a string.
-   * Returns false for any other text.
+   * Adds a number made of digits, points, commas and a minus sign to its column's running sums, without
+   * allocating a string. Returns false for any other text.
    */
   const addDigits = (column: number, text: string, from: number, to: number): boolean => {
     const sign = text.charCodeAt(from) === minus ? -1 : 1;
@@ -116,7 +120,10 @@ export const openSums = (width: number) => {
       }
     },
     now: (): SumsAt => ({ rows, values: sums.slice() }),
-    /** 0 if the column's values prove a decimal point, 1 for a comma, undefined if neither. */
+    /**
+     * Returns the decimal mark that a column's values indicate: 0 for a point, 1 for a comma, undefined if
+     * neither.
+     */
     markOf: (column: number): number | undefined =>
       commas[column] ? Number((commas[column] ?? 0) > 0) : undefined,
   };

@@ -12,13 +12,15 @@ import type { TotalCheck } from './totals.ts';
 /** Each option overrides something that is otherwise detected. */
 export type TableOptions = RecordOptions & LayoutOptions;
 
-/** What the reader assumed about a file. */
+/**
+ * What was detected or assumed while a file was parsed, such as its encoding, header line and skipped rows.
+ */
 export type Assumptions = FileFacts & {
   readonly headerLine: number | null;
   readonly skipped: readonly Skipped[];
   /**
-   * If the file has total rows: the checks of the last total that matches the sum of the data rows, and of
-   * the first few that do not.
+   * If the file has total rows: their numbers compared with the sums of the data rows, for the last total
+   * that matches and for the first few that do not.
    */
   readonly totals?: readonly TotalCheck[];
 };
@@ -30,7 +32,10 @@ export type Table = AsyncDisposable & {
   readonly layout?: Layout;
   /** The data rows, which can be iterated once. A row without a `problem` has exactly one cell per column. */
   readonly batches: AsyncIterable<readonly Row[]>;
-  /** With `repeatMerged`: the sheet's merged cells. Their columns count from the table's first. */
+  /**
+   * With `repeatMerged`: the sheet's merged cell ranges. Their column indexes are relative to the table's
+   * first column, not the sheet's.
+   */
   readonly merged?: readonly MergedRange[];
   /**
    * For CSV files, an alternative to `batches`: the same rows, but lines that match `pattern` are left
@@ -39,7 +44,10 @@ export type Table = AsyncDisposable & {
   readonly scan?: Pick<Scan, 'dialect'> & {
     readonly batches: (pattern: () => string | undefined) => AsyncIterable<readonly (Row | PlainLines)[]>;
   };
-  /** Returns the reader's assumptions, which are complete only after the last batch. */
+  /**
+   * Returns what was detected or assumed about the file, such as its encoding and skipped rows. It is
+   * complete only after the last batch.
+   */
   readonly assumptions: () => Assumptions;
 };
 
@@ -86,8 +94,8 @@ async function* linesBefore(
 }
 
 /**
- * Recomputes `hasKeys` (whether the first column is usually filled), counting a merged label as present in
- * every row that it spans.
+ * Recomputes `hasKeys` (whether the first column is usually filled), counting a merged cell's text as present
+ * in every row that the cell spans.
  */
 const withMergedKeys = (
   layout: Layout,
@@ -100,7 +108,10 @@ const withMergedKeys = (
   return { ...layout, hasKeys: hasKeysIn(body, layout.offset) };
 };
 
-/** Finds the table among a file's titles and totals. */
+/**
+ * Locates the header and data rows in a CSV file or sheet that may also have captions above them and total
+ * rows.
+ */
 const findTable = async (name: string, records: Records, options: TableOptions): Promise<Contents> => {
   const start: Row[][] = [];
   const sample: Row[] = [];
@@ -138,13 +149,14 @@ const findTable = async (name: string, records: Records, options: TableOptions):
     const { separator } = scan.dialect;
     const needed = (items: readonly (Row | PlainLines)[]): number[] =>
       options.keepTotals ? [] : columnsToSum(layout, items);
-    // Summing unsplit lines is slow, so at first only the columns needed to check a total row at the end of
-    // the file are summed.
+    // Summing CSV lines that were not split into cells is slow, so at first only the columns needed to verify
+    // a total row at the end of the file are summed.
     let columns = needed(await scan.lastRecords());
     filter = openRowFilter(layout, options, { separator, columns });
     for await (const items of read()) {
       if (needed(items).some((column) => !columns.includes(column))) {
-        // Sum every column from now on, so that the earlier lines are read again at most once.
+        // A possible total row needs a column that was not being summed, so the earlier lines must be read
+        // again. Sum every column from now on, so that this happens at most once.
         columns = [...layout.header.keys()];
         filter = openRowFilter(layout, options, { separator, columns });
         for await (const earlier of linesBefore(items[0]?.line ?? 0, read())) filter.write(earlier);
@@ -174,7 +186,7 @@ const findTable = async (name: string, records: Records, options: TableOptions):
   };
 };
 
-/** A table in memory. */
+/** A file's table with all its rows read into memory. */
 export type WholeTable = {
   readonly header: readonly string[];
   readonly rows: readonly Row[];

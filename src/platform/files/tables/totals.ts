@@ -11,7 +11,7 @@ import { openSums, readingsOf, type SumsAt } from './sums.ts';
 
 type Sums = ReturnType<typeof openSums>;
 
-/** One number of a total row, compared with the rows above it. */
+/** The comparison of one number in a total row with the sum of its column in the rows above. */
 export type TotalCheck = {
   readonly line: number;
   readonly column: string;
@@ -21,11 +21,11 @@ export type TotalCheck = {
   /** True if the row was read as data, because the evidence for a total is too weak. */
   readonly isData?: true;
   /**
-   * True if nothing explains the result of this check. Rows may be missing or counted twice, so loading the
-   * file stops.
+   * True if nothing explains the result of this comparison of a possible total with its column's sum. Rows
+   * may be missing or counted twice, so loading the file stops.
    */
   readonly isUnexplained?: true;
-  /** The line of a row that was read as data, although this total seems to end the table. */
+  /** Set if data rows follow a total that seems to end the table: the line number of the last of them. */
   readonly rowBelow?: number;
   /** True if `sum` holds the mean of the rows instead of their sum. */
   readonly isMean?: true;
@@ -50,13 +50,16 @@ export const totalLineStart = ({ hasKeys }: Layout, separator: string): string =
   String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})|[${separator}"]*(?i:${summaryWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
 
 /**
- * The kind of label that a possible total row has. `possible`: a name such as `Sul Total`, which may also be
- * a company's. `mixed`: `Total` beside other text or after a date, so it may also be a value. `keyless`: the
- * row has only numbers.
+ * The kind of label on a row that may be a total. `possible`: a text such as `Sul Total`, which may also be a
+ * company's name. `mixed`: `Total` beside other text or after a date, where it may be ordinary data.
+ * `keyless`: the row has an empty first cell and otherwise only numbers.
  */
 type Label = 'subtotal' | 'total' | 'possible' | 'mixed' | 'keyless';
 
-/** Classifies a row's label as evidence of a total. `cells` must be aligned to the table's columns. */
+/**
+ * Classifies how strongly a row's label (its first non-empty cell) suggests a total row; undefined if it does
+ * not. `cells` must have one cell per column of the table.
+ */
 export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): Label | undefined => {
   const at = cells.findIndex((cell) => !isEmpty(cell));
   const label = cells[at];
@@ -72,7 +75,8 @@ export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): 
   }
   const next = cells[at + 1];
   if (typeof next === 'string' && totalLabel.test(next)) {
-    // In a sheet, a group's merged label may be in the cell before the word `Total`.
+    // In a spreadsheet, the word `Total` may follow a merged cell that names the group of rows being
+    // totalled.
     if (rawWidth === undefined) return 'possible';
     if (at === 0 && /^[\d/.-]{8,10}$/.test(cellText(label)) && readDate(cellText(label))) return 'mixed';
   }
@@ -82,8 +86,8 @@ export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): 
 };
 
 /**
- * Whether a row has only numbers beside a label such as `Média`. Unless the row is below a total, the label
- * may be a data category.
+ * Whether a row has only numbers beside a summary label such as `Média` (mean). Unless the row is below a
+ * total, it may be ordinary data: `Média` also means "medium".
  */
 export const isSummary = ({ cells, problem }: Row): boolean => {
   const [label, ...rest] = cells.filter((cell) => !isEmpty(cell));
@@ -94,7 +98,7 @@ export const isSummary = ({ cells, problem }: Row): boolean => {
   );
 };
 
-/** Whether a row has only numbers beside a word for the mean. */
+/** Whether a row has only numbers beside a label that means "average", such as `Média`. */
 export const mayBeMean = (row: Row): boolean =>
   meanLabel.test(cellText(row.cells.find((cell) => !isEmpty(cell)))) && isSummary(row);
 
@@ -133,8 +137,8 @@ const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number):
       );
 
 /**
- * Whether a number is at least half the sum of the rows above. That is rare in a data row whose first cell
- * merely happens to be empty.
+ * Whether a number is at least half the sum of its column in the rows above. In a row with an empty first
+ * cell, that suggests an unlabelled total rather than data.
  */
 const isLarge = ({ stated, sum }: TotalCheck): boolean =>
   Number(sum) !== 0 && 2 * Math.abs(Number(stated)) >= Math.abs(Number(sum));
@@ -142,8 +146,9 @@ const isLarge = ({ stated, sum }: TotalCheck): boolean =>
 const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
 
 /**
- * Compares each number of a row with its column's sum. Each of `starts` gives a candidate sum, from that
- * point up to `now`, and the closest is used.
+ * Compares each number of a possible total row with its column's sum. A total may cover only the rows since
+ * an earlier total, so each of `starts` (the running sums at an earlier row) gives a candidate sum up to
+ * `now`, and the closest is used.
  */
 const compare = (
   { header }: Layout,
@@ -217,8 +222,8 @@ const openingChecks = (
 };
 
 /**
- * Classifies a row that may or may not be a total as doubtful. If `isLikely` is set and the row is the last,
- * loading stops for the user to decide.
+ * Returns the verdict `doubtful` for a row that resembles a total but is kept as data. If it is probably a
+ * total (`isLikely`) and is the last row, loading stops for the user to decide.
  */
 const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict => ({
   kind: 'doubtful',
@@ -226,8 +231,8 @@ const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict 
 });
 
 /**
- * Classifies a row with a label such as `Média` (mean) in a table without a total. Even if its number equals
- * the column's mean, the label may be a data category.
+ * Classifies a row labelled as an average, such as `Média`, in a table without a total. Even if its number
+ * equals the column's mean, the row may be ordinary data: `Média` also means "medium".
  */
 const meanVerdict = (layout: Layout, sums: Sums, row: Row, skipTotals: boolean): Verdict | undefined => {
   const { rows, values } = sums.now();
@@ -252,7 +257,7 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
   const doubted: TotalCheck[] = [];
   /** The first row, if it is labelled as a total. It may be the sum of the rows below it. */
   let opening: Row | undefined;
-  /** The number of rows, from the first, that a total has confirmed. */
+  /** The number of data rows above the latest total that matched the sum of all of them. */
   let provedRows: number | undefined;
   /** True if the last total is labelled as the grand total and matches the sum of all rows. */
   let isClosed = false;
@@ -293,10 +298,11 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
   return {
     sums,
     /**
-     * Classifies a row that is aligned to the table's columns. Returns undefined for an ordinary data row.
+     * Decides whether a row, with one cell per column, is or may be a total. Returns undefined for an
+     * ordinary data row.
      */
     judge,
-    /** Reports the checks of a row that was left out as a total. */
+    /** Records how a row that was skipped as a total compares with the column sums. */
     confirm: (checks: readonly TotalCheck[]): void => {
       if (checks.some(({ agrees }) => agrees)) agreeing = checks.filter(({ agrees }) => agrees);
       report(
@@ -304,7 +310,9 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
         checks.filter(({ agrees }) => !agrees),
       );
     },
-    /** Reports the checks of a row that was read as data in spite of its label. */
+    /**
+     * Records how a row that was kept as data, although it resembles a total, compares with the column sums.
+     */
     doubt: (checks: readonly TotalCheck[]): void =>
       report(
         doubted,
@@ -319,7 +327,8 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
      */
     checks: (lastLine: number): TotalCheck[] => {
       const rowsBelow = sums.now().rows - (provedRows ?? -Infinity);
-      // If the grand total matches, other totals are assumed to cover a subset, such as the credits.
+      // If a grand total matches the sum of all rows, totals that do not match are no error: they are assumed
+      // to cover a subset, such as only the credit entries.
       const others = rowsBelow === 0 ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
       const mayBeSummary = isClosed && rowsBelow > 0 && rowsBelow <= maxSummaryRows;
       const last = agreeing.map(

@@ -11,8 +11,8 @@ export type TypedOptions = TableOptions & ColumnOptions & { readonly signal?: Ab
 export type TypedRow = Row & { readonly values: readonly (string | null)[] };
 
 /**
- * Decides a table's columns from all of its rows. It consumes the table's batches.
- * @throws FileError if a column is ambiguous
+ * Infers the type and notation of a table's columns from all of its rows. It consumes the table's batches.
+ * @throws FileError if a column's values can be read in more than one way
  */
 export const profileTable = async (name: string, table: Table, options: TypedOptions): Promise<Column[]> => {
   const profiles = table.header.map(emptyProfile);
@@ -26,7 +26,10 @@ export const profileTable = async (name: string, table: Table, options: TypedOpt
   return columnsOf(name, table, profiles, options);
 };
 
-/** Decides a table's columns from their profiles. @throws FileError if one is ambiguous */
+/**
+ * Infers the type and notation of a table's columns from the statistics of their values (profiles).
+ * @throws FileError if a column's values can be read in more than one way
+ */
 export const columnsOf = (
   name: string,
   table: Table,

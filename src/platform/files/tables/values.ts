@@ -5,12 +5,15 @@ import { quoted } from '../file-error.ts';
 import type { Column } from './columns.ts';
 import type { Cell, RowProblem } from './rows.ts';
 
-/** A cell in its column's type, as text that SQL casts exactly; null if it is empty; or why it does not fit. */
+/**
+ * The result of converting a cell to its column's type: text that SQL casts to that type without loss, null
+ * for an empty cell, or the reason why it does not fit.
+ */
 export type Value = string | null | RowProblem;
 
 /**
- * Builds the conversion rule for a file's column. Conventions that the values did not determine get their
- * defaults.
+ * Builds the rule that converts a column's cells to its type. If the column has no decimal mark or date
+ * order, they default to a point and day-month-year.
  */
 export const ruleOf = ({
   type,

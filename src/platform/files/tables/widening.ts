@@ -2,7 +2,7 @@ import type { DecimalMark } from '../../../shared/written/number.ts';
 import { type ColumnType, decimalDigits, isTemporal } from '../../columns/rule.ts';
 import type { Profile } from './profile.ts';
 
-/** Decimals beyond this many are floating-point noise, not part of an amount. */
+/** Max decimal places of an amount. Further digits are floating-point noise. */
 export const maxScale = 10;
 /** The significant digits that a 32-bit float always keeps. */
 const floatDigits = 6;
@@ -26,8 +26,8 @@ const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: Decimal
 };
 
 /**
- * Returns a type that holds both the values of `type` and the profiled values. Non-numeric words do not widen
- * a column.
+ * Returns a type that holds both the values of `type` and those of a file's column, as summarised in
+ * `profile`. Non-numeric words do not widen a column.
  */
 export const widerType = (type: ColumnType, profile: Profile, mark: DecimalMark = '.'): ColumnType => {
   if (!isTemporal(type)) return widerNumber(type, profile, mark);

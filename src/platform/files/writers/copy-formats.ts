@@ -108,8 +108,8 @@ const writeObjects = async (file: OutputFile, options: TextOptions, frame: Frame
     await writeFile(file.path, frame.head === '' ? '' : '[]\n');
     return 0;
   }
-  // A single `concat` avoids a chain of `||`, which copies the line once per member. `concat` skips nulls,
-  // but no member is null.
+  // One `concat` builds the JSON object, since a chain of `||` would copy the text once per field. `concat`
+  // skips SQL nulls, but none of its arguments is null.
   const members = file.columns.map(
     ({ name, type }, at) =>
       `${quoteText(`${at === 0 ? '{' : ','}${JSON.stringify(name)}:`)}, ${jsonValue(quoteName(name), type, options)}`,

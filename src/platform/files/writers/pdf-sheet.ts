@@ -41,7 +41,10 @@ const visible = (text: string): string =>
 
 type Element = PDFKit.PDFStructureElement;
 
-/** Writes tagged paragraphs, tables and figures down the pages of a document. */
+/**
+ * Lays out paragraphs, tables and figures from top to bottom on a PDF's pages, with structure tags for
+ * accessibility.
+ */
 export const openSheet = (document: PDFKit.PDFDocument) => {
   for (const [name, face] of Object.entries(faces))
     document.registerFont(name, fileURLToPath(import.meta.resolve(`dejavu-fonts-ttf/ttf/${face}.ttf`)));
@@ -143,7 +146,10 @@ export const openSheet = (document: PDFKit.PDFDocument) => {
       };
       add(root, 'Figure', draw, { alt: `Código QR que leva a ${url}` });
     },
-    /** Writes a footer on every page and closes the structure. The document needs `bufferPages`. */
+    /**
+     * Writes a footer on every page and ends the PDF's tree of structure tags. The document must be created
+     * with PDFKit's `bufferPages` option.
+     */
     finish: (footer: (page: number, pages: number) => string): void => {
       const { count } = document.bufferedPageRange();
       for (let index = 0; index < count; index++) {

@@ -57,7 +57,8 @@ const zip = async (file: OutputFile, sheet: Readable): Promise<void> => {
   // yazl does not close its output on an error, which would leave the file open and its disk space in use.
   for (const part of [archive, sheet]) part.on('error', (error: Error) => void output.destroy(error));
   for (const [path, text] of Object.entries(parts)) archive.addBuffer(Buffer.from(text), path);
-  // Level 1: this XML compresses to a tenth at any level, and higher levels take three times as long.
+  // Compression level 1: the sheet's XML shrinks to a tenth at any level, and higher levels take three times
+  // as long.
   archive.addReadStream(sheet, 'xl/worksheets/sheet1.xml', { compressionLevel: 1 });
   archive.end();
   await pipeline(output, createWriteStream(file.path), { signal: file.signal });

@@ -5,7 +5,10 @@ import type { Cell } from '../tables/rows.ts';
 /** What a cell's number format says about its meaning. */
 export type CellFormat =
   | { readonly kind: 'date' | 'time' }
-  /** Digits with leading zeros or punctuation, such as `000.000.000-00`; `\0` marks a digit. */
+  /**
+   * A format for identifiers with leading zeros or punctuation, such as `000.000.000-00`. In `mask`, `\0`
+   * stands for a digit.
+   */
   | { readonly kind: 'code'; readonly mask: string }
   | { readonly kind: 'number'; readonly places?: number };
 

@@ -95,7 +95,10 @@ const labelWords =
   /(^|_)(id|cod|codigo|no|nr|numero|agencia|conta|contrato|filial|grupo|cpf|cnpj|cep|ano|mes|code|year|month)(_|$)/;
 const amountWords = /(^|_)(valor|vlr?|saldo|total|limite|qtde?|quantidade|amount|balance)(_|$)/;
 
-/** Repeats the merged labels among a table's rows. A number is repeated only if it is a code: an amount would count twice. */
+/**
+ * Copies the text of a merged cell into every table row that it spans. A number is copied only if it is an
+ * identifier, such as an account number: a copied amount would be counted twice.
+ */
 export const openLabelFiller = (ranges: readonly MergedRange[], { header, offset, firstLine }: Layout) => {
   const notes = new Set<string>();
   const repeats = (value: Cell, { left }: MergedRange): boolean => {

@@ -16,7 +16,10 @@ export const columnOf = (reference: string): number => {
 
 const sumFormula = /^[+=]?(?:SUM\(|SUBTOTAL\((?:10)?9,|(?:_xlfn\.)?AGGREGATE\(9,\d,)([^()]+)\)$/i;
 const addedCells = /^[+=]?([A-Z]+\d+(?:\+[A-Z]+\d+)+)$/i;
-/** What Excel writes in the total row of a formatted table. */
+/**
+ * Matches the formula that Excel writes in the total row of a formatted table, such as
+ * `SUBTOTAL(109,[Valor])`.
+ */
 const tableTotal = /^SUBTOTAL\(109,[^[\]]*\[[^[\]]+\]\)$/i;
 
 /** Whether a cell's formula adds up cells above it in its own column, with a function or with plus signs. */
@@ -99,7 +102,8 @@ export async function* sheetRecords(name: string, workbook: Workbook, sheet: She
       if (cell.formula && sumsAbove(cell, row.line)) row.sumsAbove = true;
       if (cell.column < 0)
         throw new FileError('damaged', { name, line: row.line }, 'a cell has an invalid address');
-      // Cells beyond the column limit share one slot, since the row is too wide anyway.
+      // All cells beyond the column limit are stored at one array index, since the row is too wide to be
+      // accepted anyway.
       const column = Math.min(cell.column, tableLimits.columns);
       while (row.cells.length < column) row.cells.push(null);
       row.cells[column] = value;

@@ -97,7 +97,7 @@ export const readWorkbook = async (name: string, zip: Zip): Promise<Workbook> =>
   return { sheets, strings, formats: await readFormats(name, partOf('styles')), from1904 };
 };
 
-/** An XML boolean. */
+/** Whether an XML boolean attribute is true. */
 export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
 
 /** A workbook cell's text, unescaped, then cleaned and trimmed like a CSV cell. */

@@ -12,7 +12,10 @@ export type HealthDeps = {
   ready: () => Promise<void>;
 };
 
-/** Shorter than a load balancer's timeout (5 s or more), so that the cause of a failed probe is logged. */
+/**
+ * Timeout of the readiness check. It is shorter than a load balancer's (5 s or more), so that the cause of a
+ * failed probe is logged.
+ */
 const readyWithinMs = 3_000;
 
 /** Shares one check among concurrent probes, caches its result for a second, and times out each probe. */

@@ -2,7 +2,10 @@ import { isUtf8 } from 'node:buffer';
 import { readJsonText } from '../../../shared/json-text.ts';
 import { maxViolations, Problem } from '../problem.ts';
 
-/** Deeper than any legitimate body, and far below the depth at which a traversal would overflow the stack. */
+/**
+ * Max nesting depth of a JSON body: more than any legitimate body has, and far less than would overflow the
+ * stack in a traversal.
+ */
 export const maxBodyDepth = 64;
 
 /** Up to this size, parsing and validating a body takes about 10 ms. */
@@ -37,7 +40,8 @@ export const readJsonBody = (body: Uint8Array): unknown => {
   const { value, violations, fault } = readJsonText(bytes.toString('utf8').replace(/^\uFEFF/, ''), {
     maxDepth: maxBodyDepth,
     maxViolations,
-    // In a member-by-member copy, this key would set the copy's prototype.
+    // Reject `__proto__`: code that copies the parsed object property by property would set the copy's
+    // prototype.
     refusedKey: '__proto__',
     exactNumbers: true,
   });

@@ -19,7 +19,8 @@ export const traceRequests = (app: App): void => {
       tracer.startSpan(`${request.method} ${route}`, { kind: SpanKind.SERVER, attributes }, parent),
     );
   });
-  // Activate the span after the body is read: body events run in the connection's context.
+  // Activate the tracing span only after the request body is read: the body's stream events run in the
+  // connection's async context, not the request's.
   app.addHook('preValidation', (request, _reply, done) => {
     const span = spans.get(request);
     if (span) context.with(trace.setSpan(context.active(), span), done);

@@ -38,7 +38,7 @@ export type Pending = { readonly state: string; readonly nonce: string; readonly
 export class SignInRefused extends Error {
   readonly code: string | undefined;
 
-  /** `secret` is removed from the issuer's description, which may repeat what was sent. */
+  /** `secret` is masked in the issuer's error description, which may quote the request. */
   constructor(cause: unknown, secret?: string) {
     const sent =
       cause instanceof oauth.AuthorizationResponseError || cause instanceof oauth.ResponseBodyError

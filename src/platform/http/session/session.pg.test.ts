@@ -183,7 +183,7 @@ describe('expiring tokens', () => {
       401,
       401,
     ],
-    // This case must be last, since no tokens are refreshed for a few seconds after it.
+    // This case must be last: after the issuer fails to answer, all token refreshes fail for a few seconds.
     ['does not answer', () => Promise.reject(new TypeError('fetch failed')), 503, 200],
   ])(
     'a token refresh ends the session only if the issuer rejects it: the issuer %s',

@@ -162,8 +162,8 @@ const pendingSignInSchema = z.object({
 type PendingSignIn = z.output<typeof pendingSignInSchema>;
 
 /**
- * Reads the pending sign-in for `state` from its cookie. Returns undefined if the cookie is missing or
- * invalid.
+ * Reads the cookie of the unfinished sign-in that has this OAuth `state` parameter. Returns undefined if the
+ * cookie is missing or invalid.
  */
 const pendingSignInOf = (request: FastifyRequest, state: string | null): PendingSignIn | undefined => {
   const text = state === null ? '' : (parseCookie(request.headers.cookie ?? '')[pendingName(state)] ?? '');

@@ -11,7 +11,7 @@ import {
 } from '../migrations.ts';
 import { conversionMarker } from './first-release.ts';
 
-/** The last migration whose effect `0.1.0-tables.sql` reproduces. */
+/** The conversion script `0.1.0-tables.sql` has the same effect as the migrations up to this number. */
 const lastReproduced = 8;
 
 /** The last migration of release 0.2.0. */

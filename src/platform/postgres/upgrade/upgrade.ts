@@ -45,7 +45,8 @@ const copyName = async (
     return undefined;
   if (last === lastOfThirdRelease) return '0.3.0';
   if (last > lastOfSecondRelease) return `schema-${last}`;
-  // An interrupted upgrade from 0.1.0 has already made its pre-upgrade copy.
+  // A database converted from 0.1.0 is in the middle of an interrupted upgrade, which has already made its
+  // backup copy.
   return (await wasConverted(client)) ? undefined : '0.2.0';
 };
 

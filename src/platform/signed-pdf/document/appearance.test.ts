@@ -15,7 +15,7 @@ const check = async (file: Buffer, contract?: Buffer) => {
   return (await examinePdf(file, { trust: authority.trust, now: new Date(), original })).check;
 };
 
-/** 64 by 64 samples of grainy paper, with print across the middle. */
+/** A 64 by 64 greyscale image that imitates a scan: grainy paper with a line of print across the middle. */
 const scan = Buffer.from(
   Array.from({ length: 64 * 64 }, (_, at) => (at >> 6 === 31 && at % 2 ? 20 : 235 + (at % 7))),
 );

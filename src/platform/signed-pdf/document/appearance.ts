@@ -8,7 +8,10 @@ import { nameOf, numberOf, type Revision } from './revision.ts';
 
 type Character = ReturnType<PDFPage['extractText']>['lines'][number]['spans'][number]['chars'][number];
 
-/** A signature stamp takes 2 to 6% of an A4 page. */
+/**
+ * The largest share of a page that one visible signature may cover. A typical signature stamp takes 2 to 6%
+ * of an A4 page.
+ */
 const maxShareOfPage = 0.15;
 /** The share of a page that all of its signatures together may cover. */
 const maxShareOfAll = 0.5;
@@ -16,8 +19,8 @@ const flags = { noZoom: 8, noRotate: 16 };
 /** Maximum size of a letter, in points. A larger outline is a frame or a decoration. */
 const maxLetterSize = 72;
 /**
- * Strokes and dots of at most `size` points count as letters or a bar code if there are more than `count` of
- * them in more than `rows` rows.
+ * Thresholds for recognising letters or a bar code drawn as tiny shapes: an area has more than `count` lines
+ * or rectangles of at most `size` points, at more than `rows` different heights.
  */
 const specks = { size: 12, count: 12, rows: 4 };
 
@@ -50,7 +53,7 @@ const glyphOf = ({ bbox: { x, y, width, height } }: Character): Box => ({
   top: y + height * 0.8,
 });
 
-/** Filters out whitespace and the characters that form signature lines. */
+/** Filters out whitespace, underscores, and the runs of dots or dashes that draw a line to sign on. */
 const printedOf = (characters: readonly Character[]): Character[] => {
   const isRule = (index: number): boolean =>
     [-2, -1, 0].some((shift) =>
@@ -93,7 +96,8 @@ const checkContent = (revision: Revision, page: PDFPage, areas: readonly Box[]):
   const glyphs = lines.flatMap(printedOf).map(glyphOf);
   if (glyphs.some((glyph) => areas.some((area) => overlap(area, glyph))))
     throw covered('covers text on', page);
-  // The spaces that the library inserts between words have fractional indexes.
+  // Keep only the characters that the page really draws. The spaces that the PDF library inserts between
+  // words have a fractional `sequenceIndex`.
   const located = lines
     .flat()
     .filter(({ sequenceIndex, bbox }) => Number.isInteger(sequenceIndex) && bbox.width > 0)

@@ -6,7 +6,10 @@ import { keysOf, nameOf, type Revision, textOf } from './revision.ts';
 
 type Value = PdfObject | undefined;
 
-/** Two revisions, walked side by side from their catalogs. */
+/**
+ * The state of a comparison of two PDF revisions, whose object graphs are traversed in parallel from their
+ * document catalogs.
+ */
 type Walk = {
   readonly earlier: Revision;
   readonly later: Revision;
@@ -50,7 +53,10 @@ const compareLists = (walk: Walk, before: readonly Value[], after: readonly Valu
   for (const [index, item] of before.entries()) walk.pending.push([item, after[index]]);
 };
 
-/** Compares `Fields` or `Annots`, apart from the new signature fields in them. */
+/**
+ * Compares the form's `Fields` array or a page's `Annots` array in two revisions, ignoring newly added
+ * signature fields.
+ */
 const compareGrown = (walk: Walk, before: Value, after: Value, key: string): void => {
   const membersOf = (revision: Revision, owner: Value): Value[] => {
     const array = resolved(walk, revision, entryOf(owner, key));
@@ -64,8 +70,8 @@ const compareGrown = (walk: Walk, before: Value, after: Value, key: string): voi
 };
 
 /**
- * Resolves a reference, but treats one to an outdated generation as `null`, as other readers do. The library
- * ignores generations.
+ * Resolves an indirect reference. One with an outdated generation number counts as `null`, as in other PDF
+ * viewers; the PDF library itself ignores generation numbers.
  */
 const resolved = (walk: Walk, revision: Revision, value: Value): Value => {
   const generation =
@@ -105,8 +111,8 @@ const compareForms = (walk: Walk, before: Value, after: Value): void => {
 };
 
 /**
- * Compares two dictionaries. Allowed changes are tied to a dictionary entry, not to the object in it, because
- * other entries may refer to the same object.
+ * Compares a PDF dictionary in two revisions. A change is allowed for a specific dictionary entry, not for
+ * the object that it refers to, because other entries may refer to the same object.
  */
 const compareDictionaries = (walk: Walk, before: PdfDict, after: PdfDict): void => {
   const { earlier, later } = walk;
@@ -206,9 +212,10 @@ export const compareRevisions = (
   };
   run(walk);
   const touched = [...added, ...filled].map((field) => {
-    // A page can list a field's ancestors as annotations too.
+    // Check the field's parent fields as well as its widgets, since a page can list those as annotations too.
     const shown = [...field.path, ...field.widgets].filter((part) => isVisible(later, part));
-    // Many small appearances could add up to a page of new content.
+    // Limit how often one signature is displayed, since many small signature stamps could add up to a page of
+    // new content.
     if (walk.placed.filter(({ widget }) => shown.includes(widget)).length > walk.pages.size)
       throw changed('shows one signature more often than once for each page');
     return { field, isVisible: shown.length > 0 };

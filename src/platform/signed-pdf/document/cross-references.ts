@@ -7,8 +7,9 @@ import { nameOf, numberOf, type Revision } from './revision.ts';
 // methods find the same objects.
 
 /**
- * A cross-reference entry, typed as in a cross-reference stream: 0 is free, 1 has an offset and a generation,
- * and 2 has a stream and an index.
+ * A cross-reference entry, with the type numbers of a cross-reference stream: 0 is a free object, 1 is an
+ * object with a file offset and a generation, and 2 is a compressed object with its object stream's number
+ * and its index there.
  */
 type Entry = readonly [type: number, place: number, detail: number];
 

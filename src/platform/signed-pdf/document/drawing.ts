@@ -11,11 +11,14 @@ export type Mark = { readonly box: Box } & (
   | { readonly kind: 'image'; readonly image: PdfStream; readonly matrix: Matrix }
   /** `rule`: a straight line or a rectangle. `outline`: any other path. */
   | { readonly kind: 'rule' | 'outline' }
-  /** An inline image, a tiling pattern, or an object that is not defined. */
+  /**
+   * Content that cannot be examined: an inline image, a tiling pattern, or an XObject that the PDF does not
+   * define.
+   */
   | { readonly kind: 'unknown' }
 );
 
-/** The part of the graphics state that determines positions. */
+/** The part of the PDF graphics state that determines where text and shapes are drawn. */
 type State = {
   matrix: Matrix;
   font: PdfObject | undefined;
@@ -36,7 +39,10 @@ type Pen = {
   readonly saved: State[];
   state: State;
   line: Matrix;
-  /** The text that was shown since the start of `line`. `gaps` is in units of text space. */
+  /**
+   * The text run drawn since the position in the text line matrix `line`. `gaps` is its extra spacing, in
+   * text space units.
+   */
   run: { characters: number; gaps: number; size: number; hasFont: boolean };
   subpaths: { points: Point[]; isCurved: boolean }[];
 };

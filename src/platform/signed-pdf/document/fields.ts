@@ -32,17 +32,23 @@ export const fieldsOf = ({ catalog, get, list }: Revision): Field[] => {
   return list(get(catalog, 'AcroForm'), 'Fields').flatMap((root) => visit(root, []));
 };
 
-/** A signed field, as plain data. */
+/**
+ * A PDF form field that holds a signature or a document timestamp, as plain values instead of PDF library
+ * objects.
+ */
 export type SignatureField = {
   readonly name: string;
   readonly subFilter: string | undefined;
   readonly isTimestamp: boolean;
   readonly contents: Uint8Array;
   readonly byteRange: readonly number[];
-  /** The offset at which the signed bytes end. */
+  /** The file offset at which the bytes that this signature covers end. */
   readonly end: number;
   readonly claimedAt: Date | undefined;
-  /** Whether the signer forbade a later signature in a field, by DocMDP level 1 or by a lock. */
+  /**
+   * Whether this signature forbids signing the named form field afterwards, by allowing no changes (DocMDP
+   * level 1) or by locking that field.
+   */
   readonly forbids: (field: string) => boolean;
 };
 

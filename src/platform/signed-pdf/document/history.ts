@@ -9,15 +9,15 @@ import { loadRevision, type Revision } from './revision.ts';
 import { resetDecodingBudget } from './stream-decoding.ts';
 
 /**
- * One incremental update of a PDF. A signature precedes this update if its signed bytes end before the offset
- * `end`.
+ * One incremental update of a PDF. It was made after a signature if the bytes that the signature covers end
+ * before the update does.
  */
 export type Update = {
-  /** The offset after its `%%EOF`. */
+  /** The file offset just after the update's `%%EOF` marker. */
   readonly end: number;
   /** Set if the update changes anything other than signatures and validation data. */
   readonly refusal?: Refusal;
-  /** The signature fields that it adds or signs. */
+  /** The signature fields that this update adds or signs. */
   readonly fields: readonly {
     readonly name: string;
     readonly isVisible: boolean;

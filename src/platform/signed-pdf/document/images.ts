@@ -68,7 +68,10 @@ const rasterOf = ({ get, list }: Revision, image: PdfStream): Raster => {
   return { width, height, channels, bits, data, isTonal };
 };
 
-/** A sample from 0 to 255, at a point of the unit square measured from the top left. */
+/**
+ * Returns one colour channel of an image's pixel, from 0 to 255. `u` and `v` run from 0 to 1, from the top
+ * left corner.
+ */
 const sampleAt = ({ width, height, channels, bits, data }: Raster, u: number, v: number, channel: number) => {
   const bit = (Math.floor(u * width) * channels + channel) * bits;
   const byte = data[Math.floor(v * height) * Math.ceil((width * channels * bits) / 8) + (bit >> 3)] ?? 0;
@@ -76,7 +79,10 @@ const sampleAt = ({ width, height, channels, bits, data }: Raster, u: number, v:
   return (((byte >> (8 - bits - (bit & 7))) & largest) * 255) / largest;
 };
 
-/** The largest difference of tone within an area of the unit square, with the image laid on white paper. */
+/**
+ * Returns the contrast (lightest minus darkest sample) in an area of an image, as it would look on white
+ * paper. The area's coordinates run from 0 to 1 across the image.
+ */
 const contrastOf = (colour: Raster, mask: Raster | undefined, area: Box): number => {
   const [columns, rows] = [
     Math.max(colour.width, mask?.width ?? 0),

@@ -1,4 +1,7 @@
-/** An operator of a content stream with its operands by type. Arrays are flattened, and strings give only their lengths. */
+/**
+ * One operator of a PDF content stream, with its operands grouped by type. Array operands are flattened, and
+ * only the length of a string operand is kept.
+ */
 export type Operation = { operator: string; numbers: number[]; names: string[]; lengths: number[] };
 
 /** The length in bytes of the literal string whose text starts at `start`, and the offset after it. */

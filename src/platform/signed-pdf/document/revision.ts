@@ -11,7 +11,10 @@ export type Revision = {
   /** Resolves an indirect reference. Returns undefined for a missing object and for the PDF `null`. */
   readonly resolve: (value: PdfObject | undefined) => PdfObject | undefined;
   readonly get: (dictionary: PdfObject | undefined, key: string) => PdfObject | undefined;
-  /** The resolved members of an array; none if it is absent. */
+  /**
+   * Returns the elements of the array under a dictionary key, with indirect references resolved. Empty if
+   * there is no such array.
+   */
   readonly list: (dictionary: PdfObject | undefined, key: string) => (PdfObject | undefined)[];
 };
 
@@ -24,7 +27,10 @@ export const textOf = (value: PdfObject | undefined): string | undefined =>
 export const keysOf = (value: PdfObject | undefined): string[] =>
   value instanceof PdfDict ? [...value.keys()].map((key) => key.value) : [];
 
-/** Parses the file up to `end`, without repairing it: readers repair in different ways. */
+/**
+ * Parses the PDF up to the offset `end`. A malformed file is not repaired, since PDF viewers repair files in
+ * different ways.
+ */
 export const loadRevision = async (file: Buffer, end = file.length): Promise<Revision> => {
   const pdf = await PDF.load(new Uint8Array(file.buffer, file.byteOffset, end), { lenient: false });
   if (pdf.isEncrypted)

@@ -19,7 +19,8 @@ const expansions: Readonly<Record<string, number>> = {
 const decodedSize = (filter: string, data: Uint8Array): number => {
   if (filter !== 'FlateDecode') return data.length * (expansions[filter] ?? Number.POSITIVE_INFINITY);
   try {
-    // The flush mode accepts a stream that lacks its checksum, as the library does.
+    // `finishFlush: 2` (Z_SYNC_FLUSH) accepts a compressed stream that lacks its checksum, as the PDF library
+    // does.
     return inflateSync(data, { maxOutputLength: pdfLimits.streamBytes, finishFlush: 2 }).length;
   } catch (error) {
     if (error instanceof RangeError) return Number.POSITIVE_INFINITY;
@@ -50,7 +51,10 @@ const wideFields = (stream: PdfStream): number[] | undefined => {
     : undefined;
 };
 
-/** Strips the leading zero bytes from the wide fields of cross-reference entries. */
+/**
+ * Narrows the fields of cross-reference entries to the width that the PDF library accepts, by dropping
+ * leading zero bytes.
+ */
 const narrowed = (entries: Uint8Array, widths: readonly number[]): Uint8Array => {
   const isKept = widths.flatMap((width) => Array.from({ length: width }, (_, at) => at >= width - maxWidth));
   return entries.filter((byte, at) => {
@@ -67,8 +71,9 @@ PdfStream.prototype.getArray = function (this: PdfStream, key, resolver) {
     : getArray.call(this, key, resolver);
 };
 
-// The library decodes streams without a limit, and buffers do not count towards a thread's heap limit. It has no hook
-// for this, so its decoder is wrapped: each filter's output is measured before the library produces it.
+// The PDF library decompresses streams without a size limit, and buffers do not count towards a thread's heap
+// limit. The library has no hook for a limit, so its decoder is wrapped: each filter's output is measured
+// before the library produces it.
 const decode = PdfStream.prototype.getDecodedData;
 PdfStream.prototype.getDecodedData = function (this: PdfStream): Uint8Array {
   const listOf = (value: PdfObject | undefined) =>

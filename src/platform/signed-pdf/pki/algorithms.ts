@@ -73,7 +73,7 @@ export type Signed = {
 };
 
 /**
- * Verifies a signature, and names the weak digest or key that it rests on, if any.
+ * Verifies a signature, and reports whether it uses a weak hash algorithm or key, and which.
  * @throws Refusal if the algorithm is not supported
  */
 export const verifySigned = (

@@ -22,7 +22,7 @@ export const childrenOf = (node: AsnType | undefined): AsnType[] =>
 export const taggedChild = (node: AsnType | undefined, tag: number): AsnType | undefined =>
   childrenOf(node).find(({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === tag);
 
-/** A value as it was encoded, with its tag and length. */
+/** Returns the original bytes of an ASN.1 value, including its tag and length. */
 export const encodingOf = (node: AsnType): Buffer => bufferOf(node.valueBeforeDecodeView);
 
 /** The contents of a string of any type. BER may split them into parts. */

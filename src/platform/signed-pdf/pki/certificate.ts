@@ -51,7 +51,7 @@ export const readCertificate = (der: Uint8Array): Certificate => {
   };
 };
 
-/** The parsed value of an extension in a list. */
+/** Finds the X.509 extension with this object identifier in a list, and returns its parsed value. */
 export const extensionIn = (
   extensions: readonly pkijs.Extension[] | undefined,
   id: string,

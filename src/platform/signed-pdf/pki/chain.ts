@@ -43,7 +43,7 @@ export class Revoked extends Refusal {
  */
 const maxIssuersTried = 200;
 
-/** Each chain of signatures from a certificate to an anchor, with the anchor last. */
+/** Returns every certificate chain from `leaf` to a trust anchor, with the anchor last. */
 export const chainsOf = (
   leaf: Certificate,
   { anchors, certificates }: Pick<Validation, 'anchors' | 'certificates'>,
@@ -137,8 +137,9 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
 };
 
 /**
- * Validates a certificate at the proven time of a signature, or else now (ETSI EN 319 102-1, 5.3 and 5.5).
- * @returns the caveats of its best chain
+ * Validates a certificate as of the signing time that a trusted timestamp proves, or else as of now (ETSI EN
+ * 319 102-1, 5.3 and 5.5).
+ * @returns the warnings (unchecked revocations) of the valid chain that has the fewest
  * @throws Refusal
  */
 export const validateCertificate = (

@@ -23,7 +23,7 @@ export type Cms = {
   readonly signer: pkijs.SignerInfo;
   readonly signature: Buffer;
   readonly contentType: string;
-  /** Undefined if the signature is detached. */
+  /** The signed content embedded in the CMS structure. Undefined if the signature is detached. */
   readonly content: Buffer | undefined;
   readonly certificates: readonly Certificate[];
   readonly crls: readonly Buffer[];
@@ -57,7 +57,11 @@ const signedAttribute = (signer: pkijs.SignerInfo, id: string): AsnType | undefi
   return value;
 };
 
-/** Reads BER too, which gov.br writes. @throws if the structure cannot be read */
+/**
+ * Parses a CMS signature. It accepts BER as well as DER, since the government's gov.br signing service writes
+ * BER.
+ * @throws if the structure cannot be read
+ */
 export const readCms = (bytes: Uint8Array): Cms => {
   const signedData = signedDataOf(bytes);
   const parts = childrenOf(signedData);
@@ -81,7 +85,10 @@ export const claimedTimeOf = ({ signer }: Cms): Date | undefined => {
   return schema && new pkijs.Time({ schema }).value;
 };
 
-/** Whether the signed attributes name this certificate, if they name one (RFC 5035). */
+/**
+ * Whether the signature's signing-certificate attribute (RFC 5035) has this certificate's hash. True if there
+ * is no such attribute.
+ */
 const isBound = ({ signer }: Cms, { der }: Certificate): boolean =>
   [cmsIds.signingCertificate, cmsIds.signingCertificateV2].every((id) => {
     const value = signedAttribute(signer, id);

@@ -12,7 +12,10 @@ const companyNumber = '2.16.76.1.3.3';
 const otherCompanyData = ['2.16.76.1.3.2', '2.16.76.1.3.4', '2.16.76.1.3.8'];
 const sealPolicy = /^2\.16\.76\.1\.2\.20[12](\.|$)/;
 
-/** Returns those entries of a certificate extension's list that start with an object identifier. */
+/**
+ * For a certificate extension whose value is a list, returns the entries that start with an object
+ * identifier, each with that identifier.
+ */
 const entriesOf = (certificate: Certificate, extension: string) =>
   childrenOf(extensionOf(certificate, extension)).flatMap((entry) => {
     const [id] = childrenOf(entry);
@@ -43,7 +46,7 @@ export const holderOf = (certificate: Certificate): Holder => {
   if (others.some(({ id }) => id === companyNumber || otherCompanyData.includes(id)))
     return { holder: 'company', ...company };
   if (cnpjs.length > 0) return { holder: 'seal', ...company };
-  // The CPF follows eight digits of the date of birth.
+  // ICP-Brasil's personal data attribute holds the date of birth (8 digits), then the CPF (11 digits).
   const cpf = only([...texts(personData).map((text) => text.slice(8, 19)), ...serials].filter(isCpf));
   return { holder: cpf ? 'person' : 'unknown', cpf, cnpj: null, name };
 };

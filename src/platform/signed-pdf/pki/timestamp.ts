@@ -49,9 +49,9 @@ export const checkTimestamp = ({ info: { genTime }, authority, weakness }: Times
 };
 
 /**
- * Validates the authority of a timestamp. A token cannot vouch for itself, so the authority's certificate must be good
- * now, or at the time `proven` by a later document timestamp.
- * @returns caveats
+ * Validates the certificate of the authority that issued a timestamp. A timestamp cannot vouch for itself, so
+ * that certificate must be valid now, or at the time that a later document timestamp proves (`proven`).
+ * @returns warnings about revocations that could not be checked
  * @throws Refusal
  */
 export const trustTimestamp = (

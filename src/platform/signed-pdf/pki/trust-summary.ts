@@ -7,7 +7,7 @@ import { readCrl } from './crl.ts';
 /** A summary of the trust store. Expired certificates are not counted. */
 export type TrustSummary = {
   readonly roots: number;
-  /** CAs other than roots. */
+  /** The number of intermediate CAs, which excludes roots. */
   readonly authorities: number;
   readonly unchained: number;
   /** CAs, roots included, that have no current CRL in the store. */

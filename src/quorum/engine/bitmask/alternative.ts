@@ -104,7 +104,7 @@ const matches = (slots: readonly Slot[], mask: number): boolean => {
           held[slotIndex] = (held[slotIndex] ?? 0) | bit;
           return true;
         }
-        // The recursive call may have marked more people as tried.
+        // The recursive call may have tried to reassign more people to other requirements; skip those too.
         movable &= ~tried;
       }
     }
@@ -120,8 +120,9 @@ const matches = (slots: readonly Slot[], mask: number): boolean => {
 };
 
 /**
- * Returns the keys of all inclusion-minimal sets of people in `pool` that satisfy the alternative, possibly
- * with duplicates. Returns undefined if there are more than `maxWays` assignments to enumerate.
+ * Returns the sort keys of all inclusion-minimal sets of people in `pool` that satisfy the alternative,
+ * possibly with duplicates. Returns undefined if there are more than `maxWays` ways to assign people to its
+ * requirements.
  */
 export const minimalSets = (
   alternative: MaskAlternative,

@@ -14,14 +14,15 @@ export const orderKey = (span: number, weight: number, mask: number): number =>
   weight * span + (span - 1 - mask);
 
 /**
- * Recovers the mask from the low bits of a key. `&` extracts them correctly even from a number above 2^32.
+ * Recovers the bitmask of a set of people from the low bits of its sort key. `&` extracts them correctly even
+ * from a number above 2^32.
  */
 export const maskOfKey = (span: number, key: number): number => span - 1 - (key & (span - 1));
 
 /** Maximum number of people in a bitmask; higher bits could make it negative. */
 export const MASK_PEOPLE = 30;
 
-/** Sorts keys and drops repeats, in place. */
+/** Sorts the numeric sort keys of signer sets and drops repeats, in place. */
 export const sortUnique = (keys: number[]): void => {
   keys.sort((a, b) => a - b);
   let end = 0;
@@ -33,8 +34,8 @@ export const sortUnique = (keys: number[]): void => {
 };
 
 /**
- * Given sort keys in ascending order, so that a subset always precedes its supersets, returns at most `limit`
- * inclusion-minimal masks.
+ * Given the sort keys of sets of people in ascending order, so that a subset always precedes its supersets,
+ * returns the bitmasks of at most `limit` sets that contain no other set.
  */
 export const minimalMasks = (span: number, keys: readonly number[], limit: number): number[] => {
   const minimal: number[] = [];
@@ -45,7 +46,7 @@ export const minimalMasks = (span: number, keys: readonly number[], limit: numbe
   return minimal;
 };
 
-/** Whether one of the sets is inside `mask`. */
+/** Whether the people in `mask` include all members of one of the sets. */
 const containsAny = (mask: number, sets: readonly number[]): boolean => {
   for (let i = 0; i < sets.length; i++) {
     const set = sets[i] ?? 0;

@@ -109,10 +109,16 @@ const MAX_ASSIGNMENTS = 4000;
 const MAX_SUBSETS = 2 ** 20;
 const MAX_SETS_BY_TABLE = 16_000;
 
-/** Maximum set visits in the hitting-set search before it falls back to a subset table. */
+/**
+ * Maximum number of signer sets that the search for the fewest absences that break the quorum (a minimum
+ * hitting set) visits, before it falls back to a table of all subsets.
+ */
 const HITTING_STEPS = 2_000_000;
 
-/** Maximum number of people for which the hitting set is computed with a subset table. */
+/**
+ * Maximum number of people for which a table of all subsets is used to find the fewest absent signers that
+ * break the quorum (a minimum hitting set).
+ */
 const HITTING_PEOPLE = 16;
 
 type Within = { readonly coalitions: readonly number[]; readonly satisfied: readonly boolean[] };
@@ -221,8 +227,8 @@ const repair = (
     byUncertain: within.coalitions.some((coalition) => (coalition & ~usable) === 0),
     nearest: minimalMasks(span, keys, MAX_OPTIONS).map((open) => ({
       people: ranksOf(open, people),
-      // Shows the first coalition, in order of size and ids, that exists once only these people are made
-      // eligible.
+      // For each set of people to make eligible, shows the first coalition, by size and then ids, that could
+      // then sign.
       coalition: ranksOf(within.coalitions.find((set) => (set & ~(eligible | open)) === 0) ?? 0, people),
     })),
   };

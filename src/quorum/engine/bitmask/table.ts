@@ -3,8 +3,9 @@ import { hasNoSpare, isPairFree } from './alternative.ts';
 import { countBits, orderKey } from './bits.ts';
 
 /**
- * Returns the keys of all minimal sets of an alternative, using a table with one flag per subset. The work
- * depends only on the number of subsets, not on how requirements overlap or how many assignments there are.
+ * Returns the sort keys of all minimal signer sets of an alternative, using a table with one flag per subset
+ * of people. The work depends only on the number of subsets, not on how requirements overlap or in how many
+ * ways people can be assigned to them.
  */
 export const minimalSetsByTable = (alternative: MaskAlternative, pool: number, people: number): number[] => {
   const { mandatory, possible, distinct } = alternative;
@@ -24,8 +25,8 @@ const distinctSets = (alternative: MaskAlternative, pool: number, people: number
         while (rest !== 0) {
           const bit = rest & -rest;
           rest &= ~bit;
-          // Each iteration builds sets one person larger than the last, so flags from earlier iterations
-          // never collide with these.
+          // Each iteration builds signer sets one person larger than the last, so the `seen` flags of earlier
+          // iterations need no clearing.
           if (seen[set | bit] === 1) continue;
           seen[set | bit] = 1;
           next.push(set | bit);
@@ -54,19 +55,23 @@ const cumulativeSets = (alternative: MaskAlternative, pool: number, people: numb
   return keys;
 };
 
-/** Returns the size of a minimum hitting set of the given sets, using a table with one flag per subset. */
+/**
+ * Returns the fewest people who include a member of every given signer set (the size of a minimum hitting
+ * set), using a table with one flag per subset of people.
+ */
 export const smallestHittingSetByTable = (sets: readonly number[], people: number): number => {
   const all = 2 ** people;
   const holds = new Uint8Array(all);
   for (let i = 0; i < sets.length; i++) holds[sets[i] ?? 0] = 1;
   let maxPresent = 0;
   for (let present = 0; present < all; present++) {
-    // `present` contains one of `sets` if it still does with some person removed. Those smaller masks are
-    // already computed.
+    // The people in the mask `present` include one of the signer sets if they still do with some person
+    // removed. Those smaller masks are already computed.
     for (let rest = present; rest !== 0 && holds[present] === 0; rest &= rest - 1) {
       holds[present] = holds[present & ~(rest & -rest)] ?? 0;
     }
-    // If the present people contain none of the sets, the absent people hit all of them.
+    // If the people present include no complete signer set, then every signer set has an absent member: the
+    // absent people are a hitting set.
     if (holds[present] === 0) maxPresent = Math.max(maxPresent, countBits(present));
   }
   return people - maxPresent;

@@ -117,7 +117,10 @@ const examineAll = (
   });
 };
 
-/** Whether eligible people can fill the requirements, ignoring pairs and mandatory people. */
+/**
+ * Whether eligible people can fill an alternative's requirements, ignoring its mandatory people and the pairs
+ * who may not sign together.
+ */
 const isFilled = ({ requires, excluded, distinct }: Alternative, isEligible: Counts): boolean => {
   const slots = requires.map(({ need, members }) => ({
     need,
@@ -131,8 +134,8 @@ const isFilled = ({ requires, excluded, distinct }: Alternative, isEligible: Cou
 type Explored = Pick<Findings, 'coalitions' | 'indispensable' | 'toleratedAbsences' | 'signed' | 'nearest'>;
 
 /**
- * Computes the coalition list, indispensable people, tolerated absences and completions, given that a
- * coalition exists.
+ * Given that a coalition exists, computes the list of coalitions, the people who are in all of them, how many
+ * signers may be absent, and who can complete the signatures already given.
  */
 const explore = (context: Context, coalition: Counts): Explored => {
   const { problem, classes, ones, limits, inexact } = context;
@@ -168,7 +171,8 @@ const findIndispensable = ({ problem, classes, limits, inexact }: Context, coali
   const steps = { left: limits.indispensable };
   const ranks: number[] = [];
   for (let own = 0; own < coalition.length; own++) {
-    // If the class has a spare person, its members can replace each other and none is indispensable.
+    // If a class of interchangeable people has more eligible members than the coalition uses, they can
+    // replace each other and none is indispensable.
     if (coalition[own] !== counts[own] || coalition[own] === 0) continue;
     if (steps.left <= 0) inexact.add('indispensable');
     const less = counts.slice();

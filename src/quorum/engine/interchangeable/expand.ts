@@ -1,9 +1,12 @@
 import type { Vector } from './minimal-vectors.ts';
 
-/** A set of people as a sorted list of ranks. */
+/** A set of people as a sorted list of their ranks (positions in id order). */
 export type RankSet = readonly number[];
 
-/** Compares sets lexicographically, which is the contract's order for sets of equal size or weight. */
+/**
+ * Compares sets of people lexicographically by id, which is the quorum contract's order for sets of equal
+ * size or weight.
+ */
 export const compareSets = (a: RankSet, b: RankSet): number => {
   const both = Math.min(a.length, b.length);
   for (let i = 0; i < both; i++) {
@@ -27,8 +30,8 @@ export const firstSets = (
   const starts = vectors
     .map((vector) => ({ vector, weight: weigh(vector, weights), first: firstSet(vector, members) }))
     .sort((a, b) => a.weight - b.weight || compareSets(a.first, b.first))
-    // The vectors are sorted by their first set, and each yields at least that set, so the first `limit` sets
-    // all come from the first `limit` vectors.
+    // Each vector of counts stands for one or more signer sets. The vectors are sorted by their first set, so
+    // the first `limit` sets all come from the first `limit` vectors.
     .slice(0, limit);
   const sets: number[][] = [];
   for (let at = 0; at < starts.length && sets.length < limit; ) {
@@ -49,7 +52,10 @@ export const firstSets = (
   return sets;
 };
 
-/** Counts the sets that the vectors represent. Returns infinity above 2^53 − 1. */
+/**
+ * Counts the signer sets that these vectors of counts per class of people stand for. Returns infinity above
+ * 2^53 − 1.
+ */
 export const countSets = (vectors: readonly Vector[], members: readonly RankSet[]): number => {
   let total = 0;
   for (const vector of vectors) {
@@ -78,7 +84,10 @@ const firstSet = (vector: Vector, members: readonly RankSet[]): number[] => {
   return set.sort((a, b) => a - b);
 };
 
-/** Returns the sets of one vector in order, stopping after `limit` sets or at the first set beyond `last`. */
+/**
+ * Returns, in id order, the signer sets that one vector of counts per class of people stands for. Stops after
+ * `limit` sets, or at the first set that sorts after `last`.
+ */
 const setsOf = (
   vector: Vector,
   members: readonly RankSet[],

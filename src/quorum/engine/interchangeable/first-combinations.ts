@@ -7,26 +7,38 @@ import { findAddition } from './search.ts';
 
 export type ListRequest = {
   readonly classes: Classes;
-  /** Returns classes with one person each, built lazily. */
+  /**
+   * Returns the same people with each one in a class of their own, for the person-by-person search. Built
+   * lazily.
+   */
   readonly apart: () => Classes;
-  /** People who are always included, at no cost. */
+  /**
+   * People who count as signers from the start, such as those who have already signed. The listed sets are
+   * whom to add to them.
+   */
   readonly base: readonly number[];
-  /** People to choose from. */
+  /** People who may be added as signers. */
   readonly candidates: readonly number[];
-  /** Each person's contribution to the weight of a set, by rank. Sets are ordered by weight first. */
+  /**
+   * The cost of adding each person, in id order: 1, or the number of fixes that the person needs to become
+   * eligible. Signer sets are ordered by their total cost (weight) first.
+   */
   readonly weights: ArrayLike<number>;
   readonly limit: number;
   readonly steps: number;
-  /** People already known to complete `base` to a coalition, used if the search finds none. */
+  /**
+   * People already known to form a coalition together with those included from the start (`base`). Used if
+   * the search finds no such set.
+   */
   readonly known?: Counts;
 };
 
 export type Listed = {
   readonly sets: number[][];
-  /** Number of sets; a lower bound unless `totalExact`. */
+  /** Number of minimal signer sets, listed or not; a lower bound unless `totalExact`. */
   readonly total: number;
   readonly totalExact: boolean;
-  /** Whether `sets` are proven to be the first in order. */
+  /** Whether the listed signer sets are proven to be the first ones by weight and then by ids. */
   readonly orderExact: boolean;
 };
 
@@ -34,9 +46,10 @@ export type Listed = {
 const MAX_VECTORS = 3000;
 
 /**
- * Lists the first minimal sets of people that complete `base` to a coalition, ordered by weight and then by
- * ids. Searches over classes of interchangeable people first. If that gives too many results, searches person
- * by person, which finds the first sets in order without enumerating the rest.
+ * Lists the first minimal sets of people that form a coalition together with those included from the start
+ * (`base`), ordered by weight (size, or number of fixes needed) and then by ids. Searches over classes of
+ * interchangeable people first. If that gives too many results, searches person by person, which finds the
+ * first sets in order without enumerating the rest.
  */
 export const listFirst = (request: ListRequest): Listed => {
   const { classes, base, candidates, limit } = request;
@@ -49,7 +62,8 @@ export const listFirst = (request: ListRequest): Listed => {
   });
   const isCandidate = new Set(candidates);
   const members = classes.members.map((ranks) => ranks.filter((rank) => isCandidate.has(rank)));
-  // All people of a class have the same weight.
+  // Interchangeable people cost the same to add to a signer set, so a class takes the weight of its first
+  // person.
   const weights = classes.members.map(([rank = 0]) => request.weights[rank] ?? 1);
   if (byClass.complete) {
     const total = countSets(byClass.vectors, members);
@@ -76,8 +90,8 @@ export const listFirst = (request: ListRequest): Listed => {
 const SHARES = 8;
 
 /**
- * For each alternative, adds one set of people that completes `base`, so that a truncated list does not cover
- * only a single alternative.
+ * For each alternative, adds one set of people that satisfies it together with those included from the start
+ * (`base`), so that a truncated list does not cover only a single alternative.
  */
 const withOthers = (
   vectors: readonly Vector[],
@@ -101,8 +115,8 @@ const withOthers = (
 };
 
 /**
- * Returns one set if the searches by class and by person both produced none, so that an existing coalition is
- * always shown.
+ * Returns any one signer set. Used if neither the search over classes of interchangeable people nor the
+ * person-by-person search found one, so that an existing coalition is always shown.
  */
 const anySet = (
   { classes, base, candidates, steps, known }: ListRequest,
@@ -131,7 +145,7 @@ const listByPerson = (request: ListRequest): { sets: number[][]; orderExact: boo
   };
 };
 
-/** Merges two lists of sets in order, without duplicates. */
+/** Merges two lists of signer sets, ordered by weight and then by ids, without duplicates. */
 const merge = (a: number[][], b: number[][], { weights, limit }: ListRequest): number[][] => {
   const weigh = (set: readonly number[]): number => set.reduce((sum, rank) => sum + (weights[rank] ?? 1), 0);
   const byKey = new Map([...a, ...b].map((set) => [set.join(' '), { set, weight: weigh(set) }]));

@@ -1,9 +1,11 @@
-/** For each class, the classes whose people may not sign together with its people. */
+/**
+ * For each class of interchangeable people, the classes whose people may not sign together with its people.
+ */
 export type Conflicts = readonly (readonly number[])[];
 
 /**
- * Number of people in each class. These are plain arrays, because typed arrays of this size are allocated
- * off-heap, and a search creates hundreds of thousands.
+ * A set of people, as the number taken from each class of interchangeable people. These are plain arrays,
+ * because typed arrays of this size are allocated off-heap, and a search creates hundreds of thousands.
  */
 export type Counts = number[];
 
@@ -11,15 +13,19 @@ export type Counts = number[];
 export type Steps = { left: number };
 
 /**
- * A flow network that models which classes can fill which requirements (slots) of one alternative. Mutually
- * exclusive classes share a node: at most one of them can be in a set, so the node's capacity is the size of
- * its largest class. This bound makes many hard cases provable.
+ * A flow network that models which classes of interchangeable people can fill which requirements (slots) of
+ * one alternative. Classes that may not sign together share a node: at most one of them can be in a signer
+ * set, so the node's capacity is the size of its largest class. This bound proves for many hard cases that no
+ * signer set exists.
  */
 export type Network = {
   readonly need: Int32Array;
   readonly total: number;
   readonly distinct: boolean;
-  /** Edges of slot `s` are those from `start[s]` to `start[s + 1]`, each to a class. */
+  /**
+   * The edges of requirement (slot) `s` are those from `start[s]` to `start[s + 1]`. Each leads to a class of
+   * people who can fill it.
+   */
   readonly start: Int32Array;
   readonly edgeClass: Int32Array;
   readonly edgeSlot: Int32Array;
@@ -28,13 +34,16 @@ export type Network = {
   readonly nodeStart: Int32Array;
   readonly nodeEdges: Int32Array;
   /**
-   * Whether every class has its own node, so that a node's capacity is simply the number of people in its
-   * class.
+   * Whether every class of people has its own flow node, so that a node's capacity is simply the number of
+   * people in its class.
    */
   readonly isExact: boolean;
   /** The classes of people that can fill at least one requirement, and so have an edge. */
   readonly classes: readonly number[];
-  /** Whether no class is in two requirements (slots), so that counting suffices and no flow is needed. */
+  /**
+   * Whether no class of people counts towards two requirements (slots), so that counting suffices and no flow
+   * is needed.
+   */
   readonly disjoint: boolean;
   readonly scratch: Scratch;
 };
@@ -51,7 +60,10 @@ export type Scratch = {
   cameBy: Int32Array;
   tookFrom: Int32Array;
   seenNode: Uint8Array;
-  /** The identity mapping from class to node, used by networks without pairs. */
+  /**
+   * Maps each class of people to a flow node of its own. Used by networks in which no two people are barred
+   * from signing together.
+   */
   readonly apart: Int32Array;
 };
 
@@ -157,7 +169,10 @@ const isDisjoint = (edgeSlot: Int32Array, nodeStart: Int32Array, nodeEdges: Int3
   return true;
 };
 
-/** Greedily partitions the classes into cliques of mutually exclusive classes, most conflicts first. */
+/**
+ * Greedily partitions the classes of people into cliques in which no two classes may sign together, starting
+ * with the classes that are barred with the most others.
+ */
 const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   const nodeOf = eachApart(classes);
   const degree = (own: number): number => conflicts[own]?.length ?? 0;
@@ -166,7 +181,8 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   const size = new Int32Array(classes);
   const linked = new Int32Array(classes);
   for (const own of byDegree) {
-    // A class can join a clique if it conflicts with every member of that clique.
+    // A class of people can join a clique only if it is barred from signing together with every class already
+    // in that clique.
     linked.fill(0);
     let joined = own;
     const others: readonly number[] = conflicts[own] ?? [];
@@ -183,8 +199,9 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
 };
 
 /**
- * Whether the people in `counts` can fill every requirement (slot), treating classes that share a node as one
- * class. Exact if there are no `notTogether` pairs.
+ * Whether the people in `counts` can fill every requirement (slot), counting only the largest of the classes
+ * of people that share a flow node because they may not sign together. Exact if there are no `notTogether`
+ * pairs.
  */
 export const canFill = (network: Network, counts: Counts, steps: Steps): boolean => {
   const { need, distinct, disjoint } = network;
@@ -226,7 +243,10 @@ export const countFilled = (network: Network, counts: Counts, steps: Steps): num
   return filled;
 };
 
-/** The largest number of people that a single slot still needs: a lower bound on how many must be added. */
+/**
+ * The largest number of signers that any single requirement (slot) still lacks: a lower bound on how many
+ * people must be added.
+ */
 export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts): number => {
   let max = 0;
   for (let slot = 0; slot < need.length; slot++) {
@@ -239,8 +259,8 @@ export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts
 };
 
 /**
- * Returns how many people of each class the last successful `canFill` assigned, for an alternative with
- * distinct counting.
+ * Returns how many people of each class the last successful `canFill` assigned to requirements, for an
+ * alternative in which each person counts only once.
  */
 export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Counts => {
   const taken: Counts = new Array(classes).fill(0);
@@ -252,10 +272,10 @@ export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Coun
 };
 
 /**
- * Returns the minimum number of absences that leave a requirement (slot) unfilled, given that `counts` fills
- * them all. It measures how many extra people could be assigned to each slot; by Hall's condition, the
- * smallest such surplus is that of the tightest set of slots. Returns undefined if the step budget and the
- * `overdraft` extra steps are used up.
+ * Returns the fewest absent signers that would leave one of an alternative's requirements (slots) unfilled,
+ * given that the people in `counts` fill them all. It measures how many extra people could be assigned to
+ * each slot; by Hall's condition, the smallest such surplus is that of the tightest set of slots. Returns
+ * undefined if the step budget and the `overdraft` extra steps are used up.
  */
 export const fewestToBreak = (
   network: Network,
@@ -288,7 +308,10 @@ export const fewestToBreak = (
   return fewest;
 };
 
-/** Returns each node's capacity: the largest count among its mutually exclusive classes. */
+/**
+ * Returns each flow node's capacity. The classes of people that share a node may not sign together, so its
+ * capacity is the size of the largest.
+ */
 const capacities = (network: Network, counts: Counts, steps: Steps): Counts => {
   const { classes, nodeOf, scratch, isExact } = network;
   const { capacity } = scratch;
@@ -329,7 +352,10 @@ const countSlot = (network: Network, counts: Counts, slot: number, steps: Steps)
   return sum;
 };
 
-/** Assigns up to `max` unassigned people to a slot, and returns how many were assigned. */
+/**
+ * Assigns up to `max` unassigned people to one requirement (slot) of an alternative, and returns how many
+ * were assigned.
+ */
 const takeSpare = (
   network: Network,
   counts: Counts,
@@ -402,8 +428,8 @@ const augment = (network: Network, counts: Counts, capacity: Counts, slot: numbe
 };
 
 /**
- * Applies an augmenting path: its last slot takes the unassigned person, and each slot hands one person to
- * the slot before it.
+ * Applies an augmenting path through requirements (slots): the last slot takes the unassigned person, and
+ * each slot hands one person to the slot before it.
  */
 const passOn = ({ edgeSlot, scratch }: Network, first: number, last: number, edge: number): void => {
   const { flow, cameBy, tookFrom } = scratch;

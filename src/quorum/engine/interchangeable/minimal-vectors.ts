@@ -4,27 +4,33 @@ import type { ClassAlternative, Classes } from './people.ts';
 import { noCounts } from './people.ts';
 import { findInAlternative } from './search.ts';
 
-/** A sparse vector of class counts: [class, count, class, count, …]. */
+/**
+ * A signer set written as how many people it takes from each class of interchangeable people, omitting zeros:
+ * [class, count, class, count, …].
+ */
 export type Vector = readonly number[];
 
 export type VectorSearch = {
   readonly classes: Classes;
-  /** People who are always included, at no cost. */
+  /**
+   * People who count as signers from the start, such as those who have already signed. The search finds whom
+   * to add to them.
+   */
   readonly base: Counts;
-  /** People to choose from; none is in `base`. */
+  /** People who may be added as signers; none is among those included from the start (`base`). */
   readonly candidates: Counts;
   readonly steps: Steps;
-  /** Maximum number of vectors to find for one alternative. */
+  /** Maximum number of results (signer sets, as counts per class of people) to find for one alternative. */
   readonly most: number;
 };
 
 export type VectorsFound = {
   readonly vectors: readonly Vector[];
-  /** Whether all vectors were found. */
+  /** Whether all minimal signer sets were found. */
   readonly complete: boolean;
   /**
-   * If every class has one person: whether the result includes the first `most` vectors by size and ids, even
-   * if it is incomplete.
+   * For a person-by-person search (one person per class): whether the result includes the first signer sets
+   * by size and ids, up to the limit `most`, even if it is incomplete.
    */
   readonly hasFirst: boolean;
 };
@@ -41,8 +47,8 @@ export type VectorsFound = {
 export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   const found = new Map<string, Vector>();
   const sizes: number[] = [];
-  // Keeps only each alternative's sort key, because the states of thousands of alternatives would not fit in
-  // memory.
+  // Keeps only the fewest people that each alternative needs, for sorting, because the search states of
+  // thousands of alternatives would not fit in memory.
   const starts = search.classes.alternatives
     .flatMap((alternative) => {
       const state = openState(search, alternative, found, sizes, search.steps);
@@ -52,7 +58,7 @@ export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   let complete = true;
   let hasFirst = true;
   starts.forEach(({ alternative, least }, at) => {
-    // Enough smaller sets have been found, and this alternative can only add larger ones.
+    // Enough smaller signer sets have been found, and this alternative can only add larger ones.
     if (sizes.filter((size) => size < least).length >= search.most) {
       complete = false;
       return;
@@ -69,7 +75,7 @@ export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   return { vectors: [...found.values()], complete, hasFirst };
 };
 
-/** Converts dense counts to a sparse vector. */
+/** Converts a count for every class of people into [class, count, …] pairs, omitting the zero counts. */
 export const toVector = (counts: Counts): Vector => {
   const vector: number[] = [];
   for (let own = 0; own < counts.length; own++) {
@@ -83,30 +89,39 @@ type State = {
   readonly search: VectorSearch;
   readonly alternative: ClassAlternative;
   /**
-   * Whether a minimal set needs every chosen person to supply one more required signature. False if there are
-   * `notTogether` pairs and `base` is not empty, because a chosen person may then exclude people of `base`.
+   * Whether, in a minimal signer set, every chosen person must supply one more required signature. False if
+   * there are `notTogether` pairs and some people are included from the start (`base`), because a chosen
+   * person may then exclude some of them.
    */
   readonly isPlain: boolean;
-  /** Classes to choose from, in order. */
+  /**
+   * The classes of interchangeable people from which signers are chosen, in the order in which they are
+   * tried.
+   */
   readonly order: readonly number[];
   readonly chosen: Counts;
   /**
-   * The people of `base` plus those chosen so far, minus the people of `base` who may not sign with a chosen
-   * person.
+   * The signer set so far: the people included from the start (`base`) plus those chosen, minus the people of
+   * `base` who may not sign with a chosen person.
    */
   readonly present: Counts;
-  /** `present` plus everyone who can still be chosen. */
+  /** The signer set so far (`present`), plus everyone who can still be chosen. */
   readonly reachable: Counts;
   /**
-   * Number of required signatures that `base` and the mandatory people supply. Used only with `isPlain` and
-   * distinct counting.
+   * Number of required signatures that the mandatory people and those included from the start (`base`)
+   * supply. Used only if each added person must supply one more signature (`isPlain`) and nobody counts
+   * twice.
    */
   readonly filledAtStart: number;
-  /** Lower bound on the number of people that must be added to `base` to satisfy this alternative. */
+  /**
+   * Lower bound on how many signers must be added to those included from the start (`base`) to satisfy this
+   * alternative.
+   */
   readonly least: number;
   /**
-   * Whether all sets added to `base` have size `least` and are generated in id order. This holds with
-   * `isPlain` and distinct counting, where those sets are the bases of a matroid.
+   * Whether every minimal set of added signers has the same size (`least`), and the sets are generated in id
+   * order. This holds if each added person must supply one more required signature (`isPlain`) and nobody
+   * counts twice, since those sets are then the bases of a matroid.
    */
   readonly hasOneSize: boolean;
   readonly steps: Steps;
@@ -176,8 +191,8 @@ const openState = (
 };
 
 /**
- * Branches on how many people to take from the class at `index`, largest count first, then recurses to the
- * next class. `added` is the number chosen so far.
+ * Branches on how many signers to take from the class of interchangeable people at `index`, largest count
+ * first, then recurses to the next class. `added` is the number of people chosen so far.
  */
 const choose = (state: State, index: number, added: number): void => {
   const { search, alternative, order, chosen, present, reachable, steps } = state;
@@ -200,15 +215,15 @@ const choose = (state: State, index: number, added: number): void => {
     reachable[own] = base + take;
     const excluded = take > 0 ? exclude(state, own) : [];
     const isUseful = take === 0 || (isNeeded(state, own, added + take) && !satisfiesOther(state));
-    // If the whole class is taken and nobody is excluded, `reachable` is unchanged and the flow check can be
-    // skipped.
+    // If everyone in this class is chosen and that excludes nobody, the people still available (`reachable`)
+    // are unchanged, so there is no need to check again that they can fill the requirements.
     const isReachable =
       isUseful &&
       ((take === most && excluded.length === 0) || canFill(alternative.network, reachable, steps));
     if (isReachable) choose(state, index + 1, added + take);
     restore(state, excluded);
-    // Taking fewer people from this class cannot help, unless it brings back people who may not sign with the
-    // class.
+    // Choosing fewer people from this class cannot fill the requirements either, unless choosing none frees
+    // the people who may not sign with the class.
     if (isUseful && !isReachable && excluded.length === 0) break;
   }
   chosen[own] = 0;
@@ -220,8 +235,8 @@ const choose = (state: State, index: number, added: number): void => {
 const CHOICE = 10;
 
 /**
- * Removes the classes that conflict with a chosen class. Returns (class, present, reachable) triples for
- * `restore`.
+ * Removes from the search the classes of people who may not sign together with the class just chosen. Returns
+ * each removed class with its two previous counts, so that `restore` can undo this.
  */
 const exclude = ({ alternative, present, reachable }: State, own: number): number[] => {
   const excluded: number[] = [];
@@ -262,8 +277,8 @@ const isNeeded = (state: State, own: number, added: number): boolean => {
 };
 
 /**
- * With cumulative counting, whether every chosen class counts towards a requirement that has no more people
- * than its minimum.
+ * For an alternative in which a person may fill several requirements (cumulative counting): whether every
+ * chosen class of people counts towards a requirement that has nobody to spare.
  */
 const isNeededByCounts = (state: State, added: number): boolean => {
   const { alternative, chosen, present } = state;
@@ -284,8 +299,9 @@ const isNeededByCounts = (state: State, added: number): boolean => {
 };
 
 /**
- * Whether `base` plus the chosen people already satisfy another alternative but not this one, so that no
- * larger set can be minimal. A set that satisfies both alternatives is checked later, in `emit`.
+ * Whether the signers so far (`base` plus the chosen people) already satisfy another alternative but not this
+ * one, so that no larger set can be minimal. A set that satisfies both alternatives is checked later, in
+ * `emit`.
  */
 const satisfiesOther = (state: State): boolean => {
   const { steps } = state;
@@ -300,8 +316,8 @@ const satisfiesOther = (state: State): boolean => {
 };
 
 /**
- * Returns the chosen people plus all of `base`, including people who are excluded only by this alternative's
- * `notTogether` pairs.
+ * Returns the chosen people plus everyone included from the start (`base`), even those who are excluded only
+ * by this alternative's `notTogether` pairs.
  */
 const withBase = ({ search, chosen, steps }: State): Counts => {
   const counts = search.base.slice();
@@ -328,18 +344,19 @@ const isMinimal = (state: State): boolean => {
   const counts = withBase(state);
   for (const alternative of classes.alternatives) {
     const isOwn = alternative === state.alternative;
-    // With `isPlain` and distinct counting, the chosen set is minimal for its own alternative by
-    // construction.
+    // If each chosen person had to supply one more required signature (`isPlain`) and nobody counts twice,
+    // the signer set is already minimal for the alternative that it was built for.
     if (isOwn && state.isPlain && alternative.distinct) continue;
-    // A set this small rarely satisfies another alternative, so one check of the whole set usually saves a
-    // check per person.
+    // The chosen signer set rarely satisfies a second alternative, so checking the whole set once usually
+    // saves checking it again with each person removed.
     if (!isOwn && findInAlternative(classes, alternative, counts, steps) === 'none') continue;
     for (let own = 0; own < counts.length; own++) {
       if (state.chosen[own] === 0) continue;
       counts[own] = (counts[own] ?? 0) - 1;
       const without = findInAlternative(classes, alternative, counts, steps);
       counts[own] = (counts[own] ?? 0) + 1;
-      // Minimality is unproven, so the vector is dropped and the list is marked as incomplete.
+      // If the step budget ran out, the signer set is not proven minimal, so it is dropped and the result is
+      // marked as incomplete.
       if (without === 'unknown') state.cut = 'steps';
       if (without !== 'none') return false;
     }

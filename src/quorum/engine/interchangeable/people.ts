@@ -16,31 +16,44 @@ export type Classes = {
    */
   readonly members: readonly (readonly number[])[];
   readonly alternatives: readonly ClassAlternative[];
-  /** Number of people in each class. */
+  /** Number of people in each class of interchangeable people. */
   readonly everyone: Counts;
-  /** Counts how many of the given ranks are in each class. */
+  /** Counts how many of the given people, identified by rank, are in each class of interchangeable people. */
   readonly count: (ranks: readonly number[]) => Counts;
 };
 
-/** Returns a count of zero for every class. */
+/** Returns an empty set of people: a count of zero for every class of interchangeable people. */
 export const noCounts = (classes: number): Counts => new Array(classes).fill(0);
 
-/** A satisfiable alternative, expressed over classes. */
+/**
+ * A satisfiable alternative of a rule, expressed over classes of interchangeable people instead of
+ * individuals.
+ */
 export type ClassAlternative = {
-  /** Index in the problem's list of alternatives. */
+  /** This alternative's index in `Problem.alternatives`. */
   readonly index: number;
   readonly distinct: boolean;
-  /** Classes of mandatory people. Every member of such a class is mandatory. */
+  /**
+   * The classes of interchangeable people who must sign under this alternative. Every member of such a class
+   * is mandatory.
+   */
   readonly mandatory: readonly number[];
-  /** For each class, the classes that may not sign together with it; undefined if there are no pairs. */
+  /**
+   * For each class of people, the classes that may not sign together with it; undefined if the alternative
+   * has no `notTogether` pairs.
+   */
   readonly conflicts: Conflicts | undefined;
-  /** Which classes fill which requirements; the excluded requester fills none. */
+  /**
+   * Which classes of people can fill which requirements. A requester whom the alternative bars from signing
+   * fills none.
+   */
   readonly network: Network;
 };
 
 /**
- * Groups interchangeable people into classes. With `apart`, each person is a separate class: there are then
- * more count vectors, but they sort in the same order as the sets of people.
+ * Groups interchangeable people into classes, so that a signer set can be written as a count per class. With
+ * `apart`, each person is a separate class: there are then more such count vectors, but they sort in the same
+ * order as the sets of people.
  */
 export const newClasses = (problem: Problem, apart = false): Classes => {
   const live: Live[] = [];
@@ -80,8 +93,8 @@ const isPossible = ({ possible, mandatory, excluded, notTogether }: Alternative)
 };
 
 /**
- * Returns, for each person by rank, whether any alternative uses the person, and the traits that determine
- * the person's class, apart from `notTogether` pairs.
+ * Returns, for each person in id order, whether any alternative uses the person, and the traits (status,
+ * groups, roles) that decide with whom they are interchangeable, apart from `notTogether` pairs.
  */
 const traitsOf = (problem: Problem, live: readonly Live[]): { asked: boolean[]; traits: string[][] } => {
   const signed = new Set(problem.signed ?? []);
@@ -111,7 +124,8 @@ const traitsOf = (problem: Problem, live: readonly Live[]): { asked: boolean[]; 
 };
 
 /**
- * Maps each rank to the first rank with the same traits, or to `NOBODY` if no alternative uses the person.
+ * Maps each person to the first person, in id order, who is interchangeable with them (has the same traits),
+ * or to `NOBODY` if no alternative uses the person.
  */
 const partition = (asked: readonly boolean[], traits: readonly string[][]): number[] => {
   const firstByTraits = new Map<string, number>();
@@ -124,7 +138,10 @@ const partition = (asked: readonly boolean[], traits: readonly string[][]): numb
   });
 };
 
-/** Splits classes whose members have different `notTogether` partners. Single-person classes are skipped. */
+/**
+ * Splits a class of otherwise interchangeable people if its members are barred from signing with different
+ * people (`notTogether`). Single-person classes are skipped.
+ */
 const splitByPairs = (own: number[], notTogether: ArrayLike<number>): void => {
   if (notTogether.length === 0) return;
   const sizes = new Map<number, number>();
@@ -150,7 +167,7 @@ const splitByPairs = (own: number[], notTogether: ArrayLike<number>): void => {
 
 /**
  * Sorts and deduplicates in place, since copying each list would be costly with hundreds of thousands of
- * pairs.
+ * pairs of people who may not sign together.
  */
 const sortedUnique = (ranks: number[]): number[] => {
   ranks.sort((a, b) => a - b);
@@ -165,7 +182,7 @@ const sortedUnique = (ranks: number[]): number[] => {
   return ranks;
 };
 
-/** Numbers the classes in the order of their first ranks. */
+/** Numbers the classes of interchangeable people in the id order of each class's first person. */
 const numbered = (own: readonly number[]): { classOf: number[]; members: number[][] } => {
   const members: number[][] = [];
   const classOf: number[] = [];
@@ -229,7 +246,8 @@ const conflictsOf = (
   for (let i = 0; i < notTogether.length; i += 2) {
     const a = classAt(notTogether[i] ?? 0);
     const b = classAt(notTogether[i + 1] ?? 0);
-    // A pair that includes a person whom no alternative uses can never be in a minimal set.
+    // A `notTogether` pair is ignored if no alternative uses one of its people, since that person is in no
+    // minimal signer set.
     if (a === NOBODY || b === NOBODY) continue;
     addTo(paired, a, b);
     addTo(paired, b, a);
@@ -244,8 +262,8 @@ const conflictsOf = (
 };
 
 /**
- * Appends to a class's conflict list, created lazily because most people are in no pair and there may be
- * thousands of alternatives.
+ * Appends to the list of those with whom a person, or a class of people, may not sign. Lists are created
+ * lazily, because most people are in no such pair and there may be thousands of alternatives.
  */
 const addTo = (lists: number[][], own: number, other: number): void => {
   const list = lists[own];

@@ -4,15 +4,15 @@ import type { ClassAlternative, Classes } from './people.ts';
 import { noCounts } from './people.ts';
 
 /**
- * A search result: the counts of a satisfying set, 'none' if there is provably none, or 'unknown' if the step
- * budget ran out.
+ * A search result: a signer set that satisfies an alternative, as a count per class of interchangeable
+ * people; 'none' if there is provably none; or 'unknown' if the step budget ran out.
  */
 export type Found = Counts | 'none' | 'unknown';
 
 /**
- * Searches `counts` for a set that satisfies any alternative. Only alternatives with `notTogether` pairs can
- * give 'unknown'. Each alternative gets a share of the step budget, so that a hard one cannot starve an easy
- * one.
+ * Searches the available people (`counts`) for a signer set that satisfies any alternative. Only alternatives
+ * with `notTogether` pairs can give 'unknown'. Each alternative gets a share of the step budget, so that a
+ * hard one cannot starve an easy one.
  */
 export const findSatisfying = (classes: Classes, counts: Counts, steps: Steps): Found => {
   let isOpen = false;
@@ -29,7 +29,10 @@ export const findSatisfying = (classes: Classes, counts: Counts, steps: Steps): 
   return isOpen ? 'unknown' : 'none';
 };
 
-/** Searches `counts` for a set that satisfies one alternative. */
+/**
+ * Searches the available people (`counts`, per class of interchangeable people) for a signer set that
+ * satisfies the given alternative.
+ */
 export const findInAlternative = (
   classes: Classes,
   alternative: ClassAlternative,
@@ -45,15 +48,16 @@ export const findInAlternative = (
   return searchPairFree(classes, alternative, open, steps);
 };
 
-/** Sets the counts of the classes that conflict with this one to zero. */
+/** Removes from `counts` everyone who may not sign together with the people of class `own`. */
 const dropConflicting = ({ conflicts }: ClassAlternative, own: number, counts: Counts): void => {
   for (const other of conflicts?.[own] ?? []) counts[other] = 0;
 };
 
 /**
- * Searches for a set without conflicting pairs, by branch and bound. It branches on a conflicting class of
- * the relaxed solution: either keep it and drop its conflicts, or drop it. Each branch must still fill all
- * slots with at most one class per clique.
+ * Searches by branch and bound for a signer set with no two people who may not sign together. It picks a set
+ * that may still have such a pair, and branches on one class of people in that pair: either keep the class
+ * and drop those barred with it, or drop the class. Each branch must still fill all requirements with at most
+ * one class from each clique of mutually barred classes.
  */
 const searchPairFree = (
   classes: Classes,
@@ -72,15 +76,16 @@ const searchPairFree = (
     const without = open.slice();
     without[clash] = 0;
     dropConflicting(alternative, clash, open);
-    // The branch that keeps the class is explored first, because it eliminates more conflicts.
+    // The branch that keeps this class of people is explored first, because it eliminates more of the pairs
+    // who may not sign together.
     stack.push(without, open);
   }
   return 'none';
 };
 
 /**
- * Among the taken classes that conflict, returns the one with the most remaining conflicts, or undefined if
- * none conflicts.
+ * Among the picked classes of people that may not sign together with another picked class, returns the one
+ * barred with the most classes still available. Returns undefined if all picked people may sign together.
  */
 const worstClash = (
   { conflicts }: ClassAlternative,
@@ -129,7 +134,8 @@ const takenBySlot = ({ network, conflicts }: ClassAlternative, counts: Counts): 
     const [from, to] = [start[slot] ?? 0, start[slot + 1] ?? 0];
     for (let edge = from; edge < to; edge++)
       sums[slot] = (sums[slot] ?? 0) + (taken[edgeClass[edge] ?? 0] ?? 0);
-    // Prefers people who conflict with nobody already taken, and uses others only if those are too few.
+    // Prefers people who may sign together with everyone already picked, and uses others only if those are
+    // too few.
     for (const anyone of [false, true]) {
       for (let edge = from; edge < to && (sums[slot] ?? 0) < (need[slot] ?? 0); edge++) {
         const own = edgeClass[edge] ?? 0;
@@ -146,8 +152,9 @@ const takenBySlot = ({ network, conflicts }: ClassAlternative, counts: Counts): 
 };
 
 /**
- * Finds people from `candidates` who, added to `base`, satisfy one of the alternatives, or returns undefined.
- * The set is minimal over all alternatives unless the step budget ran out.
+ * Finds people from `candidates` who, added to those already included (`base`), satisfy one of the
+ * alternatives, or returns undefined. The added set is minimal over all alternatives unless the step budget
+ * ran out.
  */
 export const findAddition = (
   classes: Classes,
@@ -159,11 +166,12 @@ export const findAddition = (
   const reduce = (addition: Counts, find: (counts: Counts) => Found): Counts | undefined => {
     const found = find(addCounts(base, addition));
     if (typeof found === 'string') return undefined;
-    // People of a class are interchangeable, so those in the base are used first.
+    // People of one class are interchangeable, so those already included (`base`) are used first, and only
+    // the rest must be added.
     return found.map((count, own) => Math.max(0, count - (base[own] ?? 0)));
   };
-  // Shrinks within one alternative first, which is much cheaper than checking all alternatives against a
-  // large set.
+  // Minimises the signer set against one alternative first, which is much cheaper than checking all
+  // alternatives against a large set.
   for (const alternative of alternatives) {
     const within = (counts: Counts): Found => findInAlternative(classes, alternative, counts, steps);
     const found = reduce(candidates, within);
@@ -177,7 +185,8 @@ export const findAddition = (
 };
 
 /**
- * Removes one person at a time, from the last class down, as long as the rest still satisfies an alternative.
+ * Shrinks a signer set one person at a time, starting with the last class of people, as long as the rest
+ * still satisfies an alternative.
  */
 const shrink = (addition: Counts, reduce: (less: Counts) => Counts | undefined): Counts => {
   let current = addition;
@@ -193,5 +202,5 @@ const shrink = (addition: Counts, reduce: (less: Counts) => Counts | undefined):
   return current;
 };
 
-/** Adds two count vectors class by class. */
+/** Joins two sets of people, by adding their counts for each class of interchangeable people. */
 const addCounts = (a: Counts, b: Counts): Counts => a.map((count, own) => count + (b[own] ?? 0));

@@ -119,7 +119,10 @@ const restrictionsOf = (standing: Standing, party: string | undefined): VerdictR
   ];
 };
 
-/** Why eligible people do not satisfy an alternative, in the contract's order. */
+/**
+ * Returns the verdict's reasons when the eligible people satisfy no alternative, in the order that the quorum
+ * contract specifies.
+ */
 const openReasons = (
   standing: Standing,
   ranks: Ranks,
@@ -190,7 +193,8 @@ const verdictOfCompany = (standing: Standing, ranks: Ranks, company: string): Ve
 };
 
 /**
- * Returns the memberships that do not count, or not fully, in a version 2 case or one converted to version 2.
+ * Returns the group memberships that are not in force, unconfirmed or restricted, in a version 2 case or one
+ * converted to version 2.
  */
 export const membershipsOf = (input: QuorumInput): MembershipResult[] => describeMemberships(assess(input));
 

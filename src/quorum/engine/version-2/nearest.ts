@@ -18,12 +18,12 @@ const MAX_UNITS = 10;
  */
 const MAX_WORK = 500_000;
 
-/** A set of repairs, as sorted indexes into `Standing.repairs`. */
+/** A set of fixes (repairs) towards a quorum, as sorted indexes into `Standing.repairs`. */
 type Repairs = readonly number[];
 
 /**
  * Finds the smallest sets of fixes (repairs) that lead to a coalition. A person or membership helps only if
- * all of its impediments are fixed, so its fixes are applied together, as one unit. Unions of units are
+ * everything that blocks it is fixed, so its fixes are applied together, as one unit. Unions of units are
  * tried, fewest fixes first.
  */
 export const findNearest = (
@@ -62,7 +62,10 @@ export const findNearest = (
   };
 };
 
-/** Minimises the set of repairs by removing ever smaller chunks (delta debugging). */
+/**
+ * Finds a minimal set of fixes (repairs) that still gives a quorum, by starting from all of them and removing
+ * ever smaller chunks (delta debugging).
+ */
 const minimiseRepairs = (
   units: readonly Repairs[],
   coalitionAfter: (repairs: Repairs) => readonly string[] | undefined,
@@ -82,8 +85,8 @@ const minimiseRepairs = (
 const union = (units: readonly Repairs[]): Repairs => [...new Set(units.flat())].sort((a, b) => a - b);
 
 /**
- * Returns every distinct union of the given sets of repairs, sorted by number of repairs and then by repair
- * index.
+ * Returns every distinct union of the given sets of fixes (repairs), sorted by number of fixes and then by
+ * their indexes.
  */
 const unionsOf = (units: readonly Repairs[]): Repairs[] => {
   const unions = new Map<string, Repairs>();
@@ -101,8 +104,8 @@ const compare = (a: Repairs, b: Repairs): number => {
 };
 
 /**
- * Returns one set of repairs for each person, membership and fact that could affect the party's alternatives
- * or those of its representing companies.
+ * Returns the fixes (repairs) that would make each person, membership or fact count, as one set for each.
+ * Covers those that could affect the party's alternatives or those of its representing companies.
  */
 const unitsOf = (standing: Standing, candidates: readonly Candidate[]): Repairs[] => {
   const groups = new Set<string>();
@@ -138,8 +141,8 @@ const repairsOf = (hindrances: readonly Impediment<unknown>[]): number[] =>
   hindrances.map(({ repair }) => repair);
 
 /**
- * Returns the repairs of a membership and of all memberships that it depends on, or undefined if one of them
- * has not begun.
+ * Returns the fixes (repairs) that a membership and all those from which it was delegated need in order to
+ * count, or undefined if one of them has not begun.
  */
 const repairsOfMembership = (
   standing: Standing,

@@ -7,7 +7,7 @@ import { arrange, isUsable } from './slots.ts';
 import type { Standing } from './standing.ts';
 import { statusOf } from './standing.ts';
 
-/** The natural persons, ranked by id. */
+/** The ids of a case's natural persons in sorted order, and each id's position (rank) in that order. */
 export type Ranks = { readonly ids: readonly string[]; readonly rankOf: ReadonlyMap<string, number> };
 
 export const rankPeople = ({ people }: QuorumInput): Ranks => {
@@ -18,13 +18,19 @@ export const rankPeople = ({ people }: QuorumInput): Ranks => {
   return { ids, rankOf: new Map(ids.map((id, rank) => [id, rank])) };
 };
 
-/** Returns the ranks of the natural persons who may sign under the assumptions in `reading`. */
+/**
+ * Returns the ranks (positions in id order) of the natural persons who may sign, given what `reading` assumes
+ * about uncertain people and fixes.
+ */
 const signersIn = ({ people }: Standing, { ids }: Ranks, reading: Reading): number[] =>
   ids.flatMap((id, rank) =>
     isUsable(statusOf(people.get(id)?.hindrances ?? [], reading.repaired), reading) ? [rank] : [],
   );
 
-/** Builds the input of the search that is shared with version 1, under the assumptions in `reading`. */
+/**
+ * Converts a version 2 case into the input of the signer search that is shared with version 1. `reading` says
+ * which uncertain people, missing facts and fixes to assume.
+ */
 export const toProblem = (
   standing: Standing,
   ranks: Ranks,
@@ -41,8 +47,9 @@ export const toProblem = (
 });
 
 /**
- * Returns the first coalition under the assumptions in `reading`. If none is found, `answer` is 'no' when it
- * is proven that none exists, and 'unknown' otherwise.
+ * Returns the first set of people that may sign (coalition), given what `reading` assumes about uncertain
+ * people, missing facts and fixes. If none is found, `answer` is 'no' when it is proven that none exists, and
+ * 'unknown' otherwise.
  */
 export const firstCoalition = (
   standing: Standing,

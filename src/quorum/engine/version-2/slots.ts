@@ -20,7 +20,10 @@ export type Reading = { readonly people: boolean; readonly facts: boolean; reado
 export type Arranged = {
   readonly places: readonly Places[];
   readonly origin: readonly number[];
-  /** False if the expansion was truncated, so a coalition may exist even if none is found. */
+  /**
+   * False if the limit was reached while expanding alternatives into variants for weights and companies, so a
+   * coalition may exist even if none is found.
+   */
   readonly isWhole: boolean;
 };
 
@@ -157,7 +160,10 @@ export const arrange = (
   return { places, origin, isWhole: budget.left > 0 };
 };
 
-/** Returns the ways to fill an alternative, with companies not yet resolved. Empty if it cannot be filled. */
+/**
+ * Returns the ways to fill an alternative's requirements, before signing companies are replaced by their own
+ * representatives. Empty if it cannot be filled.
+ */
 const begin = (context: Context, alternative: Alternative): Draft[] => {
   const { standing, reading, budget, usable } = context;
   const { needs = [], mandatory = [], mandatoryCounts = false, requires = [] } = alternative;
@@ -233,8 +239,8 @@ const join = (draft: Draft, way: Draft, company: string): Draft => {
 };
 
 /**
- * Returns the ways in which a company can sign. If the search is optimistic about people, an uninterpreted
- * permitting rule lets the company sign without any representative.
+ * Returns the ways in which a representing company can sign. If the search assumes that uncertain people are
+ * eligible, an uninterpreted permitting rule lets the company sign without any representative.
  */
 const waysOf = (context: Context, company: string): readonly Draft[] => {
   const known = context.waysOf.get(company);

@@ -31,12 +31,17 @@ export type Standing = {
   readonly facts: ReadonlyMap<string, { readonly fact: Fact; readonly repair: number }>;
   /** The rules that apply to the act, including prohibitions that facts have lifted. */
   readonly rules: readonly Rule[];
-  /** All possible repairs, in the contract's order. */
+  /**
+   * Every fix (repair) that could help towards a quorum, such as lifting a restriction or recording a fact,
+   * in the order that the quorum contract specifies.
+   */
   readonly repairs: readonly (Repair | RecordFact)[];
   readonly stableUntil: string | null;
 };
 
-/** A repair that consists of documenting that a fact holds. */
+/**
+ * A fix (repair) for a missing quorum that consists of recording a document which shows that a fact holds.
+ */
 export type RecordFact = { readonly fact: string };
 
 /** Something that blocks a person or a membership, and what would remove it. */
@@ -56,7 +61,10 @@ export type MembershipStanding = {
   readonly person: string;
   readonly weight: number;
   readonly term: 'current' | 'extended' | 'unconfirmed' | 'ended' | 'not_begun';
-  /** Index of the repair that renews or confirms the term; `NO_REPAIR` if there is none. */
+  /**
+   * Index in `Standing.repairs` of the fix that renews or confirms this membership; `NO_REPAIR` if there is
+   * none.
+   */
   readonly termRepair: number;
   readonly source: Membership['source'];
   readonly hindrances: readonly Impediment<ReservationReason>[];
@@ -64,7 +72,7 @@ export type MembershipStanding = {
 
 export const NO_REPAIR = -1;
 
-/** The set of repairs that count as done, by index. */
+/** The fixes (repairs) that an evaluation assumes to have been made, by index in `Standing.repairs`. */
 export type Repaired = { readonly has: (repair: number) => boolean };
 
 /**
@@ -84,7 +92,8 @@ export const assess = (input: QuorumInput): Standing => {
     repairOf: (reservation: number) => R,
   ): Impediment<ReservationReason>[] =>
     (reservations ?? []).flatMap((one, reservation) => {
-      // Always parsed, because even a date that does not affect this act counts towards `stableUntil`.
+      // The dates are always parsed, because even one that does not affect this act limits how long the
+      // decision is known to hold (`stableUntil`).
       const span = one.kind === 'validity' ? dates.span(one) : undefined;
       const status = isForAct(one, act) ? effectOf(one, span, at, amount) : undefined;
       return status
@@ -250,7 +259,10 @@ const worse = (one: PersonStatus, other: PersonStatus): PersonStatus =>
       ? 'uncertain'
       : 'eligible';
 
-/** Returns the worst status among the impediments that are not repaired. */
+/**
+ * Returns the worst status (blocked, then uncertain) caused by the obstacles to signing that are not assumed
+ * to be fixed; eligible if none is left.
+ */
 export const statusOf = (hindrances: readonly Impediment<unknown>[], repaired: Repaired): PersonStatus => {
   let status: PersonStatus = 'eligible';
   for (const one of hindrances) if (!repaired.has(one.repair)) status = worse(status, one.status);
@@ -286,7 +298,8 @@ export const instrumentStatus = (
 };
 
 /**
- * Returns a membership's status for the act without any repairs, and the reasons why it does not count fully.
+ * Returns a membership's status for the act as things stand, with no fix assumed, and the reasons why it does
+ * not count fully.
  */
 export const describeMembership = (
   standing: Pick<Standing, 'groups'>,

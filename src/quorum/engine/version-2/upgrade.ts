@@ -1,8 +1,8 @@
 import type { QuorumInput } from '../../contract.ts';
 
 /**
- * Converts a version 1 case to version 2, which also reports ended memberships and renewal repairs. The
- * verdict and coalitions stay the same, except that a forbidden act has no coalitions in version 2.
+ * Converts a version 1 case to version 2, whose decision also reports ended memberships and suggests renewing
+ * them. The verdict and coalitions stay the same, except that a forbidden act has no coalitions in version 2.
  */
 export const toVersion2 = (input: QuorumInput): QuorumInput =>
   input.version === 2
@@ -10,7 +10,8 @@ export const toVersion2 = (input: QuorumInput): QuorumInput =>
     : {
         ...input,
         version: 2,
-        // In version 1 "*" is a power like any other.
+        // In version 1, the power "*" is an ordinary name. In version 2 it would match every power, so its
+        // rules are dropped unless the act's power is "*".
         rules: input.rules
           .filter(({ power }) => power !== '*' || input.act.power === '*')
           .map((rule) =>

@@ -5,8 +5,9 @@ export type Slot = { readonly members: readonly string[]; readonly need: number 
 export type Budget = { left: number };
 
 /**
- * Every minimal combination of weights that reaches `need`. People of equal weight are interchangeable, so a
- * combination is a count per weight: twenty equal partners have one majority, not 167,960.
+ * Returns every minimal combination of members whose voting weights add up to at least `need`. People of
+ * equal weight are interchangeable, so a combination is a count per weight: twenty equal partners have one
+ * majority, not 167,960.
  */
 export const weightCombinations = (
   members: readonly { readonly person: string; readonly weight: number }[],
@@ -20,8 +21,8 @@ export const weightCombinations = (
     if (same) same.push(person);
     else byWeight.set(weight, [person]);
   }
-  // Sorted from heaviest to lightest: the last person added is then the lightest, so if the others do not
-  // reach `need`, the combination is minimal.
+  // Sorted by voting weight, largest first: the last person added then has the smallest, so if the others do
+  // not reach the required total (`need`), the combination is minimal.
   const classes = [...byWeight].sort(([a], [b]) => b - a);
   const weightFrom = classes.map((_, from) =>
     classes.slice(from).reduce((sum, [weight, people]) => sum + weight * people.length, 0),

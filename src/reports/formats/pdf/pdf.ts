@@ -86,7 +86,10 @@ export const writePdf = async (file: OutputFile, head: ReportHead): Promise<numb
   return rows;
 };
 
-/** Returns a function that maps a column's keys to display names, or undefined if the column has none. */
+/**
+ * Returns a function that maps a column's values (area ids, requester ids or statuses) to display names, or
+ * undefined for any other column.
+ */
 const wordsOf = (
   column: string,
   { names }: Pick<ReportHead, 'names'>,

@@ -39,8 +39,8 @@ const nameOf = ({ view: { record }, target: { list, index } }: Props): string =>
 };
 
 /**
- * Returns labels for the entry being revoked or replaced, the successor and the new instrument, because these
- * dialogs do not number entries as the editor does.
+ * Returns labels for the instrument or representative being revoked or replaced, the successor and the new
+ * instrument, because these dialogs do not number them as the company editor does.
  */
 const labelsOf = ({ view, target }: Props): Record<string, string> => ({
   [`${target.list}/${target.index}`]: nameOf({ view, target }),
@@ -48,7 +48,10 @@ const labelsOf = ({ view, target }: Props): Record<string, string> => ({
   [`instruments/${view.record.instruments?.length ?? 0}`]: 'Novo instrumento',
 });
 
-/** The buttons that propose to revoke an instrument or a grant, or to replace a representative. */
+/**
+ * The buttons that propose to revoke a legal instrument or a representative's powers, or to replace a
+ * representative.
+ */
 export const EntryActions = (props: Props) => {
   const [action, setAction] = useState<string>();
   const onClose = (): void => setAction(undefined);
@@ -148,8 +151,8 @@ const Replace = (props: DialogProps) => {
 
 const Ended = ({ view, target, record }: Props & { record: MandateCompany }) => {
   const names = namesWith({ ...view.names, ...useClauseNames() }, view.record);
-  // Preview only the revocation. A half-typed successor would make the record invalid, and does not affect
-  // which entries end.
+  // Preview the record with only the revocation applied. A half-typed successor would make the record
+  // invalid, and does not affect which instruments, representatives, rules and approvals the revocation ends.
   const revokedAt = record[target.list]?.[target.index]?.revokedAt ?? '';
   const { data } = useDraftView(revoked(view.record, target, revokedAt));
   const { instruments, people, rules, approvals } = endedWith(view, target, data?.states ?? view.states);
@@ -172,7 +175,7 @@ const Ended = ({ view, target, record }: Props & { record: MandateCompany }) => 
   );
 };
 
-/** A dialog that sends `record` for a second person's approval. */
+/** A dialog that submits the changed company record for a second person's approval. */
 const Proposal = ({
   view,
   target,

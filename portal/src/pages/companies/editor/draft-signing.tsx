@@ -11,7 +11,10 @@ import { SigningTable } from '../signing-table.tsx';
 const useSettled = (record: MandateCompany): MandateCompany =>
   JSON.parse(useDebouncedValue(JSON.stringify(record), 500)[0]);
 
-/** Fetches a preview of an unsaved company record: who could sign, and the state of each entry. */
+/**
+ * Fetches a preview of an unsaved company record: who could sign, and whether each instrument,
+ * representative, rule and approval is in force.
+ */
 export const useDraftView = (company: MandateCompany) => {
   const settled = useSettled(company);
   return useApiQuery('POST /v1/mandates/changes/signing', {
@@ -50,8 +53,8 @@ const missingWords = ({ pointer, message }: { pointer: string; message: string }
 };
 
 /**
- * Shows who gains and loses the power to sign, or the record's validation errors. `children` are rendered
- * only if the record is valid.
+ * Shows who would gain and lose the power to sign if the edited record were approved, or its validation
+ * errors. `children` are rendered only if the record is valid.
  */
 export const DraftImpact = ({
   record,
@@ -60,7 +63,8 @@ export const DraftImpact = ({
 }: {
   record: MandateCompany;
   /**
-   * Labels for entries that have no number on screen, keyed by their path in the record, such as `people/4`.
+   * Labels that error messages use for instruments or representatives that have no number on screen, keyed by
+   * their path in the record, such as `people/4`.
    */
   labels?: Labels;
   children?: ReactNode;

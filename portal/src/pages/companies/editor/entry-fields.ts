@@ -82,8 +82,8 @@ const contactsOf = ({ stored, values }: Row): Values => {
 };
 
 /**
- * Clears `afterTerm` (staying in office after the term ends) if the term is shortened, or changed to end
- * today or earlier. Such a change is a dismissal.
+ * Clears `afterTerm` (staying in office after the term ends) if a representative's term of office is
+ * shortened, or changed to end today or earlier. Such a change is a dismissal.
  */
 const afterTermOf = ({ stored, values }: Row): Values => {
   if (!stored) return {};

@@ -22,7 +22,10 @@ export const revoked = (
 type States = CompanyMandate['states'];
 type View = Pick<CompanyMandate, 'record' | 'states'>;
 
-/** Returns the other entries that a revocation also ends, by comparing their states before and after it. */
+/**
+ * Returns the other instruments, representatives, rules and approvals that a revocation also ends, by
+ * comparing their states before and after it.
+ */
 export const endedWith = ({ record, states }: View, target: Target, after: States) => {
   const isEnded = (list: keyof States) => (_: unknown, index: number) =>
     (list !== target.list || index !== target.index) &&

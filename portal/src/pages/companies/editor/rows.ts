@@ -64,7 +64,10 @@ export type Field = {
   readonly hint?: string | ((values: Values) => string | undefined);
   /** Marks a rarely used field, which is hidden until it has a value or the user opens it. */
   readonly isRare?: boolean | ((values: Values) => boolean);
-  /** If true, the page shows this value elsewhere, so having a value does not make the field visible. */
+  /**
+   * If true, a rarely used field stays hidden even when it has a value, because the page shows that value
+   * elsewhere.
+   */
   readonly isImplied?: boolean;
   /** Whether the field applies to the row. If not, it is neither shown nor saved. */
   readonly when?: (values: Values) => boolean;
@@ -149,7 +152,7 @@ const sentValue = ({ name, control, sets, rows }: Field, values: Values): unknow
 const holdsValue = ({ name, isImplied }: Field, values: Values): boolean =>
   !isImplied && (values[name]?.length ?? 0) > 0;
 
-/** Fills a row from a stored item. */
+/** Creates a form row from a stored item, such as a representative or a rule. */
 export const openRow = (fields: readonly Field[], stored: Item, id = 1): Row => {
   const values = Object.fromEntries(
     fields.map((field) => [

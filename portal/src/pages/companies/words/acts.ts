@@ -34,8 +34,8 @@ export const combinationWords = (people: readonly string[]): string =>
   people.length === 1 ? `${people[0]}, isoladamente` : and.format(people);
 
 /**
- * Removes the signing table's row for an act without an amount if it is otherwise identical to the row for
- * that act's highest amounts.
+ * Removes a redundant row from the table of who may sign what: an act's "no amount" row, if it is otherwise
+ * identical to the row for that act's highest amount range.
  */
 export const withoutRepeats = <Row extends Act>(rows: readonly Row[]): Row[] =>
   rows.filter((row, index) => {

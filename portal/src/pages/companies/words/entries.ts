@@ -1,4 +1,5 @@
-// Describes a mandate's entries in Portuguese, covering every field, because an approver must see the whole change.
+// Describes a mandate's instruments, representatives, rules and approvals in Portuguese, covering every
+// field, because an approver must see the whole change.
 
 import type {
   MandateApproval,
@@ -121,7 +122,10 @@ const valueWords = (value: unknown): string => {
   return parts.join(', ');
 };
 
-/** Describes the old or the new value of a changed item. */
+/**
+ * Describes one version (before or after a change) of an instrument, representative, rule, approval or other
+ * part of a mandate.
+ */
 export const itemWords = (section: string | null, item: Record<string, unknown>, names: Names): string => {
   if (section === 'instruments') return instrumentWords(item as MandateInstrument, names);
   if (section === 'people') return personWords(item as MandateRepresentative, names);

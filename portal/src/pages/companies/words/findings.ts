@@ -1,4 +1,5 @@
-// Describes what needs attention in a mandate: expiring terms, rules and approvals, and lint findings.
+// Describes what needs attention in a mandate: terms of office, rules and approvals that are about to expire,
+// and warnings such as an amount range that no rule covers.
 
 import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
 import { upperFirst } from '../../../words/words.ts';

@@ -3,7 +3,7 @@
 import type { MandateCompany, MandateInstrument } from '../../../../../src/client/openapi.ts';
 import { date, day, document, money, time } from '../../../format.ts';
 
-/** Display names by key. */
+/** Display names, by the identifier of what they name, such as a power, a person or an instrument. */
 export type Names = Readonly<Record<string, string>>;
 
 export const and = new Intl.ListFormat('pt-BR');
@@ -28,13 +28,16 @@ export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrumen
   title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${date(issued)}` : ''}`;
 
 /**
- * Prefixes an instrument's id for use as a key in `Names`, where the plain id could collide with the key of a
- * power or a fact.
+ * Prefixes an instrument's id for use as a key in the map of display names, where the plain id could collide
+ * with the key of a power or of a fact that rules require, such as a board approval.
  */
 const instrumentKey = (id: string): string => `instrument ${id}`;
 export const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? id;
 
-/** The instrument and clause that an entry comes from. */
+/**
+ * Describes the instrument and clause that a representative's powers, a signing rule or an approval come
+ * from.
+ */
 export const citationWords = (
   { instrument, clause }: { instrument?: string; clause?: string },
   names: Names,

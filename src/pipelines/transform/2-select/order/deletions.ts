@@ -4,8 +4,8 @@ import { silverHash } from '../../../definition/code-hash.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
 
 /**
- * An index of which responses deleted which key hash buckets. Its rows replace those of the capture sets
- * `setIds` in `pipeline_deletions`.
+ * An index of the keys that each response deleted, by hash bucket of the key. It replaces the rows of
+ * `pipeline_deletions` for the capture sets `setIds`.
  */
 export type DeletionIndex = {
   readonly setIds: readonly string[];
@@ -16,7 +16,10 @@ export type DeletionIndex = {
   }[];
 };
 
-/** The special key hash bucket under which a truncate record, which deletes every key, is indexed. */
+/**
+ * The deletion index lists responses by the hash bucket of each key that they delete. A truncate record
+ * deletes every key, so it gets this special bucket.
+ */
 const everyKey = -1;
 
 /** If a merge's keys fall into more hash buckets than this, every response that has a deletion is read. */
@@ -48,8 +51,8 @@ export const findDeletions = async (
 };
 
 /**
- * Returns the already merged responses that may have deleted a key of `lines`, and the merged capture sets
- * whose deletions are not indexed yet.
+ * Returns the already merged responses that may have deleted a key of the incoming rows, and the merged
+ * capture sets whose deletions are not indexed yet.
  */
 export const deletingCaptures = async (
   { pool, session }: { readonly pool: Db; readonly session: DuckSession },

@@ -10,17 +10,18 @@ import { conflictsSql } from '../duplicates.ts';
 import { type SilverDeps, selectRows, storedColumns } from '../lines.ts';
 import { newestOf } from './rules.ts';
 
-// In this file, an event is one observation of a key in a source record. It consists of the key, the `newest`
-// columns, `_mark` (the row's hash, or '' for a deletion), `_seen_at`, `posicao` and the requested time
-// range. Only the events of rows not yet merged have a `_line` id.
+// In this file, an event is one observation of a key in a source record. It consists of the key, the version
+// columns (`silver.newest`), the row's hash (`_mark`, or '' for a deletion), the fetch time (`_seen_at`), the
+// position in the response (`posicao`) and the requested time range. Only the events of rows not yet merged
+// have a row id (`_line`).
 
 const valuesOf = (pipeline: Pipeline): string[] => [
   ...new Set([...pipeline.silver.key, ...newestOf(pipeline)]),
 ];
 
 /**
- * Returns a SELECT of one event (key observation) for each row of `lines`, with the time range that its
- * capture requested.
+ * Returns a SELECT of one event (an observation of a key) for each incoming row, with the time range that was
+ * requested for its response.
  */
 export const lineEvents = async (
   session: DuckSession,
@@ -40,8 +41,8 @@ export const lineEvents = async (
 };
 
 /**
- * Returns a relation with the stored versions of the keys in `lines`, from silver or its history. Undefined
- * if the table does not exist.
+ * Returns a relation with the stored versions of the incoming rows' keys, from silver or its history.
+ * Undefined if the table does not exist.
  */
 export const storedEvents = async (
   deps: SilverDeps,
@@ -58,8 +59,8 @@ export const storedEvents = async (
 };
 
 /**
- * Parses already merged responses again, to recover their observations of the keys in `lines`. Nothing is
- * quarantined or counted.
+ * Parses already merged responses again, to recover their records and deletions for the incoming rows' keys.
+ * Nothing is quarantined or counted.
  */
 export const mergedEvents = async (
   deps: SilverDeps,
@@ -91,9 +92,9 @@ export const mergedEvents = async (
 };
 
 /**
- * Returns the already merged captures whose time range ends after the earliest start among `captures`.
- * Returns none unless some merged range lies entirely after a range in `captures`, because otherwise no range
- * is out of order.
+ * Returns the ids of the already merged responses whose requested time range ends after the earliest start
+ * among the incoming ones (`captures`). Returns none unless some merged range lies entirely after an incoming
+ * range, because otherwise nothing arrived out of order.
  */
 export const laterCaptureIds = async (
   db: Db,

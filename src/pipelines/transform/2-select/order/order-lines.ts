@@ -22,7 +22,10 @@ export class LateVersionError extends ExpectedError {
 }
 
 export type OrderedLines = {
-  /** `lines` plus the columns `_since` and `_order`, which order each key's versions. */
+  /**
+   * The incoming rows, plus the columns `_since` (start of validity) and `_order`, which order each key's
+   * versions.
+   */
   readonly ordered: Relation<'ordered'>;
   readonly deletions: DeletionIndex | undefined;
 };
@@ -150,9 +153,10 @@ const requireNothingNewer = async (
 };
 
 /**
- * Orders the incoming versions among those already merged. They usually come after the current rows, so the
- * history table is read only if some version does not. Responses for later time ranges are read only if
- * `newest` does not decide the order. @throws LateVersionError
+ * Orders the incoming row versions among those already merged. They usually come after silver's current rows,
+ * so the history table is read only if some version does not. Responses for later time ranges are read only
+ * if the version columns (`silver.newest`) do not decide the order.
+ * @throws LateVersionError
  */
 const orderOnTop = async (
   job: Job,

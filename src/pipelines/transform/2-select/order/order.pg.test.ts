@@ -49,7 +49,9 @@ const make = (name: string, silver: Partial<Silver> = {}): Pipeline =>
     },
   });
 
-/** Loads these days in this order, and returns the last one's report. */
+/**
+ * Runs the pipeline for these days of January 2024, in the given order, and returns the last run's report.
+ */
 const load = async (pipeline: Pipeline, ...days: number[]) => {
   const reports = [];
   for (const day of days) {

@@ -5,8 +5,8 @@ import type { CaptureSet } from '../../../extract/capture-sets.ts';
 import { list } from '../../workspace.ts';
 
 /**
- * The columns that order a key's versions across responses. Empty for a source that is a log, whose versions
- * already arrive in order.
+ * The version columns (`silver.newest`), which order a key's versions across responses. Empty for a source
+ * that is a log, whose versions already arrive in order.
  */
 export const newestOf = ({ silver, source }: Pipeline): readonly string[] =>
   source.kind === 'custom' && source.inOrder ? [] : (silver.newest ?? []);
@@ -22,7 +22,10 @@ export const readsByRange = ({ source, windows }: Pipeline, sets: readonly Captu
 };
 
 export type Order = {
-  /** The columns that group versions: the key, plus the capture set for full lists. */
+  /**
+   * The columns that identify the rows to order as versions of one another: the key, plus the id of the fetch
+   * (`_set`) if the source returns full lists.
+   */
   readonly group: readonly string[];
   readonly newest: readonly string[];
   readonly byRange: boolean;
