@@ -121,7 +121,7 @@ describe('a restore', () => {
 });
 
 describe("a restore rehearsal that shares the original server's backup store", () => {
-  it('a trial restore from the backups of a server that is still running leaves reconciliation unfinished and writes no journal head', async () => {
+  it('a trial restore from the backups of a server that is still running does not take over the recovery journal in their shared object store', async () => {
     const home = join(root, 'rehearsal');
     const env = { ...process.env, ...(await newSecrets()), LASTRO_HOME: home, OBJECT_STORE: store.url };
     const program = fileURLToPath(new URL('../entry/lastro.ts', import.meta.url));

@@ -86,7 +86,7 @@ describe('a company whose mandate was stored after the signatures were made', ()
     });
   });
 
-  it('company certificates, seals, non-representatives, invalid signatures and those without a CPF do not count towards authority', async () => {
+  it('signatures give no quorum if they are invalid, lack a CPF, or come from a non-representative, a company certificate or an electronic seal', async () => {
     const result = await ask(aurora, 100, [
       by(helena, { holder: 'company' }),
       by(null, { holder: 'seal' }),

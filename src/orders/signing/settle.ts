@@ -22,7 +22,8 @@ export type SettleDeps = CloseDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'ke
 
 /**
  * What triggered the recheck of an order. The automatic causes (`change`, `signatures` and `notification`)
- * never withdraw an order that has lost its quorum. An explicit `request` always decides the order again.
+ * put an order that has lost its quorum on hold, and never close it as `withdrawn`. An explicit `request`
+ * always decides the order again.
  */
 export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'request';
 

@@ -42,7 +42,7 @@ export type RuleFacts = {
   readonly unreadRestriction: boolean;
   /** Whether an uninterpreted permitting rule (`coverage: "unknown"`) applies. */
   readonly unreadRule: boolean;
-  /** Whether no permitting rule applies, interpreted or not. */
+  /** Whether no permitting rule applies to the act, not even one whose clause could not be interpreted. */
   readonly noRule: boolean;
   readonly alternatives: readonly Alternative[];
 };

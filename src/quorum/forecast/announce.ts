@@ -38,8 +38,8 @@ export const announceLosses = async (
   const at = deps.clock();
   const posted = await transaction(deps.pool, async (tx) => {
     const all = losses.map((loss) => ({ id: idOf(areaId, loss), loss }));
-    // Serialises concurrent forecasts for one bank department (area), so that they do not announce a loss
-    // twice.
+    // Serialises concurrent forecasts for one bank department (area), so that they do not announce a
+    // company's loss of quorum twice.
     await tx.query('SELECT pg_advisory_xact_lock(hashtextextended($1, 0))', [`quorum.expiring ${areaId}`]);
     const known = await tx.query<{ id: string }>(
       'SELECT mensagem_id AS id FROM mensagens WHERE mensagem_id = ANY ($1)',

@@ -28,8 +28,8 @@ export type Arranged = {
 };
 
 /**
- * Maximum number of variants, over companies and weights combined, into which alternatives are expanded for
- * one search.
+ * Maximum number of variants into which one search expands the rules' alternatives. A variant is one choice of
+ * the shareholders who reach a required weight, and of the representatives who sign for a member company.
  */
 const MAX_EXPANSIONS = 5_000;
 
