@@ -114,7 +114,16 @@ const fillLake = async (): Promise<void> => {
     'eventos/a.jsonl',
     `{"cpf":"${zuleica}"}\n{"cpf":"${osvaldo}"}\n{"cpf":"${zuleica}" broken}\n`,
   );
-  await desk.run(consolidate, 'consolidate', join(desk.home, 'eventos'), '--table', 'app.eventos');
+  // The memory limit applies to this whole process, which has already run other test files.
+  await desk.run(
+    consolidate,
+    'consolidate',
+    join(desk.home, 'eventos'),
+    '--table',
+    'app.eventos',
+    '--max-memory-mb',
+    '4000',
+  );
   const record = (id: number, documento: string, nome: string, renda: unknown) => ({
     id,
     titular: { documento },
