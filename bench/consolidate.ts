@@ -102,8 +102,8 @@ const compare = async (): Promise<void> => {
   }
   row("DuckDB, read_json('**/*.json')", await duckdb('manual', folder));
   const coldHome = join(scratch, 'cold');
-  // Run Lastro once before measuring, because its first start creates the database.
-  await measure(process.execPath, [join(root, 'src/entry/lastro.ts'), 'consolidate', 'runs'], {
+  // Create the database before measuring, as an existing installation has it.
+  await measure(process.execPath, [join(root, 'src/entry/lastro.ts'), 'schema', 'upgrade'], {
     env: { LASTRO_HOME: coldHome },
   });
   const cold = await repeat(runs, () => lastro(folder, { LASTRO_HOME: coldHome }));

@@ -133,13 +133,11 @@ try {
   // Without DATABASE_URL, the commands use the embedded database of LASTRO_HOME.
   const env = { LASTRO_HOME: home, DATABASE_URL: undefined, MIGRATE_SOURCE: source.url };
   const plan = join(home, 'plan');
-  const lastro = (...args: string[]) =>
-    measure(process.execPath, [join(import.meta.dirname, '../src/entry/lastro.ts'), 'migrate', ...args], {
-      env,
-    });
+  const entry = join(import.meta.dirname, '../src/entry/lastro.ts');
+  const lastro = (...args: string[]) => measure(process.execPath, [entry, 'migrate', ...args], { env });
   await lastro('plan', '--into', plan, '--name', 'lastro_target');
   // Create Lastro's own tables before measuring, as an existing installation has them.
-  await lastro('status');
+  await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
 
   // Configure FreeTDS, pgloader's SQL Server driver, for UTF-8. Otherwise pgloader fails on the first
   // non-ASCII character.
