@@ -11,8 +11,9 @@ import { openPool } from '../platform/postgres/pool.ts';
 import { recordAudit, verifyAudit } from '../platform/security/audit.ts';
 import type { PublicJwks } from '../platform/security/signing-keys.ts';
 import type { Store } from '../platform/store/store.ts';
+import type { BaseBackup } from './base-backup.ts';
 import type { Reconciled } from './contract.ts';
-import { restoreHome } from './restore.ts';
+import { lastCommitOf, restoreHome } from './restore.ts';
 import { findChain, type RestoreTarget, segmentsAfter } from './restore-plan.ts';
 
 export type DrillDeps = {
@@ -54,8 +55,8 @@ export const drill = async (deps: DrillDeps) => {
   // This audit row is committed as durably as an order, so the restored copy must contain it. It also
   // provides a commit after the target time, which a point-in-time restore needs in order to stop.
   await recordAudit(pool, { at, by: 'lastro', action: drillAction, resource: run.runId });
-  const present = await withCopy(deps, target, async (copy, seconds) => {
-    const lostSeconds = await lostSince(copy, run.runId, at);
+  const present = await withCopy(deps, target, async (copy, seconds, backup) => {
+    const lostSeconds = await lostSince(copy, backup, run.runId, at);
     await ensureEpoch(copy);
     const recoverySeconds = seconds();
     const audit = await verifyAudit({ db: copy, store, jwks });
@@ -89,7 +90,7 @@ export const drill = async (deps: DrillDeps) => {
 const withCopy = async <Result>(
   { folder, run }: DrillDeps,
   target: RestoreTarget,
-  work: (copy: Pool, seconds: () => number) => Promise<Result>,
+  work: (copy: Pool, seconds: () => number, backup: BaseBackup) => Promise<Result>,
 ): Promise<Result & { backup: string }> => {
   const home = join(folder, 'drill');
   const started = performance.now();
@@ -100,7 +101,8 @@ const withCopy = async <Result>(
   opened.defer(server.stop);
   const copy = openPool({ url: server.url, max: 4, name: 'lastro drill' });
   opened.defer(() => copy.end());
-  return { backup: backup.id, ...(await work(copy, () => Math.round(performance.now() - started) / 1_000)) };
+  const seconds = (): number => Math.round(performance.now() - started) / 1_000;
+  return { backup: backup.id, ...(await work(copy, seconds, backup)) };
 };
 
 /**
@@ -135,16 +137,13 @@ const windowStart = async (
  * Returns how many seconds the copy's last commit precedes the drill's marker commit; 0 if the copy has the
  * marker.
  */
-const lostSince = async (copy: Pool, runId: string, at: Date): Promise<number> => {
-  const { rows } = await copy.query<{ there: boolean; last: Date | null }>(
-    `SELECT EXISTS (SELECT FROM trilha_auditoria WHERE acao = $1 AND recurso = $2) AS there,
-       pg_last_xact_replay_timestamp() AS last`,
-    [drillAction, runId],
-  );
-  if (rows[0]?.there) return 0;
-  // If no commit was replayed, there is no replay time. The Unix epoch is used instead, which overstates the
-  // loss.
-  const last = rows[0]?.last ?? new Date(0);
+const lostSince = async (copy: Pool, backup: BaseBackup, runId: string, at: Date): Promise<number> => {
+  const { rowCount } = await copy.query('SELECT FROM trilha_auditoria WHERE acao = $1 AND recurso = $2', [
+    drillAction,
+    runId,
+  ]);
+  if (rowCount) return 0;
+  const last = await lastCommitOf(copy, backup);
   return Math.max(0.001, (at.getTime() - last.getTime()) / 1_000);
 };
 

@@ -88,6 +88,24 @@ describe('a database whose WAL is streamed', () => {
     await second.stop();
   });
 
+  it('a drill counts the loss from the base backup if no later commit was stored', async () => {
+    const own = await openBackedUp(opened);
+    const ownEnv = { LASTRO_HOME: own.server.home, BACKUP_STORE: own.store.url };
+    const inOwn = (...args: string[]) => runCommandLine(ownEnv, async () => own.server.db, args);
+    const receiver = startReceiver(own.store, ownEnv);
+    opened.defer(receiver.stop);
+    await eventually('a base backup', async () => receiver.log.find((line) => line.includes('is stored')));
+    await own.server.untilCopied();
+    await receiver.stop();
+    const started = Date.now();
+    expect(await inOwn('backup', 'base')).toMatchObject({ exitCode: 0 });
+    const drilled = await inOwn('drill', '--json');
+    expect(drilled.exitCode).toBe(1);
+    const { lostSeconds } = JSON.parse(drilled.stdout);
+    expect(lostSeconds).toBeGreaterThan(0);
+    expect(lostSeconds).toBeLessThan((Date.now() - started) / 1_000);
+  });
+
   longTest('takes a new base backup and alerts when its backups are deleted', async () => {
     const receiver = startReceiver(store, env, { checkIntervalMs: 100 });
     opened.defer(receiver.stop);

@@ -5,6 +5,7 @@ import { makeHome } from '../platform/cli/home-dir.ts';
 import { mapSettled } from '../platform/concurrency.ts';
 import { makeDatabaseFolder } from '../platform/postgres/embedded-cluster.ts';
 import { formatLsn } from '../platform/postgres/lsn.ts';
+import type { Db } from '../platform/postgres/pool.ts';
 import { type BaseBackup, listBaseBackups, readHome } from './base-backup.ts';
 import { fillEmptyFolder } from './empty-folder.ts';
 import { writeHomeFiles } from './home-files.ts';
@@ -154,4 +155,12 @@ const writeRecoverySettings = async (
   const lines = settings.map(([name, value]) => `${name} = '${value}'\n`);
   await appendFile(join(data, 'postgresql.auto.conf'), lines.join(''));
   await writeFile(join(data, 'recovery.signal'), '', { mode: 0o600 });
+};
+
+/** Returns the time of the last commit that a restored database replayed, or else the end of its base backup. */
+export const lastCommitOf = async (restored: Db, { finishedAt }: BaseBackup): Promise<Date> => {
+  const { rows } = await restored.query<{ last: Date | null }>(
+    'SELECT pg_last_xact_replay_timestamp() AS last',
+  );
+  return rows[0]?.last ?? new Date(finishedAt);
 };

@@ -7,7 +7,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { openBackupStore } from '../backup-store.ts';
 import type { Reconcile } from '../contract.ts';
-import { type RestoreRequest, restoreData, restoreHome } from '../restore.ts';
+import { lastCommitOf, type RestoreRequest, restoreData, restoreHome } from '../restore.ts';
 import { findActiveTimeline } from '../wal/timelines.ts';
 import { jsonOption, parseTime, systemOption, timelineOption } from './options.ts';
 
@@ -86,8 +86,7 @@ const restoreEmbedded = async (
   const started = performance.now();
   const { backup, timeline } = await restoreHome(request, home);
   const pool = await replay(context, request);
-  const { rows } = await pool.query<{ last: Date | null }>('SELECT pg_last_xact_replay_timestamp() AS last');
-  const lastCommit = rows[0]?.last ?? new Date(backup.finishedAt);
+  const lastCommit = await lastCommitOf(pool, backup);
   request.notice?.('checking that the original database has stopped');
   const archive = { store: request.store, system: backup.system, segmentBytes: backup.segmentBytes };
   const { rows: own } = await pool.query<{ id: number }>(
