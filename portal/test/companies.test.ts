@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { companySchema } from '../../src/mandates/model/schema.ts';
+import { missingOf } from '../src/pages/companies/missing-documents.ts';
 import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { fullCompany } from './sample-companies.ts';
 
@@ -22,3 +23,17 @@ it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
     expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id', 'review'] : []);
   },
 );
+
+it.each([
+  ['the same person under a new name renews', { cpf: '52998224725', name: 'Ana Lima Reis' }, 0],
+  ['another person of the same name does not renew', { cpf: '11144477735', name: 'Ana Lima' }, 1],
+])('a current term of office of %s an expired one', (_, current, missing) => {
+  const people = [{ cpf: '52998224725', name: 'Ana Lima' }, current];
+  const company = {
+    record: { people: people.map((person) => ({ ...person, role: 'diretor' })) },
+    facts: [],
+    signing: [{ outcome: 'nobody' }],
+    states: { people: [{ state: 'expired', until: '2026-04-30' }, { state: 'in_force' }] },
+  };
+  expect(missingOf(company)).toHaveLength(missing);
+});
