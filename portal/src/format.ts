@@ -111,6 +111,8 @@ export const startOfDay = (date: string, days = 0): string | undefined => {
   if (!year || !month || !dayOfMonth) return undefined;
   const at = new Date(Date.UTC(Number(year), Number(month) - 1, Number(dayOfMonth) + days));
   if (Number.isNaN(at.getTime())) return undefined;
-  // Brazil has had no daylight saving time since 2019.
-  return `${at.toISOString().slice(0, 10)}T00:00:00-03:00`;
+  const wanted = at.toISOString().slice(0, 10);
+  // Until 2019, days in daylight saving time began an hour earlier.
+  const isSummer = isoDay(new Date(at.getTime() + 2 * 3_600_000)) === wanted;
+  return `${wanted}T00:00:00${isSummer ? '-02:00' : '-03:00'}`;
 };

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { startOfDay as startOfDayOnServer } from '../../src/shared/local-days.ts';
 import {
   centsOf,
   counted,
@@ -62,6 +63,13 @@ describe('dates', () => {
     expect(startOfDay('2026-12-31', 1)).toBe('2027-01-01T00:00:00-03:00');
     expect(startOfDay('')).toBeUndefined();
     expect(startOfDay('25/11/2026')).toBeUndefined();
+  });
+
+  it('starts each day at the same instant as the server, also during daylight saving time', () => {
+    for (let days = 0; days < 800; days++) {
+      const date = new Date(Date.UTC(2017, 8, 1 + days)).toISOString().slice(0, 10);
+      expect(Date.parse(startOfDay('2017-09-01', days)), date).toBe(Date.parse(startOfDayOnServer(date)));
+    }
   });
 });
 

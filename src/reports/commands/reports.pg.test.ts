@@ -99,6 +99,11 @@ describe('lastro report', () => {
     expect(JSON.parse(rows.at(-1)?.detalhe ?? '')).toMatchObject({ purpose: 'Chamado 123 do plantão' });
   });
 
+  it('`--from` and `--to` start a date at midnight in São Paulo, also during daylight saving time', async () => {
+    const { request } = await newReport('--from', '01/12/2018', '--to', '2019-03-01');
+    expect(request).toMatchObject({ from: '2018-12-01T02:00:00.000Z', to: '2019-03-01T03:00:00.000Z' });
+  });
+
   it("lists report kinds and reports, shows a report's status and cancels it", async () => {
     expect((await report(['kinds'])).stdout).toContain('area-orders');
     expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toHaveLength(13);

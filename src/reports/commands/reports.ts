@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { typedDate } from '../../shared/written/date.ts';
 import { type CommandDeps, operatorOf, withDeps } from '../dependencies.ts';
 import { reportKinds } from '../kinds/kinds.ts';
@@ -43,7 +44,7 @@ export type NewOptions = {
  */
 const instantOf = (text: string): string => {
   const day = typedDate(text);
-  return day?.length === 10 ? `${day}T00:00:00-03:00` : text;
+  return day && isLocalDate(day) ? startOfDay(day) : text;
 };
 
 /** Builds the API request body. The JSON round trip drops undefined options. */
