@@ -64,20 +64,22 @@ const eventsSql = `
  * Records one simulated partner system call per order, through the code that counts such calls in production.
  */
 const countCalls = async (pool: Pool): Promise<void> => {
-  let at = new Date();
   const prices = { powers: 0.2 };
-  const counter = openCallCounter({ db: pool, clock: () => at, log: silentLog(), prices });
   const first = Date.parse('2025-12-01T00:00:00-03:00');
-  for (let i = 1; i <= count; i++) {
-    at = new Date(first + Math.floor((i * 364) / count) * 86_400_000);
-    counter.count({
-      partner: i % 2 === 0 ? 'powers' : 'people',
-      outcome: i % 50 === 0 ? 'timeout' : 'ok',
-      milliseconds: 50 + ((i * 7) % 900),
-      account: { flow: 'assembly', areaId: `AREA${i % 12}` },
-    });
+  let i = 1;
+  // A counter reads the date only when it opens or flushes, so each simulated day needs its own.
+  for (let day = 0; i <= count; day++) {
+    const clock = (): Date => new Date(first + day * 86_400_000);
+    const counter = openCallCounter({ db: pool, clock, log: silentLog(), prices });
+    for (; Math.floor((i * 364) / count) === day && i <= count; i++)
+      counter.count({
+        partner: i % 2 === 0 ? 'powers' : 'people',
+        outcome: i % 50 === 0 ? 'timeout' : 'ok',
+        milliseconds: 50 + ((i * 7) % 900),
+        account: { flow: 'assembly', areaId: `AREA${i % 12}` },
+      });
+    await counter.close();
   }
-  await counter.close();
 };
 
 /** Computes the expected figures for the calls of `countCalls` from individual rows. */

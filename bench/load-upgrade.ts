@@ -1,4 +1,4 @@
-import { deepStrictEqual, ok } from 'node:assert/strict';
+import { deepStrictEqual, ok, partialDeepStrictEqual } from 'node:assert/strict';
 import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -33,7 +33,9 @@ const digest = (table: string, where = 'true'): Promise<unknown> =>
 try {
   const theirs = await load(earlier, path, 'bench.earlier');
   const ours = await load(current, path, 'bench.current');
-  deepStrictEqual([ours.columns, ours.files], [theirs.columns, theirs.files]);
+  deepStrictEqual(ours.columns, theirs.columns);
+  // A later release may add fields to a file's summary.
+  partialDeepStrictEqual(ours.files, theirs.files);
   const before = await digest('bench.earlier');
   deepStrictEqual(await digest('bench.current'), before);
   console.log(`both releases load the same ${ours.rows} rows, and quarantine the same ${ours.quarantined}`);
