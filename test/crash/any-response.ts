@@ -36,7 +36,10 @@ export const openAnyResponses = async (): Promise<AnyResponses> => {
       name,
       about: 'an API that may say anything',
       source: { kind: 'http', base: { env: 'X', default: 'http://127.0.0.1:9' }, path: '/' },
-      windows: full ? { full: true, every: 'day' } : [{ every: 'day', from: '2024-01-01' }],
+      // The default guard would rightly refuse the two valid records that follow a longer list.
+      windows: full
+        ? { full: true, every: 'day', guard: { minShare: 0 } }
+        : [{ every: 'day', from: '2024-01-01' }],
       silver: { columns: { id: { type: 'long' } }, key: ['id'], budget: { share: 1 } },
     });
 
