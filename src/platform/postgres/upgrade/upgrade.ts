@@ -27,8 +27,8 @@ export type UpgradeOptions = {
 /** The folder of the copies that upgrades make of the embedded database. */
 export const copiesFolder = (home: string): string => join(home, 'before-upgrade');
 
-/** The last migration of release 0.3.0. */
-const lastOfThirdRelease = 34;
+/** The releases since 0.3.0, by the number of their last migration. */
+const releaseEndingAt: Record<number, string> = { 34: '0.3.0', 55: '0.4.0' };
 
 /**
  * Returns the name for the pre-upgrade copy, or undefined if no copy is needed, as when the previous version
@@ -43,8 +43,7 @@ const copyName = async (
   const last = applied.length;
   if (last < lastOfSecondRelease || migrations.slice(last).every(({ compatible }) => compatible))
     return undefined;
-  if (last === lastOfThirdRelease) return '0.3.0';
-  if (last > lastOfSecondRelease) return `schema-${last}`;
+  if (last > lastOfSecondRelease) return releaseEndingAt[last] ?? `schema-${last}`;
   // A database converted from 0.1.0 is in the middle of an interrupted upgrade, which has already made its
   // backup copy.
   return (await wasConverted(client)) ? undefined : '0.2.0';
