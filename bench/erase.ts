@@ -20,7 +20,7 @@ import { migrate } from '../src/platform/postgres/migrations.ts';
 import { openPool } from '../src/platform/postgres/pool.ts';
 import { loadSigningKeys, signingKeysFile } from '../src/platform/security/signing-keys.ts';
 import { machine } from './machine.ts';
-import { fillOrders } from './many-orders.ts';
+import { fillOrders } from './orders/many-orders.ts';
 
 // Benchmarks the `lastro erase` process as the order database and the lake grow. At each size it erases a
 // different person, who has one order and one lake row. The baseline is one PostgreSQL scan of the same

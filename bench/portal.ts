@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
 import { openChromium } from '../test/services/chromium.ts';
-import { openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
-import { fillOrders } from './many-orders.ts';
+import { openDesk } from './orders/desk.ts';
+import { fillOrders } from './orders/many-orders.ts';
 
 // Benchmarks the portal's list of a million orders in Chromium: time until results are visible, the longest
 // main-thread task and the longest gap between frames.

@@ -1,12 +1,9 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
+import { type DataFile, type InspectOptions, openTable, type StageRowsOptions } from '../files/files.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { FileError } from '../platform/files/file-error.ts';
-import type { InspectOptions } from '../platform/files/staging/inspect.ts';
-import type { DataFile } from '../platform/files/staging/local-files.ts';
-import type { StageRowsOptions } from '../platform/files/staging/staged-rows.ts';
-import { openTable } from '../platform/files/tables/table.ts';
 import type { LoadedFile } from './journal.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';
 import { learnFrom, withTypes } from './recipe/learn.ts';

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
+import type { InspectOptions } from '../files/files.ts';
 import type { FileCache, Lake, PersonalColumn, Policies, TableDefinition } from '../lake/lake.ts';
-import type { InspectOptions } from '../platform/files/staging/inspect.ts';
 import type { Progress } from '../platform/jobs/runs.ts';
 import type { S3Options } from '../platform/store/s3.ts';
 import type { Recipe } from './recipe/recipe.ts';

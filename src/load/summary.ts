@@ -1,5 +1,4 @@
-import { conventionText } from '../platform/files/assumptions-text.ts';
-import type { Assumptions } from '../platform/files/tables/table.ts';
+import { type Assumptions, conventionText } from '../files/files.ts';
 import type { NamedColumn } from './recipe/recipe.ts';
 import type { LoadRequest } from './request.ts';
 import type { Reject, Rejects } from './writing/quarantine.ts';

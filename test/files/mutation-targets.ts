@@ -3,13 +3,13 @@ import { buffer } from 'node:stream/consumers';
 import { encodingOf } from '../../sandbox/sqlserver/encode.ts';
 import { resultSetBytes } from '../../sandbox/sqlserver/server.ts';
 import { createDocumentCutter } from '../../src/consolidate/parsing/documents.ts';
+import { ndjson } from '../../src/files/formats/ndjson.ts';
+import { openTable, type Table } from '../../src/files/tables/table.ts';
+import { profileTable, rowReader } from '../../src/files/tables/typed-table.ts';
 import { readAvro, writeAvro } from '../../src/lake/iceberg/manifests/avro.ts';
 import { copyTextOf, newReadProgress } from '../../src/migrate/sqlserver/result-set.ts';
 import { decodeMessage } from '../../src/pipelines/cdc/pgoutput.ts';
 import { FileError } from '../../src/platform/files/file-error.ts';
-import { ndjson } from '../../src/platform/files/formats/ndjson.ts';
-import { openTable, type Table } from '../../src/platform/files/tables/table.ts';
-import { profileTable, rowReader } from '../../src/platform/files/tables/typed-table.ts';
 import { readJsonText } from '../../src/shared/json-text.ts';
 import { workbookParts, zipOf } from './workbook.ts';
 

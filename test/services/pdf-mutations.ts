@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { CheckOptions, PdfCheck } from '../../src/platform/signed-pdf/contract.ts';
+import type { CheckOptions, PdfCheck } from '../../src/signed-pdf/contract.ts';
 import { contractPdf, objectOf, signPdf, timestampPdf, updatePdf, withCrls } from './signed-pdfs.ts';
 import { crlOf, inDays, issue, testAuthority } from './signing-authority.ts';
 

@@ -1,7 +1,7 @@
 import type { Import } from './source-tree.ts';
 import { isTest } from './source-tree.ts';
 
-const layers = ['shared', 'platform', 'lake', 'capability', 'entry', 'library'] as const;
+const layers = ['shared', 'platform', 'files', 'lake', 'capability', 'entry', 'library'] as const;
 type Layer = (typeof layers)[number];
 
 type Place = { layer: Layer; folder: string; file: string };
@@ -37,7 +37,7 @@ export const importViolation = ({ from, to, relative, typeOnly }: Import): strin
   // The package's public entry points may import any single file, so that importing an entry point loads
   // neither drivers nor worker threads.
   if (source.layer === 'library') return undefined;
-  if (!['lake', 'capability'].includes(target.layer) || isFrontDoor(target)) return undefined;
+  if (!['files', 'lake', 'capability'].includes(target.layer) || isFrontDoor(target)) return undefined;
   if (typeOnly && target.file === 'contract.ts') return undefined;
   if (source.layer === 'entry' && ['http.ts', 'cli.ts', 'jobs.ts'].includes(target.file)) return undefined;
   return `${from} imports ${to}: only src/${target.folder}/${target.folder}.ts may be imported from outside`;

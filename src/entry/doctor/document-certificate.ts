@@ -6,7 +6,7 @@ const warnMs = 30 * 86_400_000;
 
 /** Opens DOCUMENT_CERTIFICATE and checks when it expires. @throws ExpectedError if it does not open */
 export const checkDocumentCertificate = async (config: Config, now = new Date()): Promise<Finding> => {
-  const { openDocumentSigning } = await import('../../platform/security/document-signing.ts');
+  const { openDocumentSigning } = await import('../../signed-pdf/signing/document-signing.ts');
   const { expiresAt } = await openDocumentSigning(config);
   const day = expiresAt.toISOString().slice(0, 10);
   const advice = 'Replace DOCUMENT_CERTIFICATE and restart the API.';

@@ -20,8 +20,8 @@ const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf
 /** Reads SIGNATURE_TRUST, without opening a connection. @throws ExpectedError if it has no certificate */
 export const checkTrustStore = async (config: Config, path: string, now = new Date()): Promise<Finding> => {
   const [{ readTrustStore }, { summaryOf }] = await Promise.all([
-    import('../../platform/signed-pdf/pki/trust-store.ts'),
-    import('../../platform/signed-pdf/pki/trust-summary.ts'),
+    import('../../signed-pdf/pki/trust-store.ts'),
+    import('../../signed-pdf/pki/trust-summary.ts'),
   ]);
   const store = await readTrustStore(path);
   const { roots, authorities, unchained, withoutCrl, hasClearedChain } = summaryOf(store, now);
@@ -56,8 +56,8 @@ export const checkTrustStore = async (config: Config, path: string, now = new Da
  */
 const checkTimestamps = async (config: Config): Promise<Finding> => {
   const [{ readIdentity }, { openDocumentTimestamps }] = await Promise.all([
-    import('../../platform/security/document-signing.ts'),
-    import('../../platform/security/document-timestamps.ts'),
+    import('../../signed-pdf/signing/document-signing.ts'),
+    import('../../signed-pdf/signing/document-timestamps.ts'),
   ]);
   const { DOCUMENT_CERTIFICATE: given, DOCUMENT_CERTIFICATE_PASSWORD: password = '' } = config;
   // Without DOCUMENT_CERTIFICATE, Lastro generates a self-signed certificate, which needs no chain or

@@ -2,9 +2,13 @@ import { readFile, stat } from 'node:fs/promises';
 import type { Authority } from '../../orders/orders.ts';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { openPdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
-import { type CheckedSignature, type PdfCheck, pdfLimits } from '../../platform/signed-pdf/contract.ts';
 import { codeOf } from '../../shared/errors.ts';
+import {
+  type CheckedSignature,
+  openPdfChecker,
+  type PdfCheck,
+  pdfLimits,
+} from '../../signed-pdf/signed-pdf.ts';
 
 type Options = { company?: string; power?: string; amount?: string; json?: boolean };
 

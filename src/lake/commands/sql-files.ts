@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import type { TypedOptions } from '../../files/files.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
-import type { TypedOptions } from '../../platform/files/tables/typed-table.ts';
 import {
   constantOf,
   isNode,
@@ -86,7 +86,7 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
   const edits: { at: number; source: string; replacement: string }[] = [];
   let bytes = Buffer.from(sql);
   if (/\.(csv|tsv|txt|xlsx|zip)|read_csv/i.test(sql)) {
-    const { stageAsParquet, stageAsUtf8 } = await import('../../platform/files/staging/parquet-copy.ts');
+    const { stageAsParquet, stageAsUtf8 } = await import('../../files/staging/parquet-copy.ts');
     const session = cleanup.use(await openDuckDb({ temporaryParent: await reading.workFolder() }));
     cleanup.defer(interruptOn(signal, session.connection));
     const { tree } = await parseStatement(session.connection, sql, { localFiles: true });

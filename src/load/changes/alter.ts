@@ -1,3 +1,4 @@
+import { checkColumnOptions, columnName, type InspectOptions, optionFor } from '../../files/files.ts';
 import {
   commit,
   type DataFile,
@@ -13,10 +14,6 @@ import {
   withSchemaChanges,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { columnName } from '../../platform/columns/names.ts';
-import { checkColumnOptions } from '../../platform/files/assumptions-text.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import { optionFor } from '../../platform/files/tables/columns.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import { completed, statedConventions } from '../recipe/learn.ts';
 import {

@@ -1,5 +1,5 @@
+import { checkedTexts, formatText, skippedTexts } from '../../files/files.ts';
 import { printable, table } from '../../platform/cli/table.ts';
-import { checkedTexts, formatText, skippedTexts } from '../../platform/files/assumptions-text.ts';
 import type { Progress } from '../../platform/jobs/runs.ts';
 import type { FileSummary, LoadSummary } from '../summary.ts';
 import { quarantineOf } from '../writing/quarantine.ts';

@@ -1,10 +1,17 @@
 // Converts a table's recipe (its stored settings for reading files) into options for the file reader.
 
+import {
+  type ColumnType,
+  columnName,
+  columnNames,
+  distinctNames,
+  fieldsOf,
+  type InspectOptions,
+  type KnownColumn,
+  titleKey,
+  typeOfField,
+} from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
-import { columnName, columnNames, distinctNames, titleKey } from '../../platform/columns/names.ts';
-import { fieldsOf, typeOfField } from '../../platform/files/fixed-width/layout.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import type { ColumnType, KnownColumn } from '../../platform/files/tables/columns.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
 
 /**

@@ -2,9 +2,7 @@
 // Existing conventions are never overwritten: one unusual file, or an option for one load, must not change
 // how the next ordinary file is read.
 
-import { titleKey } from '../../platform/columns/names.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import { type Column, optionFor, type PerColumn } from '../../platform/files/tables/columns.ts';
+import { type Column, type InspectOptions, optionFor, type PerColumn, titleKey } from '../../files/files.ts';
 import type { Input } from '../sources/input.ts';
 import type { Schema } from '../writing/schema.ts';
 import { nameIn } from './follow.ts';

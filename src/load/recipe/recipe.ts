@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { columnType, fixedLayoutSchema, isTimeZone } from '../../files/files.ts';
 import {
   currentSchema,
   type Lake,
@@ -7,8 +8,6 @@ import {
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
-import { fixedLayoutSchema } from '../../platform/files/fixed-width/layout.ts';
-import { columnType, isTimeZone } from '../../platform/files/reader-options.ts';
 import { readYamlSetting } from '../../platform/yaml-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 

@@ -2,16 +2,16 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { glob, readdir, stat } from 'node:fs/promises';
 import { basename, join, matchesGlob } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
-import { dataExtensions } from '../../platform/files/formats/formats.ts';
-import { blocksOf } from '../../platform/files/source.ts';
 import {
   type DataFile,
+  dataExtensions,
   type LocalFile,
   type Scratch,
   spool,
   unpack,
-} from '../../platform/files/staging/local-files.ts';
+} from '../../files/files.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { blocksOf } from '../../platform/files/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 import { messageOf } from '../../shared/errors.ts';

@@ -1,9 +1,13 @@
+import {
+  type DataFile,
+  type Inspected,
+  type InspectOptions,
+  inspect,
+  optionFor,
+  titleKey,
+} from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
-import { type Inspected, type InspectOptions, inspect } from '../../platform/files/staging/inspect.ts';
-import type { DataFile } from '../../platform/files/staging/local-files.ts';
-import { optionFor } from '../../platform/files/tables/columns.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
 import type { PostgresFile } from './postgres.ts';
 import { type FileColumn, typedColumns } from './typed-columns.ts';

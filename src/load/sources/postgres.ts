@@ -1,8 +1,8 @@
 import pg from 'pg';
+import { type LocalFile, type Scratch, spool } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
-import { type LocalFile, type Scratch, spool } from '../../platform/files/staging/local-files.ts';
 import { connectionOptions } from '../../platform/postgres/connection.ts';
 import { copyOutOf } from '../../platform/postgres/copy.ts';
 import { messageOf } from '../../shared/errors.ts';

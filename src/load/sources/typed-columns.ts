@@ -1,14 +1,17 @@
 // Fits the columns of a file that declares its types to those of the table.
 
+import {
+  type ColumnType,
+  commonType,
+  decimalDigits,
+  documentOfTitle,
+  type InspectOptions,
+  maxScale,
+  optionFor,
+} from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
-import { decimalDigits } from '../../platform/columns/rule.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/files/file-error.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import { commonType } from '../../platform/files/staging/unify.ts';
-import { type ColumnType, optionFor } from '../../platform/files/tables/columns.ts';
-import { documentOfTitle } from '../../platform/files/tables/profile.ts';
-import { maxScale } from '../../platform/files/tables/widening.ts';
 import type { NamedColumn } from '../recipe/recipe.ts';
 import { losesValue } from '../writing/conversions.ts';
 import type { TypedFile } from './typed-files.ts';

@@ -1,10 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import {
+  type Column,
+  type ColumnType,
+  csv,
+  type InspectOptions,
+  inspect,
+  stageRows,
+} from '../../files/files.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { csv } from '../../platform/files/formats/csv.ts';
-import { type InspectOptions, inspect } from '../../platform/files/staging/inspect.ts';
-import { stageRows } from '../../platform/files/staging/staged-rows.ts';
-import type { Column, ColumnType } from '../../platform/files/tables/columns.ts';
 
 export type WrittenColumn = {
   readonly title: string;

@@ -1,9 +1,9 @@
 // A CPF or CNPJ is the same key with and without punctuation, so a load converts such keys to the table's
 // existing format.
 
+import { documentOfTitle } from '../../files/files.ts';
 import { findTable, planFiles, scanPlan } from '../../lake/lake.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { documentOfTitle } from '../../platform/files/tables/profile.ts';
 import type { Work } from '../work.ts';
 
 const shapes = {

@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { type Assumptions, type StageRowsOptions, stageRows } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { type StageRowsOptions, stageRows } from '../../platform/files/staging/staged-rows.ts';
-import type { Assumptions } from '../../platform/files/tables/table.ts';
 import { readableType } from '../recipe/follow.ts';
 import type { Input } from '../sources/input.ts';
 import type { Work } from '../work.ts';

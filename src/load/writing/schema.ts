@@ -1,10 +1,12 @@
+import {
+  checkColumnOptions,
+  commonType,
+  type InspectOptions,
+  optionFor,
+  titleKey,
+} from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { titleKey } from '../../platform/columns/names.ts';
-import { checkColumnOptions } from '../../platform/files/assumptions-text.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import { commonType } from '../../platform/files/staging/unify.ts';
-import { optionFor } from '../../platform/files/tables/columns.ts';
 import { readableType } from '../recipe/follow.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { LoadRequest } from '../request.ts';

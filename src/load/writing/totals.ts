@@ -1,6 +1,5 @@
+import { type TotalCheck, totalText } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { totalText } from '../../platform/files/assumptions-text.ts';
-import type { TotalCheck } from '../../platform/files/tables/totals.ts';
 import type { LoadRequest } from '../request.ts';
 import type { FileSummary } from '../summary.ts';
 

@@ -1,8 +1,7 @@
+import type { ColumnType, InspectOptions } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/files/file-error.ts';
-import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
-import type { ColumnType } from '../../platform/files/tables/columns.ts';
 import { problemOf, writtenValues } from '../sources/written-values.ts';
 
 /**

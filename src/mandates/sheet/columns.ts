@@ -1,6 +1,5 @@
-import { snakeCase, titleKey } from '../../platform/columns/names.ts';
+import { type Cell, cellText, isEmpty, type Row, snakeCase, titleKey } from '../../files/files.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
-import { type Cell, cellText, isEmpty, type Row } from '../../platform/files/tables/rows.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';
 

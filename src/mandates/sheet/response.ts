@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { skipReasons } from '../../files/files.ts';
 import { FileError } from '../../platform/files/file-error.ts';
-import { skipReasons } from '../../platform/files/tables/layout.ts';
 import { queryInteger } from '../../platform/http/query-number.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import type { Db } from '../../platform/postgres/pool.ts';

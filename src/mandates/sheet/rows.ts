@@ -1,14 +1,15 @@
-import { checkColumnOptions } from '../../platform/files/assumptions-text.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
-import { cellText, isEmpty } from '../../platform/files/tables/rows.ts';
 import {
   type Assumptions,
+  cellText,
+  checkColumnOptions,
+  isEmpty,
   openTable,
   readTable,
   type TableOptions,
   type WholeTable,
-} from '../../platform/files/tables/table.ts';
+} from '../../files/files.ts';
+import { FileError, quoted } from '../../platform/files/file-error.ts';
+import type { Source } from '../../platform/files/source.ts';
 import { readDate } from '../../shared/written/date.ts';
 import {
   type ColumnChoices,

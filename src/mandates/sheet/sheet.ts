@@ -1,5 +1,4 @@
-import { titleKey } from '../../platform/columns/names.ts';
-import { formatText, skippedTexts } from '../../platform/files/assumptions-text.ts';
+import { formatText, skippedTexts, titleKey } from '../../files/files.ts';
 import { quoted } from '../../platform/files/file-error.ts';
 import type { Source } from '../../platform/files/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';

@@ -1,8 +1,8 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import { colours, margins, openSheet, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
-import { signaturePlaceholder } from '../../platform/security/document-signing.ts';
 import { statementFile } from '../../quorum/quorum.ts';
+import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import type { Section, Statement } from './content.ts';
 
 const writeSection = (sheet: Sheet, { title, columns, rows }: Section): void => {

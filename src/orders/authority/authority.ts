@@ -3,8 +3,8 @@ import type { Pool } from 'pg';
 import { readPowersAsKnown } from '../../mandates/mandates.ts';
 import { withoutAlias } from '../../partners/partners.ts';
 import { type PersonIds, personIds } from '../../platform/privacy/person-ids.ts';
-import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
+import type { CheckedSignature } from '../../signed-pdf/contract.ts';
 import { type Reading, statusOf } from '../signing/powers.ts';
 import { checkParty, restrictedTo } from '../signing/sufficiency.ts';
 import {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type CheckCode, type PdfCheck, statusOfCode } from '../../platform/signed-pdf/contract.ts';
+import { type CheckCode, type PdfCheck, statusOfCode } from '../../signed-pdf/signed-pdf.ts';
 
 /** The result of verifying a PDF's signatures, without the comparison of the PDF with a contract file. */
 export type PdfVerdict = Omit<PdfCheck, 'original'>;

@@ -13,7 +13,7 @@ import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import { areaKey } from '../request/request.ts';
 import { checkPdfUpload } from '../signed-document/contract.ts';
 import { type AuthorityDeps, checkAuthority } from './authority.ts';

@@ -8,9 +8,9 @@ import {
   openSheet,
   type Sheet,
 } from '../../platform/files/writers/pdf-sheet.ts';
-import { signaturePlaceholder } from '../../platform/security/document-signing.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
+import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';

@@ -1,4 +1,4 @@
-import { type Cell, cellText } from '../../platform/files/tables/rows.ts';
+import { type Cell, cellText } from '../../files/files.ts';
 import { decimalOf, decimalText } from '../../shared/decimal.ts';
 import { type DocumentKind, plainDocument, readDocument } from '../../shared/written/document.ts';
 import { type DecimalMark, isShortenedNumber, readCents, readNumber } from '../../shared/written/number.ts';

@@ -1,5 +1,5 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
+import type { CheckedSignature } from '../../signed-pdf/contract.ts';
 import { readSignatureUses, type SignatureUse } from './store.ts';
 
 /** Returns other orders' uses of the given signatures, excluding signatures that this order already has. */

@@ -1,9 +1,7 @@
 import { readContent } from '../../mandates/mandates.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
-import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
-import { overall } from '../../platform/signed-pdf/overall.ts';
-import { outcome } from '../../platform/signed-pdf/refusal.ts';
+import type { CheckedSignature } from '../../signed-pdf/contract.ts';
+import { outcome, overall, type PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
 import type { Actor } from '../model.ts';
 import { recordEvent } from '../signing/close.ts';

@@ -4,7 +4,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';

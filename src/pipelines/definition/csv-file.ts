@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import type { TypedOptions } from '../../files/files.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import { unreadable } from '../../platform/files/source.ts';
-import type { TypedOptions } from '../../platform/files/tables/typed-table.ts';
 import { PaginationLostError } from '../extract/pagination.ts';
 import { readColumns, recordsOf } from './csv-records.ts';
 import type { CustomSource, Silver, SourcePage } from './declaration.ts';

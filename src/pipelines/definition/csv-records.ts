@@ -1,14 +1,22 @@
-import { ruleReader } from '../../platform/columns/read.ts';
-import { orderOfFormat } from '../../platform/columns/read-date.ts';
-import type { ColumnRule } from '../../platform/columns/rule.ts';
+import {
+  addValue,
+  type Cell,
+  type Column,
+  type ColumnRule,
+  type ColumnType,
+  cellText,
+  columnsOf,
+  emptyProfile,
+  openTable,
+  orderOfFormat,
+  type Profile,
+  ruleReader,
+  type Table,
+  type TypedOptions,
+  valueReader,
+} from '../../files/files.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import type { Source } from '../../platform/files/source.ts';
-import type { Column, ColumnType } from '../../platform/files/tables/columns.ts';
-import { addValue, emptyProfile, type Profile } from '../../platform/files/tables/profile.ts';
-import { type Cell, cellText } from '../../platform/files/tables/rows.ts';
-import { openTable, type Table } from '../../platform/files/tables/table.ts';
-import { columnsOf, type TypedOptions } from '../../platform/files/tables/typed-table.ts';
-import { valueReader } from '../../platform/files/tables/values.ts';
 import { isShortenedNumber, readNumber } from '../../shared/written/number.ts';
 import { silverRule } from './column-rules.ts';
 import { type Declared, matchTitles, type Where } from './csv-titles.ts';

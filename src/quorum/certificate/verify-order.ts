@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
-import { certificateHash } from '../../platform/security/pades.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
-import { checkIssuedPdf } from '../../platform/signed-pdf/issued-pdf.ts';
+import { certificateHash, checkIssuedPdf } from '../../signed-pdf/signed-pdf.ts';
 import { parseInput } from '../input/parse.ts';
 import { type Certificate, verifyCertificate } from './certificate.ts';
 import { type Manifest, manifestFile, verifyManifest } from './manifest.ts';

@@ -1,7 +1,6 @@
 import { isZip } from '../../platform/files/zip.ts';
-import { certificateHash } from '../../platform/security/pades.ts';
 import { type PublicJwks, verifyJws } from '../../platform/security/signing-keys.ts';
-import { checkIssuedPdf } from '../../platform/signed-pdf/issued-pdf.ts';
+import { certificateHash, checkIssuedPdf } from '../../signed-pdf/signed-pdf.ts';
 import { attachmentOf } from './pdf-attachments.ts';
 import {
   contentHash,

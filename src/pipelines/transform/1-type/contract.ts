@@ -1,7 +1,6 @@
 import { Ajv } from 'ajv';
 import { z } from 'zod';
-import { type JsonKind, plainNumber } from '../../../platform/columns/json.ts';
-import { ruleReader } from '../../../platform/columns/read.ts';
+import { type JsonKind, plainNumber, ruleReader } from '../../../files/files.ts';
 import { silverRule } from '../../definition/column-rules.ts';
 import type { ContractMode, Pipeline, RecordSchema, SilverColumn } from '../../definition/declaration.ts';
 import { formatInstant } from '../../definition/url-template.ts';

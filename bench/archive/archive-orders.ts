@@ -1,0 +1,103 @@
+import { sandboxOrder } from '../../sandbox/orders.ts';
+import type { AttributeValue, Item } from '../../src/archive/dynamodb/item.ts';
+import { itemBytes } from '../../src/archive/dynamodb/item-size.ts';
+import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
+
+const until = new Date('2026-01-01T00:00:00.000Z');
+
+/**
+ * Ways to measure an order: DynamoDB's item size, or the length of its JSON, which is over 1.5 times larger.
+ */
+export const sizes = {
+  dynamodb: itemBytes,
+  json: (item: Item): number => Buffer.byteLength(JSON.stringify(item)),
+} satisfies Record<string, (item: Item) => number>;
+
+type SizeOf = (item: Item) => number;
+
+/** Returns template orders of about 1.2 KB, all due for archiving. */
+const basisOf = (sizeOf: SizeOf): Item[] => {
+  const items: Item[] = [];
+  for (let index = 0; items.length < 2_000; index++) {
+    const item = sandboxOrder(index, { count: 20_000, until }) as unknown as Item;
+    const bytes = sizeOf(item);
+    if (bytes < 1_050 || bytes > 1_350) continue;
+    items.push({
+      ...item,
+      status_ordem: { S: 'concluida' },
+      data_atualizacao: { S: '2025-01-01T00:00:00.000Z' },
+    });
+  }
+  return items;
+};
+
+/**
+ * Sets a timestamp in the first map of a DynamoDB list attribute, so that every JSON column except the
+ * signing rules differs between the generated orders.
+ */
+const shifted = (value: AttributeValue | undefined, name: string, at: string): AttributeValue => {
+  const [first, ...others] = value !== undefined && 'L' in value ? value.L : [];
+  if (!first || !('M' in first)) return value ?? { L: [] };
+  return { L: [{ M: { ...first.M, [name]: { S: at } } }, ...others] };
+};
+
+const nthOrder = (basis: readonly Item[], at: number, prefix: string): Item => {
+  const item = basis[at % basis.length] as Item;
+  const time = new Date(1_704_067_200_000 + at * 1_237).toISOString();
+  const parties = item.participantes !== undefined && 'L' in item.participantes ? item.participantes.L : [];
+  return {
+    ...item,
+    ordem_id: { S: `${prefix}${at}` },
+    area_id: { S: `A${at % 2}` },
+    data_criacao: { S: `2024-0${1 + ((at >> 1) % 4)}-10T01:02:03.004Z` },
+    metadados: { M: { canal: { S: 'app' }, valor_centavos: { N: String(at) }, protocolo: { S: time } } },
+    notificacoes: shifted(item.notificacoes, 'quando', time),
+    logs_eventos: shifted(item.logs_eventos, 'quando', time),
+    participantes: {
+      L: parties.map((each, party) =>
+        'M' in each
+          ? {
+              M: {
+                ...each.M,
+                metadados: { M: { poder: { S: 'assina_contrato' }, ordem: { N: String(at * 4 + party) } } },
+                logs_eventos: shifted(each.M.logs_eventos, 'quando', time),
+              },
+            }
+          : each,
+      ),
+    },
+  };
+};
+
+/**
+ * An in-memory orders table with almost no overhead, so that only archiving is measured. Its orders span
+ * eight archive windows (a window is one bank department and creation month).
+ */
+const costlessTable = (basis: readonly Item[], count: number, prefix: string): OrdersTable => ({
+  describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, index: null }),
+  page: async (request) => {
+    const from = request.kind === 'scan' ? Number(request.from?.ordem_id?.S ?? 0) : 0;
+    // 800 orders fill a 1 MB page.
+    const to = Math.min(count, from + 800);
+    const items = Array.from({ length: to - from }, (_, at) => nthOrder(basis, from + at, prefix));
+    return { items, units: 0, ...(to < count ? { next: { ordem_id: { S: String(to) } } } : {}) };
+  },
+  get: async () => ({ items: [], units: 0 }),
+  remove: async () => ({ outcome: 'absent', units: 0, repeated: true }),
+  put: async () => ({ outcome: 'put', units: 0 }),
+});
+
+/**
+ * Returns the average size of the generated orders (about 1.2 KB by `sizeOf`) and a factory for tables of
+ * them.
+ */
+export const costlessOrders = (
+  sizeOf: SizeOf,
+): { averageBytes: number; table: (count: number, prefix: string) => OrdersTable } => {
+  const basis = basisOf(sizeOf);
+  const bytes = basis.reduce((sum, item) => sum + sizeOf(item), 0);
+  return {
+    averageBytes: Math.round(bytes / basis.length),
+    table: (count, prefix) => costlessTable(basis, count, prefix),
+  };
+};

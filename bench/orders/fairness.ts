@@ -1,0 +1,194 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import { mintToken } from '../../sandbox/token.ts';
+import { largeOrder } from '../../test/quorum/large-order.ts';
+import { machine, quantile } from '../machine.ts';
+import { openDesk } from './desk.ts';
+
+// Measures how much one API client can slow another. The greedy client sends as much as its limits allow for
+// one bank department (area CRD01). The modest client reads and places an order for another (CRD02) every 100
+// ms.
+
+const { values } = parseArgs({
+  options: {
+    seconds: { type: 'string', default: '10' },
+    only: { type: 'string', multiple: true },
+    json: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
+});
+
+if (values.help) {
+  process.stdout.write('npm run bench:fairness -- [--seconds 10, of each attack] [--only NAME]… [--json]\n');
+  process.exit(0);
+}
+
+/** The p99 latency targets, in milliseconds. */
+const promised = { get: 200, order: 2_000 };
+
+await using closing = new AsyncDisposableStack();
+const { url, issuer, db } = closing.use(await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } }));
+const silent = createServer(() => {}).listen(0, '127.0.0.1');
+closing.defer(async () => {
+  silent.closeAllConnections();
+  silent.close();
+});
+
+const tokenOf = async (area: string): Promise<string> => {
+  const scope = 'orders:read orders:write quorum:decide';
+  return (await mintToken({ issuer, area, scope })).token;
+};
+
+type Call = (
+  method: 'GET' | 'POST',
+  path: string,
+  body?: object,
+) => Promise<{ status: number; text: string }>;
+
+const clientOf =
+  (token: string): Call =>
+  async (method, path, body) => {
+    const answer = await fetch(`${url}${path}`, {
+      method,
+      headers: { authorization: `Bearer ${token}`, ...(body ? { 'content-type': 'application/json' } : {}) },
+      ...(body ? { body: JSON.stringify(body) } : {}),
+    });
+    return { status: answer.status, text: await answer.text() };
+  };
+
+const greedyToken = await tokenOf('CRD01');
+const { token: staffToken } = await mintToken({
+  issuer,
+  area: 'CRD01',
+  scope: 'mandates:read mandates:write',
+});
+const greedy = clientOf(greedyToken);
+const modest = clientOf(await tokenOf('CRD02'));
+
+const order = (areaId: string, change: object = {}) => ({
+  areaId,
+  platform: 'bankline',
+  signatureMethod: 'digital',
+  power: 'sign_credit_contract',
+  amountCents: 12_500_000,
+  requester: { type: 'company', document: '12ABC34501DE35' },
+  ...change,
+});
+
+const keyOf = ({ status, text }: { status: number; text: string }): string => {
+  if (status !== 201) throw new Error(`expected a new order, found ${status}: ${text.slice(0, 500)}`);
+  return (JSON.parse(text) as { orderKey: string }).orderKey;
+};
+
+const untilDecided = async (call: Call, orderKey: string): Promise<void> => {
+  for (;;) {
+    const { text } = await call('GET', `/v1/orders/${orderKey}`);
+    if (/"status":"(completed|failed)"/.test(text)) return;
+    await sleep(20);
+  }
+};
+
+/**
+ * Returns the milliseconds from request to decision. Reads the database, because polling the API would add
+ * load.
+ */
+const decisionTimes = async (orders: { orderKey: string; askedAt: number }[]): Promise<number[]> => {
+  for (;;) {
+    const { rows } = await db.query<{ ms: number | null }>(
+      `SELECT extract(epoch FROM decidido_em)::float8 * 1000 - asked AS ms
+       FROM unnest($1::text[], $2::float8[]) AS o (envelope_id, asked) JOIN envelopes USING (envelope_id)`,
+      [orders.map(({ orderKey }) => orderKey), orders.map(({ askedAt }) => askedAt)],
+    );
+    const times = rows.map(({ ms }) => ms).filter((ms) => ms !== null);
+    if (times.length === orders.length) return times;
+    await sleep(100);
+  }
+};
+
+const callbackUrl = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
+
+/** The `workerData` of the greedy client's thread. */
+export type Greedy = {
+  url: string;
+  token: string;
+  staffToken: string;
+  attack: string;
+  orderKey: string;
+  simpleOrder: string;
+};
+
+const attacks = [
+  'nothing',
+  'simulations',
+  'large orders',
+  'simulations of 1 MiB',
+  'orders of 1 MiB',
+  'invalid bodies of 1 MiB',
+  'reading a large order',
+  'lists of large orders',
+  'hard batches',
+  'violations without end',
+  'a silent receiver',
+  'sheets of 45,000 rows',
+  'company analyses',
+];
+
+const measure = async (attack: string, orderKey: string) => {
+  const simpleOrder = JSON.stringify(order('CRD01', { callbackUrl }));
+  const workerData: Greedy = { url, token: greedyToken, staffToken, attack, orderKey, simpleOrder };
+  const thread = new Worker(new URL('./fairness-greedy.ts', import.meta.url), { workerData });
+  await once(thread, 'message');
+  const end = performance.now() + Number(values.seconds) * 1_000;
+  const gets: number[] = [];
+  const orders: Promise<{ orderKey: string; askedAt: number }>[] = [];
+  while (performance.now() < end) {
+    const before = performance.now();
+    const askedAt = Date.now();
+    const placing = modest('POST', '/v1/orders', order('CRD02'));
+    orders.push(placing.then((placed) => ({ orderKey: keyOf(placed), askedAt })));
+    await modest('GET', '/v1/orders?limit=10');
+    gets.push(performance.now() - before);
+    await sleep(Math.max(0, 100 - (performance.now() - before)));
+  }
+  const decided = await decisionTimes(await Promise.all(orders));
+  thread.postMessage('stop');
+  const [statuses] = (await once(thread, 'message')) as [Record<string, number>];
+  await thread.terminate();
+  return {
+    get: Math.round(quantile(gets, 0.99)),
+    order: Math.round(quantile(decided, 0.99)),
+    samples: gets.length,
+    greedy: statuses,
+    // The measurement is valid only if the greedy client got a response, which shows that the API processed
+    // its requests.
+    isLoaded: attack === 'nothing' || Object.keys(statuses).some((status) => status !== 'no answer'),
+    load: loadavg()[0] ?? 0,
+  };
+};
+
+// Warm up the connections, threads and cached partner parameters.
+const largeKey = keyOf(await greedy('POST', '/v1/orders', largeOrder(0)));
+await untilDecided(greedy, largeKey);
+for (let count = 0; count < 50; count++)
+  await untilDecided(modest, keyOf(await modest('POST', '/v1/orders', order('CRD02'))));
+
+const results: Record<string, Awaited<ReturnType<typeof measure>>> = {};
+for (const name of attacks) {
+  if (values.only && !values.only.includes(name)) continue;
+  const found = await measure(name, largeKey);
+  results[name] = found;
+  const isFast = found.get < promised.get && found.order < promised.order;
+  const verdict = !isFast ? 'MISSED' : found.isLoaded ? 'kept ' : 'NO RESPONSE (raise --seconds)';
+  if (!found.isLoaded) process.exitCode = 1;
+  process.stderr.write(
+    `${verdict} ${name.padEnd(24)} GET p99 ${found.get} ms, order p99 ${found.order} ms (${found.samples} each), load ${found.load.toFixed(1)}, greedy ${JSON.stringify(found.greedy)}\n`,
+  );
+}
+process.stdout.write(
+  values.json ? `${JSON.stringify({ machine: machine(), promised, results })}\n` : `${machine()}\n`,
+);

@@ -1,0 +1,109 @@
+import { ExpectedError } from '../platform/cli/errors.ts';
+import { titleKey } from './columns/names.ts';
+import type { Column, ColumnOptions } from './tables/columns.ts';
+import type { SkipReason } from './tables/layout.ts';
+import type { Assumptions } from './tables/table.ts';
+import type { TotalCheck } from './tables/totals.ts';
+
+const separators: Readonly<Record<string, string>> = {
+  '\t': 'separator tab',
+  ' ': 'separator space',
+  '': 'one column',
+};
+
+const skipWords: Readonly<Record<SkipReason, readonly [what: string, option?: string]>> = {
+  title: ['title', '--header-line'],
+  units: ['unit', '--keep-totals'],
+  'repeated-header': ['repeated header'],
+  total: ['total', '--keep-totals'],
+  footer: ['footer', '--keep-totals'],
+  hidden: ['hidden', '--hidden-rows'],
+  stray: ['stray'],
+};
+
+/** How a file was read, in one line: `windows-1252, separator ";", header on line 3`. */
+export const formatText = ({
+  format,
+  encoding,
+  separator,
+  sheet,
+  sheets = [],
+  headerLine,
+}: Assumptions): string => {
+  const header = headerLine === null ? 'no header' : `header on line ${headerLine}`;
+  if (separator !== undefined)
+    return `${encoding}, ${separators[separator] ?? `separator "${separator}"`}, ${header}`;
+  if (sheet === undefined) return [format.toUpperCase(), encoding].filter(Boolean).join(', ');
+  const others = sheets.filter(({ name }) => name !== sheet).map(({ name }) => `"${name}"`);
+  return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')})` : ''}, ${header}`;
+};
+
+/** Describes how one value in a file's totals row compares with the sum of the data rows. */
+export const totalText = (check: TotalCheck): string => {
+  const { line, column, stated, sum, agrees, isData, isUnexplained, rowBelow } = check;
+  if (rowBelow) return `line ${rowBelow} may be data or a summary: it is below the total on line ${line}`;
+  if (agrees)
+    return isData
+      ? `line ${line} may be data or a total: its ${stated} for "${column}" is the ${check.isMean ? 'mean' : 'sum'} of the other rows`
+      : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
+  const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
+  if (isData && isUnexplained) return `line ${line} may be data or a total: it ${sums}`;
+  return isData
+    ? `line ${line} was read as data: it looks like a total and ${sums}`
+    : `the total on line ${line} DISAGREES: it ${sums}`;
+};
+
+/**
+ * Returns one message line for each totals row of a file that was compared with the data rows, and for each
+ * note from the file's parser.
+ */
+export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
+  ...totals.map(totalText),
+  ...notes,
+];
+
+/**
+ * Returns one message line for each kind of row that was skipped in reading a file, with the count and line
+ * numbers.
+ */
+export const skippedTexts = ({ skipped }: Assumptions): string[] =>
+  skipped.map(({ reason, count, lines }) => {
+    const [what, option] = skipWords[reason];
+    const where = `line${count > 1 ? 's' : ''} ${lines.join(', ')}${count > lines.length ? ', …' : ''}`;
+    return `skipped ${count} ${what} row${count > 1 ? 's' : ''} (${where})${option ? `; see ${option}` : ''}`;
+  });
+
+/**
+ * Describes the conventions assumed for a column's values, such as a decimal comma. Empty if there are none.
+ */
+export const conventionText = ({ type, decimal, dateOrder, centuryStart, note }: Column): string =>
+  [
+    decimal === ',' && type !== 'string' && 'decimal comma',
+    dateOrder && (dateOrder === 'dmy' ? 'day first' : 'month first'),
+    centuryStart && `years ${centuryStart} to ${centuryStart + 99}`,
+    note,
+  ]
+    .filter(Boolean)
+    .join(', ');
+
+/** Rejects an option for a column that no file has, which would otherwise be ignored. @throws ExpectedError */
+export const checkColumnOptions = (
+  { types, decimal, dateOrder, timeZone }: ColumnOptions,
+  titles: readonly string[],
+): void => {
+  const known = new Set(titles.map(titleKey));
+  for (const [flag, option] of Object.entries({
+    '--type': types,
+    '--decimal': decimal,
+    '--date-order': dateOrder,
+    '--time-zone': timeZone,
+  })) {
+    const unknown = Object.keys(typeof option === 'object' ? option : {}).find(
+      (name) => name !== '*' && !known.has(titleKey(name)),
+    );
+    if (unknown !== undefined)
+      throw new ExpectedError(
+        `${flag}: no column "${unknown}"; the columns are ${[...new Set(titles)].join(', ')}`,
+      );
+  }
+};

@@ -1,0 +1,102 @@
+import { openDecoder } from '../../platform/files/encoding.ts';
+import { FileError } from '../../platform/files/file-error.ts';
+import { blocksOf, headOf, type Source, tailOf } from '../../platform/files/source.ts';
+import { layoutAdvice } from '../fixed-width/layout.ts';
+import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
+import { openCsvSplitter } from '../tables/csv-records.ts';
+import type { RecordOptions, Records } from '../tables/records.ts';
+import { mode } from '../tables/rows.ts';
+import type { FileFormat } from './format.ts';
+
+const decodeAll = (source: Source, bytes: Buffer, { encoding }: RecordOptions): string => {
+  const decoder = openDecoder(source.name, encoding);
+  return decoder.write(bytes) + decoder.end();
+};
+
+/** Whether lines without a separator are records of one length, or text that is aligned in columns. */
+const hasFixedWidths = (text: string, separator: string): boolean => {
+  if (separator !== '' && (separator !== ',' || !hasOnlyDecimalCommas(text))) return false;
+  const lines = text.split(/[\r\n]+/, 200).filter((line) => line.length > 1);
+  const usual = mode(lines.map(({ length }) => length));
+  const isMost = (test: (line: string) => boolean): boolean =>
+    lines.filter(test).length >= 0.8 * lines.length;
+  // Require over 60 characters, so that a list of barcodes or invoice keys (up to 48 digits) is not taken for
+  // fixed-width records.
+  const areRecords = separator === '' && usual > 60;
+  return (
+    lines.length > 1 && isMost((line) => (areRecords && line.length === usual) || /\S {2,}\S/.test(line))
+  );
+};
+
+const openCsv = async (source: Source, options: RecordOptions): Promise<Records> => {
+  const head = await headOf(source);
+  const sample = openDecoder(source.name, options.encoding).write(head) || decodeAll(source, head, options);
+  if ((sample.slice(0, 2_000).match(/[^\P{Cc}\0\t\r\n]/gu)?.length ?? 0) > 50)
+    throw new FileError(
+      'unsupported-format',
+      source,
+      'expected CSV or XLSX, found binary data; save it as .csv or .xlsx',
+    );
+  // The sample's last line may be incomplete.
+  const lines = sample.slice(0, 65_536);
+  const dialect = detectDialect(
+    lines === sample ? sample : lines.replace(/(?<=[\r\n])[^\r\n]*$/, ''),
+    options,
+  );
+  if (options.separator === undefined && hasFixedWidths(lines, dialect.separator))
+    throw new FileError(
+      'unsupported-format',
+      source,
+      `found a fixed-width file; ${layoutAdvice}, or pass --separator none to read each line as one value`,
+    );
+  const skipsFirst = separatorLine.test(sample);
+  let decoder = openDecoder(source.name, options.encoding);
+
+  async function* read<Item extends { readonly line: number }>(
+    split: (text: string, isLast: boolean) => Item[],
+  ): AsyncGenerator<Item[]> {
+    const own = openDecoder(source.name, options.encoding);
+    const kept = (items: Item[]): Item[] => (skipsFirst && items[0]?.line === 1 ? items.slice(1) : items);
+    for await (const chunk of blocksOf(source)) {
+      decoder = own;
+      yield kept(split(own.write(chunk), false));
+    }
+    decoder = own;
+    yield kept(split(own.end(), true));
+  }
+
+  const { write, end } = openCsvSplitter(source.name, dialect);
+  const batches = read((text, isLast) => (isLast ? end(text) : write(text)));
+  return {
+    facts: () => ({ format: 'csv', encoding: decoder.encoding, separator: dialect.separator }),
+    batches,
+    scan: {
+      dialect: { ...dialect, lineEnding: lines[lines.lastIndexOf('\n') - 1] === '\r' ? '\r\n' : '\n' },
+      lastRecords: async () => {
+        const tail = (await tailOf(source, 16_384)).toString('latin1');
+        const rows = openCsvSplitter(source.name, dialect).end(tail.slice(tail.indexOf('\n') + 1));
+        return rows.map((row) => ({ ...row, line: Infinity }));
+      },
+      batches: (pattern, fromLine) => {
+        const { scan } = openCsvSplitter(source.name, dialect);
+        let compiled: { source: string; line: RegExp } | undefined;
+        return read((text, isLast) => {
+          const wanted = pattern();
+          if (wanted !== compiled?.source)
+            compiled = wanted === undefined ? undefined : { source: wanted, line: new RegExp(wanted, 'y') };
+          return scan(text, isLast, compiled && { pattern: compiled.line, fromLine });
+        });
+      },
+    },
+    [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
+  };
+};
+
+export const csv: FileFormat = {
+  label: 'a CSV file',
+  extensions: ['csv', 'tsv', 'txt'],
+  matches: () => true,
+  open: openCsv,
+  isGrid: true,
+  takesLayout: true,
+};

@@ -1,0 +1,166 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { integerOption } from '../platform/cli/numbers.ts';
+import type { DateOrder } from '../shared/written/date.ts';
+import type { DecimalMark } from '../shared/written/number.ts';
+import type { ColumnType } from './tables/columns.ts';
+import type { TypedOptions } from './tables/typed-table.ts';
+
+/** What `addReaderOptions` adds to a command's options. */
+export type ReaderFlags = Omit<
+  TypedOptions,
+  | 'types'
+  | 'signal'
+  | 'purpose'
+  | 'aliases'
+  | 'maxWorkbookBytes'
+  | 'repeatMerged'
+  | 'known'
+  | 'knownHeader'
+  | 'layout'
+> & {
+  readonly header?: boolean;
+  readonly type?: TypedOptions['types'];
+};
+
+const oneOf =
+  <Value>(values: Readonly<Record<string, Value>>) =>
+  (text: string): Value => {
+    const value = Object.entries(values).find(([name]) => name === text.toLowerCase())?.[1];
+    if (value === undefined)
+      throw new InvalidArgumentError(`expected one of: ${Object.keys(values).join(' ')}`);
+    return value;
+  };
+
+/** A repeatable option that is `VALUE` for every column or `COLUMN=VALUE` for one. */
+const perColumn =
+  <Value>(read: (text: string) => Value) =>
+  (text: string, before: Record<string, Value> = {}): Record<string, Value> => {
+    const at = text.lastIndexOf('=');
+    return { ...before, [at === -1 ? '*' : text.slice(0, at)]: read(text.slice(at + 1).trim()) };
+  };
+
+const separatorNames: Readonly<Record<string, string>> = {
+  tab: '\t',
+  '\\t': '\t',
+  space: ' ',
+  comma: ',',
+  semicolon: ';',
+  none: '',
+};
+
+const separator = (text: string): string => {
+  const value = Object.hasOwn(separatorNames, text) ? (separatorNames[text] ?? text) : text;
+  if (value.length > 1 || /["\r\n]/.test(value))
+    throw new InvalidArgumentError('expected one character, or tab, space, comma, semicolon or none.');
+  return value;
+};
+
+const simpleType = oneOf<ColumnType>({
+  string: 'string',
+  text: 'string',
+  boolean: 'boolean',
+  int: 'int',
+  long: 'long',
+  double: 'double',
+  decimal: 'decimal(18,2)',
+  date: 'date',
+  timestamp: 'timestamp',
+  timestamptz: 'timestamptz',
+});
+
+/** Parses a type as `--type` takes it. @throws InvalidArgumentError */
+export const columnType = (text: string): ColumnType => {
+  const [, precision = 0, scale = 0] = /^decimal\((\d+), ?(\d+)\)$/i.exec(text)?.map(Number) ?? [];
+  return precision >= 1 && precision <= 38 && scale <= precision
+    ? `decimal(${precision},${scale})`
+    : simpleType(text);
+};
+
+/** Whether a text is an IANA time zone, such as `America/Sao_Paulo`. */
+export const isTimeZone = (text: string): boolean => {
+  try {
+    return /^[a-z]/i.test(new Intl.DateTimeFormat('en', { timeZone: text }).resolvedOptions().timeZone);
+  } catch {
+    return false;
+  }
+};
+
+const timeZone = (text: string): string => {
+  if (isTimeZone(text)) return text;
+  throw new InvalidArgumentError('expected a time zone such as America/Sao_Paulo or UTC.');
+};
+
+/** The command-line options that override what the table reader detects. */
+export const allReaderOptions = (): Option[] => {
+  const decimal = oneOf<DecimalMark>({ comma: ',', point: '.', ',': ',', '.': '.' });
+  return [
+    new Option('--encoding <name>', 'such as utf-8, utf-16 or windows-1252'),
+    new Option('--separator <character>', 'one character, or tab, space or none').argParser(separator),
+    new Option('--quote <character>', 'the quote character, or none').choices(['"', "'", 'none']),
+    new Option('--sheet <name>', 'name or position (default: the sheet that was open)'),
+    new Option('--header-line <n>', 'the line that has the column names').argParser(integerOption()),
+    new Option('--no-header', 'the first line is data').conflicts('headerLine'),
+    new Option('--columns <names>', 'column names, separated by commas').argParser((text) =>
+      text.split(',').map((name) => name.trim()),
+    ),
+    new Option(
+      '--type <[column=]type>',
+      'string, boolean, long, double, decimal(P,S), date, timestamp or timestamptz; repeatable',
+    ).argParser(perColumn(columnType)),
+    new Option('--decimal <[column=]mark>', 'comma (1.234,50) or point (1,234.50); repeatable').argParser(
+      perColumn(decimal),
+    ),
+    new Option('--date-order <[column=]order>', 'dmy or mdy; repeatable').argParser(
+      perColumn(oneOf<DateOrder>({ dmy: 'dmy', mdy: 'mdy' })),
+    ),
+    new Option(
+      '--time-zone <[column=]zone>',
+      'the zone of times without an offset, such as America/Sao_Paulo; repeatable',
+    ).argParser(perColumn(timeZone)),
+    new Option(
+      '--century-start <year>',
+      'the earliest year that two digits stand for (default: 1950)',
+    ).argParser(integerOption(1000, 9900)),
+    new Option('--hidden-rows', 'read rows that the sheet hides or filters out'),
+    new Option('--keep-totals', 'read total, footer and unit rows as data'),
+    new Option('--skip-totals', 'skip a first or last row that may be a total').conflicts('keepTotals'),
+    new Option('--short-rows', 'treat missing cells at the end of a row as empty'),
+    new Option('--errors-as-null', 'read failed formulas, such as #DIV/0!, as null'),
+    new Option('--scientific', 'accept numbers such as 2.02612E+11'),
+  ];
+};
+
+/** Adds the reader's options, except the flags in `without`. */
+export const addReaderOptions = (command: Command, without: readonly string[] = []): Command => {
+  for (const option of allReaderOptions().filter(({ long = '' }) => !without.includes(long)))
+    command.addOption(option.helpGroup('Reading CSV and XLSX files (default: detected):'));
+  return command;
+};
+
+/** Extracts the file reader's options from a command's parsed flags. */
+export const readerOptions = (flags: ReaderFlags): TypedOptions => {
+  const { encoding, separator, quote, sheet, columns, decimal, dateOrder, centuryStart } = flags;
+  const { hiddenRows, keepTotals, skipTotals, shortRows, scientific, timeZone, errorsAsNull, records } =
+    flags;
+  const headerLine = flags.header === false ? false : flags.headerLine;
+  return {
+    encoding,
+    separator,
+    quote,
+    sheet,
+    headerLine,
+    columns,
+    types: flags.type,
+    decimal,
+    dateOrder,
+    centuryStart,
+    hiddenRows,
+    keepTotals,
+    skipTotals,
+    shortRows,
+    scientific,
+    timeZone,
+    errorsAsNull,
+    records,
+  };
+};

@@ -1,0 +1,172 @@
+import { glob, mkdir, rename, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, join, sep } from 'node:path';
+import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { FileError } from '../../platform/files/file-error.ts';
+import { chunksOf } from '../../platform/files/source.ts';
+import { asUtf8 } from '../../platform/files/text-file.ts';
+import { checkedTexts, conventionText, formatText, skippedTexts } from '../assumptions-text.ts';
+import { titleKey } from '../columns/names.ts';
+import { sqlType } from '../columns/sql.ts';
+import type { Column, ColumnType } from '../tables/columns.ts';
+import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
+import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
+import { stageRows } from './staged-rows.ts';
+import { commonType } from './unify.ts';
+
+const inputsOf = async (scratch: Scratch, written: string): Promise<DataFile[]> => {
+  await mkdir(scratch.folder, { recursive: true });
+  const pattern = written.replace(/^~(?=\/)/, homedir());
+  const found = await stat(pattern).catch(() => undefined);
+  const paths = found ? [pattern] : (await Array.fromAsync(glob(pattern))).sort();
+  const inputs: DataFile[] = [];
+  for (const path of paths) {
+    // Copy a pipe to a temporary file, because a pipe can be read only once.
+    const file =
+      found && !found.isFile()
+        ? await spool(scratch, path, chunksOf({ name: path, path }))
+        : { name: path, path };
+    inputs.push(...(await unpack(scratch, file)));
+  }
+  if (inputs.length === 0) throw new FileError('unreadable', { name: written }, 'no such file');
+  return inputs;
+};
+
+/**
+ * Returns the path for a file's copy. It keeps the file name, which a query uses as the table name, and any
+ * `column=value` folders.
+ */
+const copyPath = async (
+  { folder }: Scratch,
+  index: number,
+  { name }: DataFile,
+  extension: string,
+): Promise<string> => {
+  const partitions = dirname(name)
+    .split(sep)
+    .filter((part) => /^[^=]+=[^=]*$/.test(part));
+  const path = join(
+    folder,
+    'copies',
+    String(index).padStart(6, '0'),
+    ...partitions,
+    `${basename(name).replace(/[*?[]/g, '_')}.${extension}`,
+  );
+  await mkdir(dirname(path), { recursive: true });
+  return path;
+};
+
+const allCopies = ({ folder }: Scratch, paths: readonly string[]): string =>
+  paths.length === 1
+    ? (paths[0] ?? '')
+    : join(folder, 'copies', '**', `*${/\.\w+$/.exec(paths[0] ?? '')?.[0]}`);
+
+/** Gives untitled columns the names that DuckDB would give them, such as `column0`. */
+const queryNames = (titles: readonly string[]): string[] =>
+  titles.map((title, at) =>
+    title === `column_${at + 1}`
+      ? `column${String(at).padStart(String(titles.length - 1).length, '0')}`
+      : title,
+  );
+
+type Named = { readonly name: string; readonly type: ColumnType; readonly empty?: boolean };
+
+const nameOf = ({ alias, title }: Column): string => alias ?? title;
+
+/**
+ * Returns the keys by which columns are matched across files, ignoring case and accents. Columns of the same
+ * file always get distinct keys.
+ */
+const keysOf = (columns: readonly Column[]): string[] => {
+  const keys = columns.map((column) => titleKey(nameOf(column)));
+  return columns.map((column, at) =>
+    keys.indexOf(keys[at] ?? '') === at ? (keys[at] ?? '') : `=${nameOf(column)}`,
+  );
+};
+
+const unionOf = (files: readonly Inspected[]): Map<string, Named> => {
+  const union = new Map<string, Named>();
+  for (const { columns } of files) {
+    const keys = keysOf(columns);
+    for (const [at, column] of columns.entries()) {
+      const before = union.get(keys[at] ?? '');
+      if (before && column.empty) continue;
+      const type = before && !before.empty ? commonType(before.type, column.type) : column.type;
+      union.set(keys[at] ?? '', { name: before?.name ?? nameOf(column), type, empty: column.empty });
+    }
+  }
+  return union;
+};
+
+/**
+ * Copies the CSV or XLSX files that a pattern matches to Parquet, all with the same columns, and returns the
+ * path or pattern of the copies. Assumptions made in reading them are reported to `scratch.notice`. @throws
+ * FileError for the first row that cannot be read
+ */
+export const stageAsParquet = async (
+  { connection }: DuckSession,
+  scratch: Scratch,
+  pattern: string,
+  { withFilename, ...given }: InspectOptions & { readonly withFilename?: boolean },
+): Promise<string> => {
+  const options = {
+    ...given,
+    purpose: 'query',
+    aliases: queryNames,
+    signal: scratch.signal,
+    strict: true,
+    stage: { folder: scratch.folder },
+  } as const;
+  const inputs = await inputsOf(scratch, pattern);
+  const files: Inspected[] = [];
+  for (const input of inputs) files.push(await inspect(input, options));
+  await connection.run('SET preserve_insertion_order = true');
+
+  const copy = async (input: DataFile, file: Inspected, path: string): Promise<string[]> => {
+    const [union, keys] = [unionOf(files), keysOf(file.columns)];
+    if (file.columns.length === 0) throw new FileError('header', input, 'the file is empty');
+    const columns = file.columns.map((column, at) => ({
+      ...column,
+      type: union.get(keys[at] ?? '')?.type ?? column.type,
+    }));
+    const { relation, assumptions } = await stageRows(input, columns, { ...options, inspected: file });
+    const values = [...union].map(
+      ([key, { name, type }]) =>
+        `${keys.includes(key) ? `c${keys.indexOf(key)}` : `NULL::${sqlType(type)}`} AS ${quoteName(name)}`,
+    );
+    if (withFilename && !union.has('filename')) values.push(`${quoteText(input.name)} AS filename`);
+    await connection.run(
+      `COPY (SELECT ${values.join(', ')} FROM ${relation}) TO ${quoteText(path)} (FORMAT parquet, ROW_GROUP_SIZE ${Math.max(2_048, Math.round(300_000 / union.size))})`,
+    );
+    const notes = columns.flatMap((column) =>
+      conventionText(column) ? [`${nameOf(column)}: ${conventionText(column)}`] : [],
+    );
+    return [
+      `${input.name}: ${formatText(assumptions)}`,
+      ...[...skippedTexts(assumptions), ...checkedTexts(assumptions), ...notes].map((note) => `  ${note}`),
+    ];
+  };
+
+  const [paths, notices]: [string[], string[]] = [[], []];
+  for (const [at, input] of inputs.entries()) {
+    const path = await copyPath(scratch, at, input, 'parquet');
+    notices.push((await copy(input, files[at] as Inspected, path)).join('\n'));
+    paths.push(path);
+  }
+  for (const notice of notices) scratch.notice?.(notice);
+  return allCopies(scratch, paths);
+};
+
+/** Copies the files that a pattern matches to UTF-8, and returns the path or pattern of the copies. @throws FileError */
+export const stageAsUtf8 = async (scratch: Scratch, pattern: string, encoding: string): Promise<string> => {
+  const paths: string[] = [];
+  for (const input of await inputsOf(scratch, pattern)) {
+    const path = await copyPath(scratch, paths.length, input, 'csv');
+    await rename(
+      (await spool(scratch, input.name, asUtf8(chunksOf(input), input.name, encoding))).path,
+      path,
+    );
+    paths.push(path);
+  }
+  return allCopies(scratch, paths);
+};

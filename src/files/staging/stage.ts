@@ -1,0 +1,188 @@
+import { randomUUID } from 'node:crypto';
+import { open, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { literalPath, quoteText } from '../../platform/duckdb/session.ts';
+import type { Column } from '../tables/columns.ts';
+import { cellText, isPlainLines, type PlainLines, type Row, type RowProblem } from '../tables/rows.ts';
+import type { Assumptions, Table } from '../tables/table.ts';
+import { rowReader } from '../tables/typed-table.ts';
+import { canonicalColumn, readsDecimalCommas, type StagedColumn, stagedColumn } from './plain-cells.ts';
+
+export type StagedRows = {
+  /**
+   * SQL relation with the columns `c0`, `c1`…, and with `line` if line numbers were requested. Rows are in
+   * the file's order.
+   */
+  readonly relation: string;
+  /**
+   * SQL relation of the rows rejected for not fitting the table's columns, with `line`, `reason`, `message`
+   * and `cells` (a JSON array).
+   */
+  readonly rejects: string | undefined;
+  readonly assumptions: Assumptions;
+};
+
+export type StageOptions = {
+  /** The folder for the temporary files. */
+  readonly folder: string;
+  readonly withLines?: boolean;
+  /** Called for each row that is rejected because it does not fit the table's columns. */
+  readonly onReject?: (line: number, problem: RowProblem) => void;
+};
+
+/** A writer of staging files for DuckDB. Disposing of it before `finish` removes its files. */
+export type Stage = AsyncDisposable & {
+  readonly write: (batch: readonly (Row | PlainLines)[]) => Promise<void>;
+  readonly finish: () => StagedRows;
+};
+
+type Syntax = {
+  readonly separator: string;
+  readonly lineEnding: string;
+  readonly hasDecimalCommas?: boolean;
+};
+
+const ownSyntax: Syntax = { separator: ',', lineEnding: '\n' };
+
+const field = (value: string | null): string =>
+  value === null ? '' : /["\r\n,;|\t\ufeff]|^ /.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+
+/** Creates a temporary CSV file with a known dialect and types, so that DuckDB needs no auto-detection. */
+const openStagingFile = async (
+  folder: string,
+  columns: readonly (readonly [name: string, type: string])[],
+  { separator, lineEnding, hasDecimalCommas }: Syntax,
+) => {
+  const path = join(folder, `${randomUUID()}.csv`);
+  const file = await open(path, 'wx', 0o600);
+  let pending: string[] = [];
+  // The buffer is reused for each batch, because a new one each time makes garbage collection expensive (see
+  // `blocksOf`).
+  let buffer = Buffer.alloc(0);
+  let longest = 0;
+  let isKept = false;
+  const add = (text: string): void => {
+    longest = Math.max(longest, text.length);
+    pending.push(text);
+  };
+  return {
+    addLines: add,
+    addRow: (values: readonly (string | null)[]): void => add(values.map(field).join(separator) + lineEnding),
+    flush: async (): Promise<void> => {
+      const room = 3 * pending.reduce((sum, text) => sum + text.length, 0);
+      if (room > buffer.length) buffer = Buffer.allocUnsafe(2 * room);
+      const length = pending.reduce((at, text) => at + buffer.write(text, at), 0);
+      pending = [];
+      if (length > 0) await file.writeFile(buffer.subarray(0, length));
+    },
+    isEmpty: (): boolean => longest === 0,
+    relation: (): string => {
+      isKept = true;
+      const maxLine = Math.max(1 << 20, 4 * longest);
+      const types = columns.map(([name, type]) => `${name}: '${type}'`);
+      const marks = hasDecimalCommas ? `, decimal_separator = ',', thousands = '.'` : '';
+      return `read_csv(${literalPath(path)}, auto_detect = false, header = false, delim = ${quoteText(separator)},
+        quote = '"', escape = '"', new_line = '${lineEnding === '\n' ? '\\n' : '\\r\\n'}', hive_partitioning = false,
+        max_line_size = ${maxLine}, buffer_size = ${4 * maxLine}, columns = {${types.join(', ')}}${marks})`;
+    },
+    [Symbol.asyncDispose]: async (): Promise<void> => {
+      await file.close();
+      if (!isKept) await rm(path, { force: true });
+    },
+  };
+};
+
+const rejectColumns = [
+  ['line', 'BIGINT'],
+  ['reason', 'VARCHAR'],
+  ['message', 'VARCHAR'],
+  ['cells', 'VARCHAR'],
+] as const;
+
+const numbered = ({ line, count, text }: PlainLines, separator: string): string => {
+  let result = '';
+  for (let at = 0, from = 0; at < count; at++) {
+    const to = text.indexOf('\n', from) + 1;
+    result += line + at + separator + text.slice(from, to);
+    from = to;
+  }
+  return result;
+};
+
+/**
+ * Opens a writer that puts a table's rows in a staging file for DuckDB, with these columns. Lines accepted by
+ * the fast path are copied as they are; other rows are converted.
+ */
+export const openStage = async (
+  table: Table,
+  columns: readonly Column[],
+  options: StageOptions,
+): Promise<Stage> => {
+  const { folder, onReject } = options;
+  const { scan, layout } = table;
+  const syntax: Syntax = scan
+    ? { ...scan.dialect, hasDecimalCommas: readsDecimalCommas(columns, scan.dialect.separator) }
+    : ownSyntax;
+  // Off the fast CSV path, always write line numbers: without one, a row with a single null would be an empty
+  // line.
+  const withLines = options.withLines || !scan;
+  const staged = columns.map(
+    (column): StagedColumn =>
+      scan ? stagedColumn(column, syntax.hasDecimalCommas) : canonicalColumn(column),
+  );
+  const trailing = Array<null>(scan ? (layout?.rawWidth ?? 0) - columns.length : 0).fill(null);
+  const declared = [...staged, ...trailing].map((one, at) => [`t${at}`, one?.type ?? 'VARCHAR'] as const);
+  await using opened = new AsyncDisposableStack();
+  const good = opened.use(
+    await openStagingFile(folder, withLines ? [['line', 'BIGINT'], ...declared] : declared, syntax),
+  );
+  const bad = opened.use(await openStagingFile(folder, rejectColumns, ownSyntax));
+  const read = rowReader(columns);
+
+  const addRow = (row: Row): void => {
+    const { line, cells, values, problem } = read(row);
+    if (problem) {
+      onReject?.(line, problem);
+      bad.addRow([String(line), problem.code, problem.message, JSON.stringify(cells.map(cellText))]);
+      return;
+    }
+    const written = values.map((value, at) => value && (staged[at]?.write?.(value) ?? value));
+    good.addRow([...(withLines ? [String(line)] : []), ...written, ...trailing]);
+  };
+
+  const values = staged.map(({ value }, at) => `${value(`t${at}`)} AS c${at}`);
+  const files = opened.move();
+  return {
+    write: async (batch) => {
+      for (const item of batch)
+        if (isPlainLines(item)) good.addLines(withLines ? numbered(item, syntax.separator) : item.text);
+        else addRow(item);
+      await good.flush();
+      await bad.flush();
+    },
+    finish: () => ({
+      relation: `(SELECT ${[...(withLines ? ['line'] : []), ...values].join(', ')} FROM ${good.relation()})`,
+      rejects: bad.isEmpty() ? undefined : bad.relation(),
+      assumptions: table.assumptions(),
+    }),
+    [Symbol.asyncDispose]: () => files.disposeAsync(),
+  };
+};
+
+/** Whether two column lists parse rows identically, so that rows staged with one are valid for the other. */
+export const isSameReading = (a: readonly Column[], b: readonly Column[]): boolean => {
+  const readingOf = (columns: readonly Column[]): string => JSON.stringify(columns, readingKeys);
+  return readingOf(a) === readingOf(b);
+};
+
+const readingKeys: (keyof Column)[] = [
+  'title',
+  'type',
+  'decimal',
+  'dateOrder',
+  'timeZone',
+  'errorsAsNull',
+  'centuryStart',
+  'document',
+  'scientific',
+];

@@ -1,0 +1,402 @@
+import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { type DateOrder, defaultCenturyStart } from '../../shared/written/date.ts';
+import type { DocumentKind } from '../../shared/written/document.ts';
+import type { DecimalMark } from '../../shared/written/number.ts';
+import { snakeCase, titleKey } from '../columns/names.ts';
+import { type ColumnType, isTemporal } from '../columns/rule.ts';
+import { type Conventions, chooseConvention, contextsOf, minFit } from './conventions.ts';
+import type { Digits, Profile, ValueKind } from './profile.ts';
+import { widerType } from './widening.ts';
+
+export type { ColumnType };
+
+/**
+ * A column option, such as the type or decimal mark: one value for the whole file, or values by column title,
+ * where `*` stands for all other columns.
+ */
+export type PerColumn<Value> = Value | Readonly<Record<string, Value>>;
+
+/** What earlier files of the same table established about a column. */
+export type KnownColumn = Conventions & {
+  readonly type?: ColumnType;
+  /**
+   * True if the type was inferred, so it is widened for values that it cannot hold. Otherwise such values are
+   * rejected.
+   */
+  readonly widens?: boolean;
+  /**
+   * Whether earlier files wrote the values with a percent sign. Undefined if no earlier file gave evidence
+   * either way.
+   */
+  readonly percent?: boolean;
+  readonly timeZone?: string;
+};
+
+export type KnownColumns = {
+  /**
+   * Returns what earlier files established about a column, by the name that the caller gives it (its alias).
+   */
+  readonly column: (name: string) => KnownColumn;
+  /** The CSV separator of the earlier files from which the decimal marks and date orders were inferred. */
+  readonly separator?: string;
+  /**
+   * If true, a column keeps its type even if some values need a wider one. That wider type is only reported,
+   * in the column's `needs`.
+   */
+  readonly keepsTypes?: boolean;
+};
+
+export type ColumnOptions = {
+  readonly known?: KnownColumns;
+  /** The IANA zone of times that have no offset. */
+  readonly timeZone?: PerColumn<string>;
+  /** Read a failed formula, such as `#DIV/0!`, as null. */
+  readonly errorsAsNull?: boolean;
+  readonly types?: PerColumn<ColumnType>;
+  readonly decimal?: PerColumn<DecimalMark>;
+  readonly dateOrder?: PerColumn<DateOrder>;
+  /** The first of the 100 years that a two-digit year can mean: with 1950, `50` is 1950 and `49` is 2049. */
+  readonly centuryStart?: number;
+  /**
+   * Accept values such as `2.02612E+11` as numbers. By default they are taken for long numbers that lost
+   * digits in a spreadsheet.
+   */
+  readonly scientific?: boolean;
+  /**
+   * What the types are inferred for.
+   * `query` (ad hoc SQL): one value that does not fit makes a column text, and plain decimal numbers are
+   * doubles, as in DuckDB.
+   * `store` (loading into a table): money is an exact decimal, and a few values that do not fit do not change
+   * the type of a column of amounts or dates.
+   */
+  readonly purpose?: 'query' | 'store';
+  /** The names that the caller gives the columns. Options may name a column by its title or by this name. */
+  readonly aliases?: (titles: readonly string[]) => readonly string[];
+};
+
+/** How the cells of one column are read. */
+export type Column = {
+  readonly title: string;
+  readonly alias?: string;
+  readonly type: ColumnType;
+  /** The decimal mark, set only if the values depend on one. */
+  readonly decimal?: DecimalMark;
+  readonly dateOrder?: DateOrder;
+  /** True if the column's own values rule out any other decimal mark or date order. */
+  readonly proved?: true;
+  /**
+   * Whether the values are written with a percent sign. Undefined if they are all zeros, or are stored as
+   * numbers rather than text.
+   */
+  readonly percent?: boolean;
+  /** Time zone for `timestamptz` values that have no offset, if there are any. */
+  readonly timeZone?: string;
+  /** The wider type that some values need, if the column was not allowed to change its type. */
+  readonly needs?: ColumnType;
+  readonly errorsAsNull?: true;
+  readonly centuryStart?: number;
+  /** Set for a CPF or CNPJ column whose lost leading zeros are restored. */
+  readonly document?: DocumentKind;
+  readonly scientific?: boolean;
+  /** The first null marker, such as `NULL`, that was found in a column of numbers or dates. */
+  readonly missing?: string;
+  /** True if the caller declared the column as text, regardless of its values. */
+  readonly declared?: true;
+  /** True if every value is empty, so the type is only a default. */
+  readonly empty?: true;
+  /** A remark for the user about how the column was read. */
+  readonly note?: string;
+};
+
+/**
+ * Returns the value that a per-column option has for one column. Column titles are matched ignoring case,
+ * accents and punctuation.
+ */
+export const optionFor = <Value extends string>(
+  option: PerColumn<Value> | undefined,
+  title: string,
+  alias = title,
+): Value | undefined => {
+  if (typeof option !== 'object') return option;
+  const exact = [alias, title].find((name) => Object.hasOwn(option, name));
+  if (exact !== undefined) return option[exact];
+  const keys = [alias, title].map(titleKey);
+  return Object.entries(option).find(([name]) => keys.includes(titleKey(name)))?.[1] ?? option['*'];
+};
+
+const hasWord = (title: string, words: RegExp): boolean =>
+  snakeCase(title)
+    .split('_')
+    .some((word) => words.test(word));
+const moneyWords =
+  /^(valor|vlr?|preco|saldo|montante|receita|despesa|salario|renda|capital|amount|price|balance|cost|salary)$/;
+const countWords = /^(id|cod|codigo|tipo|qtde?|quantidade|centavos|cents|ano|mes|count|type)$/;
+const dateWords = /^(data|dt|dia|date|vencimento|emissao|nascimento)$/;
+const codeWords = /^(cpf|cnpj|cep|telefone|celular)$/;
+const accountWords = /^(conta|cod|codigo|classificacao|rubrica|item|versao|cosif|account|code|version)$/;
+
+const numberType = (
+  title: string,
+  { flags }: Profile,
+  digits: Digits,
+  mark: DecimalMark,
+  purpose: string,
+): ColumnType => {
+  const { whole, scale, minScale } = digits;
+  const isMoney =
+    flags.currency || (purpose === 'store' && hasWord(title, moneyWords) && !hasWord(title, countWords));
+  if (flags.exponent && (whole > 18 || flags.tiny)) return 'double';
+  if (scale === 0 && !isMoney) return whole > 18 ? 'string' : 'long';
+  const isFixed = minScale === scale && (scale === 2 || (mark === ',' && scale > 2));
+  const isExact = isMoney || (purpose === 'store' ? isFixed : mark === ',');
+  // A double is never printed with more than 17 digits, so longer values need a decimal type.
+  const isLong = purpose === 'store' && minScale === scale && whole + scale > 17;
+  if (!(isExact && scale <= 10) && !isLong) return 'double';
+  const places = Math.max(scale, 2);
+  if (whole + places > 38) return 'string';
+  return `decimal(${whole + places <= 16 && places <= 4 ? 18 : 38},${places})`;
+};
+
+const mainKind = ({ counts }: Profile): { kind: ValueKind; share: number } => {
+  const total = counts.number + counts.date + counts.boolean + counts.text;
+  const kind = (['number', 'date', 'boolean'] as const).find((one) => counts[one] > total / 2) ?? 'text';
+  return { kind, share: counts[kind] / (total || 1) };
+};
+
+/** Infers whether a column without a given type holds numbers, dates, booleans or text. */
+const inferKind = (title: string, profile: Profile, purpose: string): ValueKind => {
+  const { kind, share } = mainKind(profile);
+  const { digits, flags } = profile;
+  const isCode = flags.code || (hasWord(title, codeWords) && !hasWord(title, /^(qtde?|total|tem|possui)$/));
+  // Account codes are text: in a chart of accounts, 1.1 and 1.10 are different accounts. When loading into a
+  // table, one decimal digit is enough to suspect this, since 1.10 may come in a later file.
+  const isOutline =
+    hasWord(title, accountWords) &&
+    !hasWord(title, moneyWords) &&
+    profile.marks.counts['.'] > 0 &&
+    (digits['.'].minScale < digits['.'].scale || (purpose === 'store' && digits['.'].scale === 1)) &&
+    !flags.currency;
+  if (kind === 'number' && (isCode || isOutline)) return 'text';
+  if (share === 1) return kind;
+  // Whole numbers with a few words among them are usually codes, such as house numbers with "S/N".
+  const isMeasure = kind === 'date' || (kind === 'number' && digits['.'].scale + digits[','].scale > 0);
+  return purpose === 'store' && share >= minFit && isMeasure ? kind : 'text';
+};
+
+const kindOfType = (type: ColumnType): ValueKind =>
+  type === 'string' ? 'text' : type === 'boolean' ? 'boolean' : isTemporal(type) ? 'date' : 'number';
+
+const textColumn = (title: string, profile: Profile, isInferred: boolean): Column => {
+  const { document, short, first } = profile;
+  if (isInferred && Object.values(profile.counts).every((count) => count === 0))
+    return { title, type: 'string', empty: true };
+  if (document && short.valid > 0 && short.valid >= 9 * short.invalid)
+    return { title, type: 'string', document, note: `leading zeros restored: ${short.valid}` };
+  const { kind, share } = mainKind(profile);
+  const odd = Object.entries(first).find(([other]) => other !== kind && other in profile.counts)?.[1];
+  if (!isInferred || kind === 'text' || share === 1 || !odd || profile.flags.code)
+    return { title, type: 'string' };
+  return {
+    title,
+    type: 'string',
+    note: `text, because line ${odd.line} has ${quoted(odd.text)}; --type sets another type`,
+  };
+};
+
+const numberNote = (
+  title: string,
+  type: ColumnType,
+  { flags, digits, first }: Profile,
+): string | undefined => {
+  if (flags.debitCredit) return 'D read as negative, C as positive';
+  if (first.respelled && type === 'double')
+    return `${quoted(first.respelled.text)} on line ${first.respelled.line} equals an earlier value as a number; if they are codes, pass --type ${snakeCase(title)}=string`;
+  if (first.percentage) return 'percentages read as fractions';
+  const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, dateWords);
+  return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
+};
+
+/**
+ * Everything needed to decide one column's type and notation: its names, the statistics of its values, and
+ * what earlier files established.
+ */
+type Subject = {
+  readonly name: string;
+  readonly title: string;
+  readonly alias: string | undefined;
+  readonly profile: Profile;
+  readonly known: KnownColumn;
+  /** The column's type, if an option or an earlier file of the table has set it. */
+  readonly given: ColumnType | undefined;
+  readonly widens: boolean;
+  readonly kind: ValueKind;
+};
+
+type Contexts = ReturnType<typeof contextsOf>;
+
+const joined = (...notes: (string | false | undefined)[]): string | undefined =>
+  notes.filter(Boolean).join(', ') || undefined;
+
+const nullNote = (example: Profile['first']['missing']): string | undefined =>
+  example && `${quoted(example.text)} read as null (first on line ${example.line})`;
+
+const keptOrWidenedType = (
+  { widens, profile }: Subject,
+  given: ColumnType,
+  { known }: ColumnOptions,
+  mark?: DecimalMark,
+): Pick<Column, 'type' | 'needs'> => {
+  const wider = widens ? widerType(given, profile, mark) : given;
+  return wider !== given && known?.keepsTypes ? { type: given, needs: wider } : { type: wider };
+};
+
+/**
+ * Returns the time zone for a column's timestamps that have no UTC offset. If none is given, UTC is assumed
+ * only for an ad hoc query, or if the column's type was declared.
+ * @throws FileError
+ */
+const zoneOf = (
+  subject: Subject,
+  stated: string | undefined,
+  { purpose }: ColumnOptions,
+): Pick<Column, 'timeZone' | 'note'> => {
+  const { name, title, given, widens, known, profile } = subject;
+  const { local } = profile.first;
+  const timeZone = stated ?? known.timeZone;
+  if (!local) return {};
+  if (timeZone) return { timeZone, note: `times without an offset read in ${timeZone}` };
+  if (purpose === 'query' || (given && !widens))
+    return { timeZone: 'UTC', note: 'times without an offset read as UTC; see --time-zone' };
+  const problem = `${quoted(local.text)} in column ${quoted(title)} has no offset, unlike the column's other times; pass its zone, such as --time-zone America/Sao_Paulo`;
+  throw new FileError('ambiguous', { name, line: local.line }, problem);
+};
+
+const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
+  const { title, alias, given, known, profile } = subject;
+  const { flags, first } = profile;
+  const stated = optionFor(options.dateOrder, title, alias);
+  const { choice, proved } = stated
+    ? { choice: stated, proved: undefined }
+    : chooseConvention(subject, profile.orders, known.dateOrder, contexts.dateOrder);
+  const statedZone = optionFor(options.timeZone, title, alias);
+  const isInstant = flags.zone || (flags.time && (statedZone ?? known.timeZone) !== undefined);
+  const own: ColumnType = isInstant ? 'timestamptz' : flags.time ? 'timestamp' : 'date';
+  const typed = given ? keptOrWidenedType(subject, given, options) : { type: own };
+  const { timeZone, note }: Partial<Column> =
+    typed.type === 'timestamptz' ? zoneOf(subject, statedZone, options) : {};
+  return {
+    title,
+    ...typed,
+    dateOrder: choice,
+    proved,
+    timeZone,
+    centuryStart: flags.shortYear && (options.centuryStart ?? defaultCenturyStart),
+    missing: first.missing?.text,
+    note: joined(
+      nullNote(first.missing),
+      flags.nanoseconds && typed.type !== 'date' && 'cut to microseconds',
+      note,
+    ),
+  };
+};
+
+/**
+ * Rejects a column whose use of the percent sign differs from that of earlier files, because `12,5` without
+ * it may be 12.5% or 1250%. `type` is the type to advise.
+ * @throws FileError
+ */
+const requireSameScale = ({ name, title, alias, known, profile }: Subject, type: ColumnType): void => {
+  const { percentage, bare } = profile.first;
+  const example = percentage ?? bare;
+  if (!example || known.percent === undefined || known.percent === (percentage !== undefined)) return;
+  const option = `--type '${alias ?? snakeCase(title)}=${type}'`;
+  const problem = percentage
+    ? `has a % sign, unlike earlier files, whose 12 was stored as 12; remove the sign, or pass ${option} to store 12% as 0.12`
+    : `has no % sign, unlike earlier files, whose 12% was stored as 0.12; add the sign, or pass ${option} to store the numbers as they are`;
+  const value = `${quoted(example.text)} in column ${quoted(title)}`;
+  throw new FileError('ambiguous', { name, line: example.line }, `${value} ${problem}`);
+};
+
+const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
+  const { title, alias, given, known, profile } = subject;
+  const { flags, first, digits } = profile;
+  if (given && keptOrWidenedType(subject, given, options).type === 'string')
+    return textColumn(title, profile, false);
+  const stated = optionFor(options.decimal, title, alias);
+  // That earlier CSV files of the table used a decimal comma says little about numbers written as strings in
+  // a JSON file.
+  const isResaved =
+    contexts.decimal.isResaved ||
+    (flags.quoted === true && known.decimal === ',' && options.known?.separator !== undefined);
+  const { choice: decimal, proved } = stated
+    ? { choice: stated, proved: undefined }
+    : chooseConvention(subject, profile.marks, known.decimal, { ...contexts.decimal, isResaved });
+  const mark = decimal ?? '.';
+  const typed = given
+    ? keptOrWidenedType(subject, given, options, mark)
+    : { type: numberType(title, profile, digits[mark], mark, options.purpose ?? 'store') };
+  if (!optionFor(options.types, title, alias)) requireSameScale(subject, given ? typed.type : 'double');
+  const note = given && !flags.debitCredit ? undefined : numberNote(title, typed.type, profile);
+  return {
+    title,
+    ...typed,
+    decimal,
+    proved,
+    percent: first.percentage ? true : first.bare && false,
+    scientific: flags.tiny,
+    missing: first.missing?.text,
+    note: nullNote(first.missing) ?? note,
+  };
+};
+
+const columnOf = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
+  const { title, kind, given, profile } = subject;
+  if (kind === 'text') return { ...textColumn(title, profile, !given), ...(given && { declared: true }) };
+  if (kind === 'boolean') return { title, type: 'boolean' };
+  return (kind === 'date' ? dateColumn : numberColumn)(subject, contexts, options);
+};
+
+/**
+ * Decides the type and the number or date convention of each column; see conventions.ts for the order of evidence.
+ * @throws FileError naming a value, its line and the option to pass, if a column is ambiguous
+ */
+export const decideColumns = (
+  file: { readonly name: string; readonly separator?: string; readonly titles: readonly string[] },
+  profiles: readonly Profile[],
+  options: ColumnOptions = {},
+): Column[] => {
+  const titles = profiles.map((_, at) => file.titles[at] ?? '');
+  const aliases = options.aliases?.(titles) ?? [];
+  const subjects = profiles.map((profile, at): Subject => {
+    const [title = '', alias] = [titles[at], aliases[at]];
+    const known = options.known?.column(alias ?? title) ?? {};
+    const stated = optionFor(options.types, title, alias);
+    const given = stated ?? known.type;
+    const kind = given ? kindOfType(given) : inferKind(title, profile, options.purpose ?? 'store');
+    return {
+      name: file.name,
+      title,
+      alias,
+      profile,
+      known,
+      given,
+      kind,
+      widens: !stated && known.widens === true,
+    };
+  });
+  const contexts = contextsOf(subjects, {
+    separator: file.separator,
+    knownSeparator: options.known?.separator,
+    decimal: optionFor(options.decimal, '*'),
+  });
+  return subjects.map((subject): Column => {
+    const column = columnOf(subject, contexts, options);
+    const error = options.errorsAsNull ? subject.profile.first.error : undefined;
+    return {
+      ...column,
+      alias: subject.alias,
+      ...(options.scientific && { scientific: true }),
+      ...(error && { errorsAsNull: true, note: joined(column.note, nullNote(error)) }),
+    };
+  });
+};

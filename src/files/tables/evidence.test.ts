@@ -1,0 +1,216 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type WorkbookCell,
+  workbookOf,
+  workbookParts,
+  workbookWith,
+  zipOf,
+} from '../../../test/files/workbook.ts';
+import { checkedTexts } from '../assumptions-text.ts';
+import { formatOf } from '../formats/formats.ts';
+import { openTable } from './table.ts';
+import { profileTable, rowReader, type TypedOptions } from './typed-table.ts';
+
+/** Reads a file, and returns its header, its typed rows with cells joined by `|`, and the reader's notes. */
+const read = async (content: string | Buffer, options: TypedOptions = {}, name = 'input') => {
+  const bytes = Buffer.from(content);
+  const open = () =>
+    openTable({ name, bytes, format: formatOf(name, bytes) }, { repeatMerged: 'labels', ...options });
+  await using first = await open();
+  const columns = await profileTable(name, first, options);
+  await using table = await open();
+  const rows = (await Array.fromAsync(table.batches)).flat().map(rowReader(columns));
+  return {
+    header: table.header.join('|'),
+    rows: rows.map(({ values, problem }) => problem?.message ?? values.join('|')),
+    notes: [...checkedTexts(table.assumptions()), ...columns.flatMap(({ note }) => note ?? [])].join('\n'),
+  };
+};
+
+describe('totals', () => {
+  const start = 'Cliente;UF;Saldo\nAna;SP;100,00\nBia;RJ;200,00\n';
+
+  it.each([
+    'TOTAL DA CARTEIRA;;300,00',
+    'Valor total;;300,00',
+    'Total;2 clientes;300,00',
+    'Total;;300,00\nValores em reais;;',
+    'Sul Total;;300,00',
+    ';;300,00',
+    'Somatório;;300,00',
+    'Totalizador;;300,00',
+    'Total;-;300,00',
+    'Total;BR;300,00',
+  ])('the reader skips the total row %j and checks it against the data', async (end) => {
+    const { rows, notes } = await read(`${start}${end}\n`);
+    expect(rows).toEqual(['Ana|SP|100.00', 'Bia|RJ|200.00']);
+    expect(notes).toBe('the total of "Saldo" on line 4 agrees with the rows: 300.00');
+  });
+
+  it.each(['Caio;;300,00', 'Total Energias;SP;300,00', 'Total Energias;;7,00', ';;301,00'])(
+    'the reader keeps a last line that only resembles a total row as data: %j',
+    async (end) => {
+      expect((await read(`${start}${end}\n`)).rows).toHaveLength(3);
+    },
+  );
+
+  it('the reader keeps an unlabelled row that happens to equal the sum of the rows above', async () => {
+    expect((await read('id;n\n1;10\n2;20\n3;30\n')).rows).toHaveLength(3);
+  });
+
+  it("the reader skips a total row that starts with a date, and keeps a row labelled Total in which only the id equals its column's sum", async () => {
+    const dated = 'dia;nome;valor\n25/03/2026;a;10,00\n25/03/2026;b;20,00\n25/03/2026;Total;30,00\n';
+    expect((await read(dated)).rows).toHaveLength(2);
+    const payments = await workbookOf([
+      ['id', 'tipo', 'valor'],
+      [1, 'Parcial', 5],
+      [2, 'Parcial', 6],
+      [3, 'Total', 70],
+    ]);
+    expect((await read(payments)).rows).toHaveLength(3);
+  });
+
+  it.each(['B2+B3', 'ROUND(SUM(B2:B3),2)', 'SUBTOTAL(109,Tabela1[Saldo])'])(
+    'the reader skips a total row with the formula =%s',
+    async (formula) => {
+      const rows = [
+        ['Filial', 'Saldo'],
+        ['Sul', 10],
+        ['Norte', 25],
+        ['Carteira', { formula, value: 35 }],
+      ];
+      expect((await read(await workbookOf(rows))).rows).toHaveLength(2);
+    },
+  );
+
+  it('the reader reports a total row that differs from the sum of the data rows, whether the decimal mark is a comma or a point', async () => {
+    const { rows, notes } = await read(`${start}Total;;1.310,00\nValores em reais\n`);
+    expect(rows).toHaveLength(2);
+    expect(notes).toContain('line 4 DISAGREES: it states 1310.00 for "Saldo", but the rows add up to 300.00');
+  });
+
+  it('the reader detects AutoSum and subtotal rows by their formulas, but keeps rows with a running sum', async () => {
+    const sum = (formula: string, value: number): WorkbookCell => ({ formula, value });
+    const { rows } = await read(
+      await workbookOf([
+        ['Filial', 'Saldo', 'Acumulado'],
+        ['Centro', 50, sum('SUM(B$2:B2)', 50)],
+        ['Centro Total', sum('SUBTOTAL(9,B2:B2)', 50)],
+        ['Sul', 10, sum('SUM(B$2:B4)', 110)],
+        [null, sum('SUM(B2,B4)', 60)],
+      ]),
+    );
+    expect(rows).toEqual(['Centro|50.00|50', 'Sul|10.00|110']);
+  });
+});
+
+describe('layouts', () => {
+  it.each([
+    ['Produto;30;60;90\nCDC;100,00;200,00;300,00\n', 'Produto|30|60|90', 'CDC|100.00|200.00|300.00'],
+    ['Conta;202601;202602\nReceita;100;200\n', 'Conta|202601|202602', 'Receita|100|200'],
+    [
+      'Taxas\n\nTitulo@Tx@PU\nLTN@13,1125@910,5807\nLFT@13,2125@920,5807\n',
+      'Titulo|Tx|PU',
+      'LTN|13.1125|910.5807',
+    ],
+    [
+      '"id","tags","v","obs"\n"1","a;b;c","10.50"\n"2","a;b;c","20.50"\n"3","a;b;c","1.50"\n',
+      'id|tags|v|obs',
+      '1|a;b;c|10.50|',
+    ],
+    ['email\nana@example.com\nrui@example.com\n', 'email', 'ana@example.com'],
+    ['Conta;Saldo\n1.10;20,00\n1.1;10,00\n', 'Conta|Saldo', '1.10|20.00'],
+    ['Histórico;Valor\nTARIFA;32,90 D\nPIX;1.250,50 C\n', 'Histórico|Valor', 'TARIFA|-32.90'],
+    ['nome;valor\na;10,00\nb;c;20,00\nd;40,00\n', 'nome|valor', 'a|10.00'],
+    ['Nome;Apto\nAna;12 D\n', 'Nome|Apto', 'Ana|12 D'],
+    ['[{"dia":"a]\\"","v":[1,{"x":2}]},\n {"dia":"b"}]', 'dia|v', 'a]"|[1,{"x":2}]'],
+    ['{\n  "a": 1,\n  "b": [1]\n}\n', 'a|b', '1|[1]'],
+  ])(
+    'the reader detects the layout of the text %j without options, and returns its column names and first data row',
+    async (text, header, row) => {
+      const table = await read(text);
+      expect([table.header, table.rows[0]]).toEqual([header, row]);
+    },
+  );
+
+  it('the reader does not split fixed-width text at its decimal commas', async () => {
+    await expect(read('000123   ANA SILVA   10,50\n000124   BIA         20,00\n')).rejects.toThrow(
+      'found a fixed-width file',
+    );
+  });
+
+  it('the reader requires a header option if a year in the first line could be a column name or a value', async () => {
+    const text = 'Município;UF;2025\nMaceió;AL;1000\nRecife;PE;2000\n';
+    await expect(read(text)).rejects.toThrow(
+      'pass --header-line 1 if this line has the titles, or --no-header',
+    );
+    expect((await read(text, { headerLine: 1 })).rows).toHaveLength(2);
+    expect((await read(text, { headerLine: false })).rows).toHaveLength(3);
+  });
+
+  it.each([
+    ['OFXHEADER:100\nDATA:OFXSGML\n\n<OFX>\n', 'an OFX statement'],
+    ['<?xml version="1.0"?>\n<?OFX OFXHEADER="200"?>', 'an OFX statement'],
+    [`${'02RETORNO01COBRANCA'.padEnd(400)}\n`, 'a CNAB 400 file'],
+    ['001ANA       0100\n002BEATRIZ   0200\n', 'a fixed-width file'],
+    ['Obj\x01', 'an Avro file'],
+    ['[{"a":1},{"a"', 'cut off'],
+    ['[{"a":1}}', 'invalid JSON'],
+  ])('the reader rejects the unsupported or damaged content %j', async (text, message) => {
+    await expect(read(text)).rejects.toThrow(message);
+  });
+
+  it('the reader reads a nested JSON array that spans many chunks', async () => {
+    const items = Array.from({ length: 3_000 }, (_, id) => ({ id, text: `"}],${'é'.repeat(100)}` }));
+    const text = JSON.stringify({ links: [{ a: 1 }], data: { items } }, null, 1);
+    expect((await read(text, { records: 'data.items' })).rows).toEqual(
+      items.map((item) => `${item.id}|${item.text}`),
+    );
+    await expect(read(text, { records: 'items' })).rejects.toThrow('no array at "items"');
+  });
+});
+
+describe('workbooks', () => {
+  it('the reader repeats a merged label in each row, but never a merged amount', async () => {
+    const rows = [
+      ['Filial', 'Agência', 'Nome', 'Limite'],
+      ['Sul', 12, 'Ana', 500],
+      [null, null, 'Bia', null],
+    ];
+    const table = await read(await workbookWith([{ name: 'a', rows, merged: ['A2:A3', 'B2:B3', 'D2:D3'] }]));
+    expect(table.rows).toEqual(['Sul|12|Ana|500', 'Sul|12|Bia|']);
+    expect(table.notes).toContain('merged numbers in column "Limite" count once');
+  });
+
+  it('the reader does not double a line break in a cell if the XML has CRLF line endings', async () => {
+    const parts = Object.entries(workbookParts([['a'], ['x_x000D_\ny']]));
+    const bytes = await zipOf(
+      Object.fromEntries(parts.map(([name, xml]) => [name, xml.replace('\n', '\r\n')])),
+    );
+    expect((await read(bytes)).rows).toEqual(['x\r\ny']);
+  });
+
+  it('the reader treats formula errors as null if errorsAsNull is set', async () => {
+    const bytes = await workbookOf([
+      ['id', 'nome', 'taxa'],
+      [1, 'Ana', 2],
+      [2, { error: '#N/A' }, { error: '#DIV/0!' }],
+    ]);
+    expect((await read(bytes)).rows[1]).toContain('pass --errors-as-null');
+    const { rows, notes } = await read(bytes, { errorsAsNull: true });
+    expect(rows).toEqual(['1|Ana|2', '2||']);
+    expect(notes).toContain('"#DIV/0!" read as null (first on line 3)');
+  });
+
+  it('the reader reads a cell that has both an inline string and a <v> value, in a workbook whose XML files are outside xl/', async () => {
+    const parts = Object.entries(workbookParts([['n'], ['12']])).map(([name, xml]) => [
+      name.replace('xl/', 'book/'),
+      xml.replace('<is><t>12', '<v>12</v>$&'),
+    ]);
+    const relationships =
+      '<Relationships><Relationship Type="x/officeDocument" Target="/book/workbook.xml"/></Relationships>';
+    expect(
+      (await read(await zipOf({ ...Object.fromEntries(parts), '_rels/.rels': relationships }))).rows,
+    ).toEqual(['12']);
+  });
+});

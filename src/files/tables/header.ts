@@ -1,0 +1,163 @@
+import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { readDate } from '../../shared/written/date.ts';
+import { readNumber } from '../../shared/written/number.ts';
+import { titleKey } from '../columns/names.ts';
+import { type Cell, cellText, isEmpty, mode, type Row } from './rows.ts';
+
+/** Where a table starts among the first non-empty rows of a file. */
+export type Start = {
+  /** The number of rows above the table. */
+  readonly titles: number;
+  readonly hasHeader: boolean;
+};
+
+/** Column titles known from earlier files. `isAbsent` means that the table's files have no header row. */
+export type KnownHeader = {
+  readonly titles: readonly string[];
+  /** Exactly one title per column of the table, whereas `titles` lists every title that a column has had. */
+  readonly columns?: readonly string[];
+  readonly isAbsent?: boolean;
+};
+
+const maxTitles = 50;
+
+export const filledCount = ({ cells }: Row): number =>
+  cells.reduce((sum, cell) => sum + (isEmpty(cell) ? 0 : 1), 0);
+
+/** The number of cells up to the last that has a value. */
+export const extentOf = ({ cells }: Row): number => cells.findLastIndex((cell) => !isEmpty(cell)) + 1;
+
+/** Whether a cell looks like data and not a column name: a number, date, CPF, CNPJ or e-mail address. */
+export const isValue = (cell: Cell | undefined): boolean => {
+  if (typeof cell !== 'string') return !isEmpty(cell);
+  return (
+    readNumber(cell) !== undefined ||
+    readDate(cell) !== undefined ||
+    /^\d[\d./-]{6,}\d$|^\w\w\.?\w{3}\.?\w{3}\/\w{4}-\d\d$|^[0-9A-Z]{8}\d{6}$|^[^@\s]+@[^@\s]+$/.test(
+      cell.slice(0, 100),
+    )
+  );
+};
+
+/** Tables with one column per period have years or dates as titles, above plain numbers. */
+const hasPeriodTitles = (row: Row, next: Row | undefined): boolean => {
+  const isPeriod = (cell: Cell | undefined): boolean =>
+    /^(19|20)\d\d$/.test(cellText(cell)) || readDate(cellText(cell)) !== undefined;
+  const columns = row.cells.flatMap((cell, at) => (isValue(cell) ? [at] : []));
+  const isTitle = (at: number): boolean =>
+    isPeriod(row.cells[at]) && isValue(next?.cells[at]) && !isPeriod(next?.cells[at]);
+  return columns.length >= 2 && columns.every(isTitle);
+};
+
+const looksLikeHeader = (rows: readonly Row[], at: number): boolean => {
+  const row = rows[at];
+  return row !== undefined && (!row.cells.some(isValue) || hasPeriodTitles(row, rows[at + 1]));
+};
+
+const countTitles = (rows: readonly Row[]): number => {
+  const top = rows.slice(0, maxTitles);
+  const headers = top.filter((_, at) => looksLikeHeader(rows, at));
+  const usual = Math.max(mode(rows.map(filledCount)), ...headers.map(filledCount));
+  const isTitle = (row: Row, at: number): boolean => {
+    const [filled, next] = [filledCount(row), rows[at + 1]];
+    if (next === undefined) return false;
+    if (usual > 1 && filled <= 2 && cellText(row.cells[0]).endsWith(':')) return true;
+    // A row of column group names, above the header, has empty or repeated cells.
+    const distinct = new Set(row.cells.map(cellText).filter(Boolean)).size;
+    const isAboveHeader = looksLikeHeader(rows, at + 1) && rows[at + 2]?.cells.some(isValue) === true;
+    if (isAboveHeader && distinct < filledCount(next)) return true;
+    return filled < usual && (filled * 2 <= usual || (filled <= 2 && next.line > row.line + 1));
+  };
+  const count = top.findIndex((row, at) => !isTitle(row, at));
+  return Math.max(0, count);
+};
+
+/**
+ * The index of the row with the most column titles known from earlier files, or -1 if no row consists mostly
+ * of those titles.
+ */
+const findKnown = (rows: readonly Row[], titles: readonly string[]): number => {
+  const keys = new Set(titles.map(titleKey));
+  const scores = rows.slice(0, maxTitles).map((row) => {
+    const found = new Set(row.cells.filter((cell) => !isEmpty(cell)).map((cell) => titleKey(cellText(cell))));
+    const count = [...found].filter((key) => keys.has(key)).length;
+    const isWide = 2 * found.size > keys.size || count === keys.size;
+    return isWide && 2 * count > filledCount(row) ? count : 0;
+  });
+  const best = Math.max(0, ...scores);
+  return best === 0 ? -1 : scores.indexOf(best);
+};
+
+const isPeriodNumber = (text: string): boolean => /^(199\d|20\d\d)(0[1-9]|1[0-2])?$/.test(text);
+
+/**
+ * Whether a row of names and whole numbers, such as `Produto;30;60;90`, is a header. @throws FileError if it
+ * could be either a header or data
+ */
+const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boolean => {
+  const body = below.slice(0, 100);
+  const columns = row?.cells.flatMap((cell, at) => (isValue(cell) ? [at] : [])) ?? [];
+  const textsOf = ({ cells }: Row): string[] => columns.map((at) => cellText(cells[at]));
+  if (!row || body.length === 0 || !columns[0] || filledCount(row) < extentOf(row)) return false;
+  const texts = textsOf(row);
+  if (!texts.every((text) => /^(0|[1-9]\d{0,5})$/.test(text))) return false;
+  const rises = (numbers: readonly string[]): boolean =>
+    numbers.length > 1 && numbers.every((text, at) => at === 0 || Number(text) > Number(numbers[at - 1]));
+  const isAbovePeriods = body.filter((one) => textsOf(one).every(isPeriodNumber)).length > 0.8 * body.length;
+  const isPeriods = texts.every(isPeriodNumber) && !isAbovePeriods;
+  // If all later rows write amounts with cents (100,00), a whole number (30) in the first row is probably a
+  // column name.
+  const isAboveAmounts =
+    body.every((one) => textsOf(one).every((text) => /^$|[.,]\d\d$/.test(text))) &&
+    body.some((one) => textsOf(one).some((text) => /[.,]00$/.test(text)));
+  if (rises(texts) && (isPeriods || isAboveAmounts)) return true;
+  const isSteps = (numbers: readonly string[]): boolean =>
+    numbers.length > 2 &&
+    rises(numbers) &&
+    numbers.every((text, at) => Number(text) % 30 === 0 || Number(text) === at + 1);
+  if (!isPeriods && !isAboveAmounts && !(isSteps(texts) && !body.every((one) => isSteps(textsOf(one)))))
+    return false;
+  throw new FileError(
+    'header',
+    { name, line: row.line },
+    `${quoted(texts[0] ?? '')} may be a column's title or a value; pass --header-line ${row.line} if this line has the titles, or --no-header`,
+  );
+};
+
+/**
+ * Finds the header: the row with the column names of earlier files, or else the first row below the table's
+ * captions, if that row holds no data values.
+ * `given` are column names from the caller. With them, a first row of text is data, unless it repeats those
+ * names or stands above numbers or dates.
+ * @throws FileError if a row with numbers could be either the header or data
+ */
+export const findStart = (
+  name: string,
+  rows: readonly Row[],
+  given?: readonly string[],
+  known?: KnownHeader,
+): Start => {
+  const found = known ? findKnown(rows, known.titles) : -1;
+  if (found !== -1) return { titles: found, hasHeader: true };
+  const names = given ?? (known?.isAbsent ? known.titles : undefined);
+  const titles = countTitles(rows);
+  const isHeader = (at: number): boolean => {
+    if (!looksLikeHeader(rows, at)) return false;
+    if (names === undefined || rows[at + 1]?.cells.some(isValue)) return true;
+    const keys = known?.titles.map(titleKey) ?? [];
+    if (rows[at]?.cells.some((cell) => keys.includes(titleKey(cellText(cell))))) return true;
+    return names.some((one, column) => titleKey(one) === titleKey(cellText(rows[at]?.cells[column])));
+  };
+  if (isHeader(titles)) return { titles, hasHeader: true };
+  // The last of the rows skipped as captions above the table may really be its header, with some columns
+  // unnamed, such as an index column.
+  const usualExtent = mode(rows.map(extentOf));
+  const above = rows[titles - 1];
+  if (above && isHeader(titles - 1) && (extentOf(above) >= usualExtent || filledCount(above) > 1))
+    return { titles: titles - 1, hasHeader: true };
+  const first = titleKey(cellText(rows[titles]?.cells[0]));
+  const mayHaveHeader = !names && (!known || known.titles.some((title) => titleKey(title) === first));
+  if (mayHaveHeader && isHeaderOfNumbers(name, rows.slice(titles))) return { titles, hasHeader: true };
+  const alone = rows.slice(0, titles).findIndex(({ cells }) => cells.length > 1 || isValue(cells[0]));
+  return { titles: alone === -1 ? titles : alone, hasHeader: false };
+};

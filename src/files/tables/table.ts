@@ -1,0 +1,216 @@
+import { FileError } from '../../platform/files/file-error.ts';
+import type { Source } from '../../platform/files/source.ts';
+import type { FileFormat } from '../formats/format.ts';
+import { openRecords } from '../formats/formats.ts';
+import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
+import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
+import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
+import { columnsToSum, openRowFilter } from './row-filter.ts';
+import { isEmpty, isPlainLines, type PlainLines, type Row } from './rows.ts';
+import type { TotalCheck } from './totals.ts';
+
+/** Each option overrides something that is otherwise detected. */
+export type TableOptions = RecordOptions & LayoutOptions;
+
+/**
+ * What was detected or assumed while a file was parsed, such as its encoding, header line and skipped rows.
+ */
+export type Assumptions = FileFacts & {
+  readonly headerLine: number | null;
+  readonly skipped: readonly Skipped[];
+  /**
+   * If the file has total rows: their numbers compared with the sums of the data rows, for the last total
+   * that matches and for the first few that do not.
+   */
+  readonly totals?: readonly TotalCheck[];
+};
+
+export type Table = AsyncDisposable & {
+  /** Column titles as written; empty for an unnamed column. */
+  readonly header: readonly string[];
+  /** The detected layout. Set only for a CSV file or sheet. */
+  readonly layout?: Layout;
+  /** The data rows, which can be iterated once. A row without a `problem` has exactly one cell per column. */
+  readonly batches: AsyncIterable<readonly Row[]>;
+  /**
+   * With `repeatMerged`: the sheet's merged cell ranges. Their column indexes are relative to the table's
+   * first column, not the sheet's.
+   */
+  readonly merged?: readonly MergedRange[];
+  /**
+   * For CSV files, an alternative to `batches`: the same rows, but lines that match `pattern` are left
+   * unsplit.
+   */
+  readonly scan?: Pick<Scan, 'dialect'> & {
+    readonly batches: (pattern: () => string | undefined) => AsyncIterable<readonly (Row | PlainLines)[]>;
+  };
+  /**
+   * Returns what was detected or assumed about the file, such as its encoding and skipped rows. It is
+   * complete only after the last batch.
+   */
+  readonly assumptions: () => Assumptions;
+};
+
+const sampleRows = 1_000;
+const sampleCells = 200_000;
+
+/**
+ * Opens a CSV or TSV file, pasted text, an XLSX workbook or a file of the given `format`, and streams its data rows in bounded memory. It detects
+ * the encoding, the separator or sheet, and the header, and leaves out empty, title, total and hidden rows.
+ * @throws FileError, also while the batches are read
+ */
+export const openTable = async (
+  source: Source & { readonly format?: FileFormat },
+  options: TableOptions = {},
+): Promise<Table> => {
+  await using cleanup = new AsyncDisposableStack();
+  const records = cleanup.use(await openRecords(source, options));
+  const table = records.header
+    ? namedTable(records, records.header)
+    : await findTable(source.name, records, options);
+  const owned = cleanup.move();
+  return { ...table, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+};
+
+type Contents = Omit<Table, typeof Symbol.asyncDispose>;
+
+const namedTable = ({ batches, facts }: Records, header: readonly string[]): Contents => ({
+  header,
+  batches,
+  assumptions: () => ({ ...facts(), headerLine: null, skipped: [] }),
+});
+
+async function* linesBefore(
+  end: number,
+  batches: AsyncIterable<(Row | PlainLines)[]>,
+): AsyncGenerator<(Row | PlainLines)[]> {
+  for await (const items of batches) {
+    const before = items.filter(({ line }) => line < end);
+    yield before.map((item) =>
+      isPlainLines(item) ? { ...item, count: Math.min(item.count, end - item.line) } : item,
+    );
+    if (before.length < items.length) return;
+  }
+}
+
+/**
+ * Recomputes `hasKeys` (whether the first column is usually filled), counting a merged cell's text as present
+ * in every row that the cell spans.
+ */
+const withMergedKeys = (
+  layout: Layout,
+  sample: readonly Row[],
+  merged: readonly MergedRange[] = [],
+): Layout => {
+  const body = sample
+    .filter(({ line }) => line >= layout.firstLine)
+    .map(openLabelFiller(merged, layout).fill);
+  return { ...layout, hasKeys: hasKeysIn(body, layout.offset) };
+};
+
+/**
+ * Locates the header and data rows in a CSV file or sheet that may also have captions above them and total
+ * rows.
+ */
+const findTable = async (name: string, records: Records, options: TableOptions): Promise<Contents> => {
+  const start: Row[][] = [];
+  const sample: Row[] = [];
+  const wanted = sampleRows + (options.headerLine || 0);
+  for (let cells = 0; sample.length < wanted && (cells < sampleCells || sample.length < 3); ) {
+    const { done, value } = await records.batches.next();
+    if (done) break;
+    const rows = value.filter((row) => row.cells.some((cell) => cell !== null));
+    start.push(rows);
+    for (const row of rows.slice(0, wanted)) {
+      cells += row.cells.length;
+      if (!row.cells.every(isEmpty) && (options.hiddenRows || !row.hidden)) sample.push(row);
+    }
+  }
+  const found = findLayout(name, sample, records.facts().format === 'xlsx', options);
+  const layout = options.repeatMerged === 'labels' ? withMergedKeys(found, sample, records.merged) : found;
+  const labels =
+    options.repeatMerged === 'labels' ? openLabelFiller(records.merged ?? [], layout) : undefined;
+  let filter = openRowFilter(layout, options);
+
+  async function* batches(): AsyncGenerator<Row[]> {
+    const dataOf = (rows: Row[]): Row[] => filter.write(labels ? rows.map(labels.fill) : rows);
+    for (const rows of start.splice(0)) yield dataOf(rows);
+    for await (const rows of records.batches) yield dataOf(rows);
+    filter.end();
+  }
+
+  async function* scanned(
+    scan: Scan,
+    pattern: () => string | undefined,
+  ): AsyncGenerator<(Row | PlainLines)[]> {
+    // The first row below the header may hold units of measure, so it is always split into cells.
+    const first = sample.find(({ line }) => line >= layout.firstLine)?.line ?? Infinity;
+    const read = () => scan.batches(pattern, first + 1);
+    const { separator } = scan.dialect;
+    const needed = (items: readonly (Row | PlainLines)[]): number[] =>
+      options.keepTotals ? [] : columnsToSum(layout, items);
+    // Summing CSV lines that were not split into cells is slow, so at first only the columns needed to verify
+    // a total row at the end of the file are summed.
+    let columns = needed(await scan.lastRecords());
+    filter = openRowFilter(layout, options, { separator, columns });
+    for await (const items of read()) {
+      if (needed(items).some((column) => !columns.includes(column))) {
+        // A possible total row needs a column that was not being summed, so the earlier lines must be read
+        // again. Sum every column from now on, so that this happens at most once.
+        columns = [...layout.header.keys()];
+        filter = openRowFilter(layout, options, { separator, columns });
+        for await (const earlier of linesBefore(items[0]?.line ?? 0, read())) filter.write(earlier);
+      }
+      yield filter.write(items);
+    }
+    filter.end();
+  }
+
+  const { scan } = records;
+  return {
+    scan: scan && { dialect: scan.dialect, batches: (pattern) => scanned(scan, pattern) },
+    header: layout.header,
+    layout,
+    batches: batches(),
+    merged: records.merged?.map((range) => ({
+      ...range,
+      left: range.left - layout.offset,
+      right: range.right - layout.offset,
+    })),
+    assumptions: () => ({
+      ...records.facts(),
+      ...labels?.facts(),
+      headerLine: layout.headerLine,
+      ...filter.findings(),
+    }),
+  };
+};
+
+/** A file's table with all its rows read into memory. */
+export type WholeTable = {
+  readonly header: readonly string[];
+  readonly rows: readonly Row[];
+  readonly merged: readonly MergedRange[];
+  readonly assumptions: Assumptions;
+};
+
+/**
+ * Reads a small table whole; see `openTable`. Use `cellText` for a cell's text and `titleKey` to match titles.
+ * @throws FileError for the first row with a problem, or if there are more than `maxRows` (default 100,000)
+ */
+export const readTable = async (
+  source: Source,
+  { maxRows = 100_000, ...options }: TableOptions & { readonly maxRows?: number } = {},
+): Promise<WholeTable> => {
+  await using table = await openTable(source, options);
+  const rows: Row[] = [];
+  for await (const batch of table.batches) {
+    for (const row of batch) {
+      const where = { name: source.name, line: row.line };
+      if (row.problem) throw new FileError(row.problem.code, where, row.problem.message);
+      if (rows.push(row) > maxRows)
+        throw new FileError('too-large', where, `more than the limit of ${maxRows} rows`);
+    }
+  }
+  return { header: table.header, rows, merged: table.merged ?? [], assumptions: table.assumptions() };
+};

@@ -1,0 +1,36 @@
+import type { DecimalMark } from '../../shared/written/number.ts';
+import { type ColumnType, decimalDigits, isTemporal } from '../columns/rule.ts';
+import type { Profile } from './profile.ts';
+
+/** Max decimal places of an amount. Further digits are floating-point noise. */
+export const maxScale = 10;
+/** The significant digits that a 32-bit float always keeps. */
+const floatDigits = 6;
+
+const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: DecimalMark): ColumnType => {
+  const { whole, usedScale = 0 } = digits[mark];
+  const exact = decimalDigits(type);
+  if (exact) {
+    const scale = usedScale > maxScale ? exact.scale : Math.max(exact.scale, usedScale);
+    const fits = scale === exact.scale && whole <= exact.precision - exact.scale;
+    return fits || whole + scale > 38 ? type : `decimal(38,${scale})`;
+  }
+  if (type === 'float' && whole + usedScale > floatDigits) return 'double';
+  if (type !== 'int' && type !== 'long') return type;
+  if (flags.code) return 'string';
+  if (usedScale > maxScale || flags.tiny || (flags.exponent && whole > 18)) return 'double';
+  if (usedScale > 0) return `decimal(38,${Math.max(2, usedScale)})`;
+  // Only some 19-digit numbers fit a 64-bit integer. The column still becomes `long`, and values that do not
+  // fit are quarantined.
+  return whole > 19 ? 'string' : whole > 9 ? 'long' : type;
+};
+
+/**
+ * Returns a type that holds both the values of `type` and those of a file's column, as summarised in
+ * `profile`. Non-numeric words do not widen a column.
+ */
+export const widerType = (type: ColumnType, profile: Profile, mark: DecimalMark = '.'): ColumnType => {
+  if (!isTemporal(type)) return widerNumber(type, profile, mark);
+  if (profile.flags.zone) return 'timestamptz';
+  return type === 'date' && profile.flags.timeOfDay ? 'timestamp' : type;
+};
