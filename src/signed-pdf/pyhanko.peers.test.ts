@@ -13,7 +13,7 @@ import { crlOf, inDays, issue, testAuthority, timeStamping } from '../../test/se
 import { openTimestampServer, pkcs12Of } from '../../test/services/timestamp-server.ts';
 import { parseConfig } from '../platform/config.ts';
 import { checkPdf } from './check-pdf.ts';
-import { openDocumentSigning, signaturePlaceholder } from './signing/document-signing.ts';
+import { openDocumentSigning, signaturePlaceholder } from './signed-pdf.ts';
 
 const authority = testAuthority();
 const { root, ca, person } = authority;

@@ -1,6 +1,12 @@
 import type { Config } from '../../platform/config.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
 import { messageOf } from '../../shared/errors.ts';
+import {
+  openDocumentTimestamps,
+  readIdentity,
+  readTrustStore,
+  trustSummaryOf,
+} from '../../signed-pdf/signed-pdf.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
 const docs = 'See docs/desk/signatures.md.';
@@ -19,12 +25,8 @@ const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf
 
 /** Reads SIGNATURE_TRUST, without opening a connection. @throws ExpectedError if it has no certificate */
 export const checkTrustStore = async (config: Config, path: string, now = new Date()): Promise<Finding> => {
-  const [{ readTrustStore }, { summaryOf }] = await Promise.all([
-    import('../../signed-pdf/pki/trust-store.ts'),
-    import('../../signed-pdf/pki/trust-summary.ts'),
-  ]);
   const store = await readTrustStore(path);
-  const { roots, authorities, unchained, withoutCrl, hasClearedChain } = summaryOf(store, now);
+  const { roots, authorities, unchained, withoutCrl, hasClearedChain } = await trustSummaryOf(store, now);
   if (roots === 0)
     return fail(
       'no current self-signed CA certificate, so no new signature is valid',
@@ -55,10 +57,6 @@ export const checkTrustStore = async (config: Config, path: string, now = new Da
  * request.
  */
 const checkTimestamps = async (config: Config): Promise<Finding> => {
-  const [{ readIdentity }, { openDocumentTimestamps }] = await Promise.all([
-    import('../../signed-pdf/signing/document-signing.ts'),
-    import('../../signed-pdf/signing/document-timestamps.ts'),
-  ]);
   const { DOCUMENT_CERTIFICATE: given, DOCUMENT_CERTIFICATE_PASSWORD: password = '' } = config;
   // Without DOCUMENT_CERTIFICATE, Lastro generates a self-signed certificate, which needs no chain or
   // revocation data.

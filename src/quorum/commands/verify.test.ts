@@ -9,7 +9,7 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { loadSigningKeys, publicJwks, signJws } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { openDocumentSigning, signaturePlaceholder } from '../../signed-pdf/signing/document-signing.ts';
+import { openDocumentSigning, signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import { certificateOf, certificateType } from '../certificate/certificate.ts';
 import { type Manifest, manifestFile, signManifest } from '../certificate/manifest.ts';
 import { attachmentOf } from '../certificate/pdf-attachments.ts';

@@ -10,9 +10,10 @@ import { openMetrics } from '../../platform/metrics.ts';
 import { openDirectoryStore } from '../../platform/store/directory.ts';
 import { readText } from '../../platform/store/store.ts';
 import { checkIssuedPdf } from '../issued-pdf.ts';
+import { certificateHash } from './certificate-hash.ts';
 import { watchDocumentSigner } from './document-signer.ts';
-import { openDocumentSigning, signaturePlaceholder } from './document-signing.ts';
-import { certificateHash } from './pades.ts';
+import { openDocumentSigning } from './document-signing.ts';
+import { signaturePlaceholder } from './placeholder.ts';
 
 let home: string;
 beforeAll(async () => {

@@ -10,7 +10,8 @@ import { openTimestampServer, pkcs12Of } from '../../../test/services/timestamp-
 import { parseConfig } from '../../platform/config.ts';
 import { examinePdf } from '../examine.ts';
 import { checkIssuedPdf } from '../issued-pdf.ts';
-import { openDocumentSigning, signaturePlaceholder } from './document-signing.ts';
+import { openDocumentSigning } from './document-signing.ts';
+import { signaturePlaceholder } from './placeholder.ts';
 
 const authority = testAuthority();
 const server = await openTimestampServer(authority.tsa);

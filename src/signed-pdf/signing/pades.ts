@@ -52,11 +52,6 @@ export type SigningIdentity = {
   issuers: readonly X509Certificate[];
 };
 
-/**
- * The certificate's identifier in the manifest of a signed document: `sha256:` and the hash of its DER form.
- */
-export const certificateHash = ({ raw }: X509Certificate): string => `sha256:${hash('sha256', raw)}`;
-
 const attribute = (type: string, value: Node): Node => sequence(oid(type), set(value));
 
 /**
