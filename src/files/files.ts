@@ -8,26 +8,12 @@ export {
   skippedTexts,
   totalText,
 } from './assumptions-text.ts';
-export { isRecord, type JsonKind, jsonText, parseExact, plainNumber, valueText } from './columns/json.ts';
-export { asciiName, columnName, columnNames, distinctNames, snakeCase, titleKey } from './columns/names.ts';
-export { closingQuote } from './columns/native-json.ts';
-export { cleanText, missingWords, readBooleanWord, ruleReader } from './columns/read.ts';
-export { orderOfFormat } from './columns/read-date.ts';
-export { type ColumnRule, commonLeniencies, decimalDigits, type Leniency } from './columns/rule.ts';
-export { canonicalSql, needsConversion, sqlType } from './columns/sql.ts';
 export { fieldsOf, fixedLayoutSchema, typeOfField } from './fixed-width/layout.ts';
 export { csv } from './formats/csv.ts';
 export { dataExtensions } from './formats/formats.ts';
-export {
-  addReaderOptions,
-  allReaderOptions,
-  columnType,
-  isTimeZone,
-  type ReaderFlags,
-  readerOptions,
-} from './reader-options.ts';
 export { type Inspected, type InspectOptions, inspect } from './staging/inspect.ts';
 export { type DataFile, type LocalFile, type Scratch, spool, unpack } from './staging/local-files.ts';
+export { stageAsParquet, stageAsUtf8 } from './staging/parquet-copy.ts';
 export { type StageRowsOptions, stageRows } from './staging/staged-rows.ts';
 export { commonType } from './staging/unify.ts';
 export {

@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { addReaderOptions, allReaderOptions } from '../files/files.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
+import { addReaderOptions, allReaderOptions } from '../platform/files/reader-options.ts';
 import type { LoadFlags } from './commands/load.ts';
 import { loadQuarantine } from './commands/quarantine-kind.ts';
 import type { AlterFlags } from './commands/table.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { jsonText, parseExact, plainNumber, valueText } from '../files/columns/json.ts';
+import { jsonText, parseExact, plainNumber, valueText } from '../platform/columns/json.ts';
 import { csvFile } from './definition/csv-file.ts';
 import type { PipelineDeclaration } from './definition/declaration.ts';
 import { definePipeline } from './definition/define.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ColumnType } from '../columns/rule.ts';
+import type { ColumnType } from '../../platform/columns/rule.ts';
 
 export const layoutAdvice =
   'describe its fields as the `layout` of a recipe, and pass that to lastro load --recipe';

@@ -1,7 +1,7 @@
+import { cleanText } from '../../platform/columns/read.ts';
 import { openDecoder } from '../../platform/files/encoding.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { chunksOf, type Source } from '../../platform/files/source.ts';
-import { cleanText } from '../columns/read.ts';
 import type { Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
 import { boundsOf, type FixedField, type FixedLayout, fieldsOf } from './layout.ts';

@@ -1,7 +1,7 @@
+import { parseExact, valueText } from '../../platform/columns/json.ts';
+import { cleanText } from '../../platform/columns/read.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { parseExact, valueText } from '../columns/json.ts';
-import { cleanText } from '../columns/read.ts';
 import { type Cell, type Row, tableLimits } from '../tables/rows.ts';
 
 const toCell = (key: string, value: unknown): Cell => {

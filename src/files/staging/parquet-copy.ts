@@ -1,13 +1,13 @@
 import { glob, mkdir, rename, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
+import { titleKey } from '../../platform/columns/names.ts';
+import { sqlType } from '../../platform/columns/sql.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import { chunksOf } from '../../platform/files/source.ts';
 import { asUtf8 } from '../../platform/files/text-file.ts';
 import { checkedTexts, conventionText, formatText, skippedTexts } from '../assumptions-text.ts';
-import { titleKey } from '../columns/names.ts';
-import { sqlType } from '../columns/sql.ts';
 import type { Column, ColumnType } from '../tables/columns.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';

@@ -7,10 +7,10 @@
 // The alternatives of a pattern must not overlap, or a line that does not match would take exponential time
 // to reject.
 
+import { plainOffset } from '../../platform/columns/read-date.ts';
+import { decimalDigits, isTemporal } from '../../platform/columns/rule.ts';
+import { canonicalSql, sqlType } from '../../platform/columns/sql.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { plainOffset } from '../columns/read-date.ts';
-import { decimalDigits, isTemporal } from '../columns/rule.ts';
-import { canonicalSql, sqlType } from '../columns/sql.ts';
 import type { Column } from '../tables/columns.ts';
 import type { Digits } from '../tables/profile.ts';
 import { ruleOf } from '../tables/values.ts';

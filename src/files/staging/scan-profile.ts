@@ -4,8 +4,8 @@
 // decide a type, the caller profiles all rows. Rows are written to the staging file in the same pass, as long
 // as the columns inferred from the first batches stay valid.
 
+import { isTemporal } from '../../platform/columns/rule.ts';
 import { FileError } from '../../platform/files/file-error.ts';
-import { isTemporal } from '../columns/rule.ts';
 import type { Column } from '../tables/columns.ts';
 import { type CsvDialect, firstRows } from '../tables/csv-records.ts';
 import { addValue, emptyProfile, type Profile } from '../tables/profile.ts';

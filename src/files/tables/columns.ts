@@ -1,9 +1,9 @@
+import { snakeCase, titleKey } from '../../platform/columns/names.ts';
+import { type ColumnType, isTemporal } from '../../platform/columns/rule.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { type DateOrder, defaultCenturyStart } from '../../shared/written/date.ts';
 import type { DocumentKind } from '../../shared/written/document.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
-import { snakeCase, titleKey } from '../columns/names.ts';
-import { type ColumnType, isTemporal } from '../columns/rule.ts';
 import { type Conventions, chooseConvention, contextsOf, minFit } from './conventions.ts';
 import type { Digits, Profile, ValueKind } from './profile.ts';
 import { widerType } from './widening.ts';

@@ -1,8 +1,8 @@
 // RFC 4180, plus the ways in which real exports break it. This is not csv-parse because of stray quotes: in its relaxed
 // mode a field that merely starts with a quote swallows the following rows. For valid files the two agree (see the test).
 
+import { cleanText } from '../../platform/columns/read.ts';
 import { FileError } from '../../platform/files/file-error.ts';
-import { cleanText } from '../columns/read.ts';
 import { type Cell, type PlainLines, type Row, type RowProblem, tableLimits } from './rows.ts';
 
 export type CsvDialect = {

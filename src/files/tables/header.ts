@@ -1,7 +1,7 @@
+import { titleKey } from '../../platform/columns/names.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';
-import { titleKey } from '../columns/names.ts';
 import { type Cell, cellText, isEmpty, mode, type Row } from './rows.ts';
 
 /** Where a table starts among the first non-empty rows of a file. */

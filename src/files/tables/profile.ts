@@ -1,9 +1,9 @@
+import { snakeCase } from '../../platform/columns/names.ts';
+import { isMissing, readBoolean } from '../../platform/columns/read.ts';
+import { isInfinity } from '../../platform/columns/read-number.ts';
 import { type DateOrder, readDate } from '../../shared/written/date.ts';
 import { type DocumentKind, readDocument } from '../../shared/written/document.ts';
 import { type DecimalMark, isShortenedNumber, readNumber } from '../../shared/written/number.ts';
-import { snakeCase } from '../columns/names.ts';
-import { isMissing, readBoolean } from '../columns/read.ts';
-import { isInfinity } from '../columns/read-number.ts';
 import type { Cell, TypedCell } from './rows.ts';
 
 export type Example = { readonly line: number; readonly text: string };

@@ -2,8 +2,8 @@
 // above, a label, and arithmetic. Without a formula or label, a row is dropped only if its first cell, which
 // normally identifies the row, is empty.
 
+import { isMissing } from '../../platform/columns/read.ts';
 import { readDate } from '../../shared/written/date.ts';
-import { isMissing } from '../columns/read.ts';
 import { isValue } from './header.ts';
 import type { Layout } from './layout.ts';
 import { type Cell, cellText, isEmpty, type Row } from './rows.ts';

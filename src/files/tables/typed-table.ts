@@ -1,4 +1,4 @@
-import { distinctNames } from '../columns/names.ts';
+import { distinctNames } from '../../platform/columns/names.ts';
 import { type Column, type ColumnOptions, decideColumns } from './columns.ts';
 import { addValue, emptyProfile, type Profile } from './profile.ts';
 import type { Row, RowProblem } from './rows.ts';

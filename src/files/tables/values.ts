@@ -1,7 +1,7 @@
+import { isMissing, ruleReader } from '../../platform/columns/read.ts';
+import { type ColumnRule, commonLeniencies } from '../../platform/columns/rule.ts';
 import { quoted } from '../../platform/files/file-error.ts';
 import { isShortenedNumber } from '../../shared/written/number.ts';
-import { isMissing, ruleReader } from '../columns/read.ts';
-import { type ColumnRule, commonLeniencies } from '../columns/rule.ts';
 import type { Column } from './columns.ts';
 import type { Cell, RowProblem } from './rows.ts';
 

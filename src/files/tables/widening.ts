@@ -1,5 +1,5 @@
+import { type ColumnType, decimalDigits, isTemporal } from '../../platform/columns/rule.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
-import { type ColumnType, decimalDigits, isTemporal } from '../columns/rule.ts';
 import type { Profile } from './profile.ts';
 
 /** Max decimal places of an amount. Further digits are floating-point noise. */

@@ -1,5 +1,5 @@
+import { snakeCase } from '../../platform/columns/names.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
-import { snakeCase } from '../columns/names.ts';
 import type { Layout } from '../tables/layout.ts';
 import { type Cell, cellText, type Row, tableLimits } from '../tables/rows.ts';
 import { readingsOf } from '../tables/sums.ts';

@@ -86,7 +86,7 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
   const edits: { at: number; source: string; replacement: string }[] = [];
   let bytes = Buffer.from(sql);
   if (/\.(csv|tsv|txt|xlsx|zip)|read_csv/i.test(sql)) {
-    const { stageAsParquet, stageAsUtf8 } = await import('../../files/staging/parquet-copy.ts');
+    const { stageAsParquet, stageAsUtf8 } = await import('../../files/files.ts');
     const session = cleanup.use(await openDuckDb({ temporaryParent: await reading.workFolder() }));
     cleanup.defer(interruptOn(signal, session.connection));
     const { tree } = await parseStatement(session.connection, sql, { localFiles: true });

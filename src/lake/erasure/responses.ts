@@ -1,5 +1,5 @@
 import { blobValue } from '@duckdb/node-api';
-import { isRecord, jsonText, parseExact, valueText } from '../../files/files.ts';
+import { isRecord, jsonText, parseExact, valueText } from '../../platform/columns/json.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
 import type { SourceLayout } from '../iceberg/governance.ts';

@@ -1,4 +1,4 @@
-import { checkColumnOptions, columnName, type InspectOptions, optionFor } from '../../files/files.ts';
+import { checkColumnOptions, type InspectOptions, optionFor } from '../../files/files.ts';
 import {
   commit,
   type DataFile,
@@ -14,6 +14,7 @@ import {
   withSchemaChanges,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { columnName } from '../../platform/columns/names.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import { completed, statedConventions } from '../recipe/learn.ts';
 import {

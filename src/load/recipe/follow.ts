@@ -2,16 +2,13 @@
 
 import {
   type ColumnType,
-  columnName,
-  columnNames,
-  distinctNames,
   fieldsOf,
   type InspectOptions,
   type KnownColumn,
-  titleKey,
   typeOfField,
 } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
+import { columnName, columnNames, distinctNames, titleKey } from '../../platform/columns/names.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
 
 /**

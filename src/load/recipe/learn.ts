@@ -2,7 +2,8 @@
 // Existing conventions are never overwritten: one unusual file, or an option for one load, must not change
 // how the next ordinary file is read.
 
-import { type Column, type InspectOptions, optionFor, type PerColumn, titleKey } from '../../files/files.ts';
+import { type Column, type InspectOptions, optionFor, type PerColumn } from '../../files/files.ts';
+import { titleKey } from '../../platform/columns/names.ts';
 import type { Input } from '../sources/input.ts';
 import type { Schema } from '../writing/schema.ts';
 import { nameIn } from './follow.ts';

@@ -1,9 +1,10 @@
 // Columns that are not in the file: where a row came from, parts of the file's name, and constants.
 
 import { basename } from 'node:path';
-import { columnName, ruleReader } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { columnName } from '../../platform/columns/names.ts';
+import { ruleReader } from '../../platform/columns/read.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import type { LoadRequest } from '../request.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { columnType, fixedLayoutSchema, isTimeZone } from '../../files/files.ts';
+import { fixedLayoutSchema } from '../../files/files.ts';
 import {
   currentSchema,
   type Lake,
@@ -8,6 +8,7 @@ import {
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
+import { columnType, isTimeZone } from '../../platform/files/reader-options.ts';
 import { readYamlSetting } from '../../platform/yaml-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 

@@ -1,12 +1,6 @@
-import {
-  type DataFile,
-  type Inspected,
-  type InspectOptions,
-  inspect,
-  optionFor,
-  titleKey,
-} from '../../files/files.ts';
+import { type DataFile, type Inspected, type InspectOptions, inspect, optionFor } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
 import type { PostgresFile } from './postgres.ts';

@@ -3,13 +3,13 @@
 import {
   type ColumnType,
   commonType,
-  decimalDigits,
   documentOfTitle,
   type InspectOptions,
   maxScale,
   optionFor,
 } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
+import { decimalDigits } from '../../platform/columns/rule.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import type { NamedColumn } from '../recipe/recipe.ts';

@@ -1,9 +1,10 @@
 // Iceberg v2 promotes few types. For any other change a column gets a new field id, and every row is written again in
 // the commit that changes the schema. Older snapshots keep their own schema and files.
 
-import { documentOfTitle, missingWords } from '../../files/files.ts';
+import { documentOfTitle } from '../../files/files.ts';
 import { currentSchema, type SchemaChange, type Table, withSchemaChanges } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { missingWords } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { columnsOf, type NamedColumn } from '../recipe/recipe.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';

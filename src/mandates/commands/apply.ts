@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { type ReaderFlags, readerOptions } from '../../files/files.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { type ReaderFlags, readerOptions } from '../../platform/files/reader-options.ts';
 import { chunksOf } from '../../platform/files/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';

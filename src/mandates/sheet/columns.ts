@@ -1,4 +1,5 @@
-import { type Cell, cellText, isEmpty, type Row, snakeCase, titleKey } from '../../files/files.ts';
+import { type Cell, cellText, isEmpty, type Row } from '../../files/files.ts';
+import { snakeCase, titleKey } from '../../platform/columns/names.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';

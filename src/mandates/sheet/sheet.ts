@@ -1,4 +1,5 @@
-import { formatText, skippedTexts, titleKey } from '../../files/files.ts';
+import { formatText, skippedTexts } from '../../files/files.ts';
+import { titleKey } from '../../platform/columns/names.ts';
 import { quoted } from '../../platform/files/file-error.ts';
 import type { Source } from '../../platform/files/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';

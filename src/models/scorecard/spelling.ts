@@ -1,5 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { cleanText, readBooleanWord } from '../../files/files.ts';
+import { cleanText, readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { type Characteristic, namedCategories, type Person, pointsOf, type Scorecard } from './scorecard.ts';
 

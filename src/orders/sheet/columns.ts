@@ -1,4 +1,4 @@
-import { snakeCase } from '../../files/files.ts';
+import { snakeCase } from '../../platform/columns/names.ts';
 import type { SheetColumns } from './schema.ts';
 
 type Field = keyof SheetColumns;

@@ -1,4 +1,4 @@
-import { type ColumnRule, commonLeniencies } from '../../files/files.ts';
+import { type ColumnRule, commonLeniencies } from '../../platform/columns/rule.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 
 /** Returns the parsing rule for a silver column. */

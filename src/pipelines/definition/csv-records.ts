@@ -2,19 +2,19 @@ import {
   addValue,
   type Cell,
   type Column,
-  type ColumnRule,
   type ColumnType,
   cellText,
   columnsOf,
   emptyProfile,
   openTable,
-  orderOfFormat,
   type Profile,
-  ruleReader,
   type Table,
   type TypedOptions,
   valueReader,
 } from '../../files/files.ts';
+import { ruleReader } from '../../platform/columns/read.ts';
+import { orderOfFormat } from '../../platform/columns/read-date.ts';
+import type { ColumnRule } from '../../platform/columns/rule.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import type { Source } from '../../platform/files/source.ts';
 import { isShortenedNumber, readNumber } from '../../shared/written/number.ts';

@@ -1,4 +1,4 @@
-import { columnName, distinctNames, titleKey } from '../../files/files.ts';
+import { columnName, distinctNames, titleKey } from '../../platform/columns/names.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 

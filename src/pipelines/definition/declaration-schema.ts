@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { commonLeniencies } from '../../files/files.ts';
 import { checkPrimitive, dialects, personalSchema, readersSchema } from '../../lake/lake.ts';
+import { commonLeniencies } from '../../platform/columns/rule.ts';
 import { isCron } from './cron.ts';
 
 // Types are erased before a pipeline file runs, so these schemas reject invalid and misspelled options at

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import type { Leniency } from '../../files/files.ts';
 import type { Dialect, Personal, PrimitiveType, Readers } from '../../lake/lake.ts';
+import type { Leniency } from '../../platform/columns/rule.ts';
 import type { Incremental, Pagination, ParentRequest } from './http-requests.ts';
 
 export type { Incremental, Pagination, ParentRequest };

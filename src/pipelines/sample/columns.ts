@@ -1,4 +1,5 @@
-import { columnName, distinctNames, isRecord, plainNumber, valueText } from '../../files/files.ts';
+import { isRecord, plainNumber, valueText } from '../../platform/columns/json.ts';
+import { columnName, distinctNames } from '../../platform/columns/names.ts';
 import { reservedColumns, type SilverColumn } from '../definition/declaration.ts';
 
 /** A field of the sample's records, with the text of its value in each record. */

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
-import { parseExact, valueText } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { parseExact, valueText } from '../../platform/columns/json.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { Pagination } from '../definition/declaration.ts';
 import { textOf } from '../extract/records.ts';

@@ -1,6 +1,7 @@
 import { Ajv } from 'ajv';
 import { z } from 'zod';
-import { type JsonKind, plainNumber, ruleReader } from '../../../files/files.ts';
+import { type JsonKind, plainNumber } from '../../../platform/columns/json.ts';
+import { ruleReader } from '../../../platform/columns/read.ts';
 import { silverRule } from '../../definition/column-rules.ts';
 import type { ContractMode, Pipeline, RecordSchema, SilverColumn } from '../../definition/declaration.ts';
 import { formatInstant } from '../../definition/url-template.ts';

@@ -1,4 +1,4 @@
-import { isRecord, type JsonKind, valueText } from '../../../files/files.ts';
+import { isRecord, type JsonKind, valueText } from '../../../platform/columns/json.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { at } from '../../extract/records.ts';
 import { eventFields } from '../../streams/captured-events.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { asciiName, columnName } from '../../../files/files.ts';
+import { asciiName, columnName } from '../../../platform/columns/names.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';
 
 /**

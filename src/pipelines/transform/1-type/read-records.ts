@@ -1,4 +1,4 @@
-import { isRecord, jsonText, parseExact } from '../../../files/files.ts';
+import { isRecord, jsonText, parseExact } from '../../../platform/columns/json.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { listAt } from '../../extract/records.ts';
 import type { Contract, Outcome } from './contract.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseExact } from '../../../files/columns/json.ts';
+import { parseExact } from '../../../platform/columns/json.ts';
 import { countRecords, listAt } from '../../extract/records.ts';
 import { type Fields, openFieldReader } from './fields.ts';
 import { findList, RecordScanner } from './scan-records.ts';

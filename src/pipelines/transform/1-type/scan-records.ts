@@ -2,7 +2,8 @@
 // plain records, with no repeated member, unusual name or list in place of an object. Any other record goes
 // to the full JSON parser. The text must be valid JSON, which was checked when it was stored in bronze.
 
-import { closingQuote, type JsonKind, parseExact, valueText } from '../../../files/files.ts';
+import { type JsonKind, parseExact, valueText } from '../../../platform/columns/json.ts';
+import { closingQuote } from '../../../platform/columns/native-json.ts';
 import { type Fields, type OtherField, parentPaths } from './fields.ts';
 
 const [quote, comma, openList, closeList, openObject, closeObject] = [0x22, 0x2c, 0x5b, 0x5d, 0x7b, 0x7d];

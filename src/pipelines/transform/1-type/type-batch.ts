@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { canonicalSql, needsConversion, sqlType } from '../../../files/files.ts';
 import {
   copyOptions,
   currentSchema,
@@ -12,6 +11,7 @@ import {
   rowGroupRows,
   type Table,
 } from '../../../lake/lake.ts';
+import { canonicalSql, needsConversion, sqlType } from '../../../platform/columns/sql.ts';
 import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
 import { silverRule } from '../../definition/column-rules.ts';
 import type { Pipeline } from '../../definition/declaration.ts';

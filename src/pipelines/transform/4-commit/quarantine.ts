@@ -1,5 +1,5 @@
-import { isRecord, jsonText, parseExact } from '../../../files/files.ts';
 import { type DataFile, findTable, scan, type Table, writeDataFiles } from '../../../lake/lake.ts';
+import { isRecord, jsonText, parseExact } from '../../../platform/columns/json.ts';
 import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
 import type { Tx } from '../../../platform/postgres/pool.ts';
 import type { Pipeline } from '../../definition/declaration.ts';

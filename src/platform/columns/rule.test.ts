@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
-import { digitsOfType, plainValue, stagedColumn } from '../staging/plain-cells.ts';
-import type { Column } from '../tables/columns.ts';
-import { ruleOf } from '../tables/values.ts';
+import { digitsOfType, plainValue, stagedColumn } from '../../files/staging/plain-cells.ts';
+import type { Column } from '../../files/tables/columns.ts';
+import { ruleOf } from '../../files/tables/values.ts';
+import { allRows, openDuckDb, quoteText } from '../duckdb/session.ts';
 import { asciiName, columnName } from './names.ts';
 import { ruleReader } from './read.ts';
 import { type ColumnRule, commonLeniencies, type Leniency } from './rule.ts';

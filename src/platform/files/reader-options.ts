@@ -1,26 +1,28 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { integerOption } from '../platform/cli/numbers.ts';
-import type { DateOrder } from '../shared/written/date.ts';
-import type { DecimalMark } from '../shared/written/number.ts';
-import type { ColumnType } from './tables/columns.ts';
-import type { TypedOptions } from './tables/typed-table.ts';
+import type { DateOrder } from '../../shared/written/date.ts';
+import type { DecimalMark } from '../../shared/written/number.ts';
+import { integerOption } from '../cli/numbers.ts';
+import type { ColumnType } from '../columns/rule.ts';
+
+type PerColumn<Value> = Readonly<Record<string, Value>>;
 
 /** What `addReaderOptions` adds to a command's options. */
-export type ReaderFlags = Omit<
-  TypedOptions,
-  | 'types'
-  | 'signal'
-  | 'purpose'
-  | 'aliases'
-  | 'maxWorkbookBytes'
-  | 'repeatMerged'
-  | 'known'
-  | 'knownHeader'
-  | 'layout'
-> & {
-  readonly header?: boolean;
-  readonly type?: TypedOptions['types'];
-};
+export type ReaderFlags = Partial<
+  Record<'encoding' | 'separator' | 'sheet' | 'records', string> &
+    Record<
+      'header' | 'hiddenRows' | 'keepTotals' | 'skipTotals' | 'shortRows' | 'scientific' | 'errorsAsNull',
+      boolean
+    > & {
+      quote: '"' | "'" | 'none';
+      headerLine: number;
+      columns: readonly string[];
+      type: PerColumn<ColumnType>;
+      decimal: PerColumn<DecimalMark>;
+      dateOrder: PerColumn<DateOrder>;
+      timeZone: PerColumn<string>;
+      centuryStart: number;
+    }
+>;
 
 const oneOf =
   <Value>(values: Readonly<Record<string, Value>>) =>
@@ -138,11 +140,11 @@ export const addReaderOptions = (command: Command, without: readonly string[] = 
 };
 
 /** Extracts the file reader's options from a command's parsed flags. */
-export const readerOptions = (flags: ReaderFlags): TypedOptions => {
+export const readerOptions = (flags: ReaderFlags) => {
   const { encoding, separator, quote, sheet, columns, decimal, dateOrder, centuryStart } = flags;
   const { hiddenRows, keepTotals, skipTotals, shortRows, scientific, timeZone, errorsAsNull, records } =
     flags;
-  const headerLine = flags.header === false ? false : flags.headerLine;
+  const headerLine = flags.header === false ? (false as const) : flags.headerLine;
   return {
     encoding,
     separator,

@@ -1,4 +1,4 @@
-import { quoteText } from '../../platform/duckdb/session.ts';
+import { quoteText } from '../duckdb/session.ts';
 import { plainOffset, plainTime } from './read-date.ts';
 import { type ColumnRule, type ColumnType, decimalDigits, isEpoch, isTemporal } from './rule.ts';
 
