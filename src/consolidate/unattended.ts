@@ -1,6 +1,6 @@
 import { reportOutcome, type ServiceNow } from '../platform/jobs/incidents.ts';
 import { incidentOf } from '../platform/jobs/run-kinds.ts';
-import { failedEnd } from '../platform/jobs/runs.ts';
+import { failedEnd, runOrigin } from '../platform/jobs/runs.ts';
 import { LeaseHeldError } from '../platform/ledger/leases.ts';
 import { messageOf } from '../shared/errors.ts';
 import {
@@ -43,10 +43,10 @@ export const consolidateUnattended = async (
     done = await consolidate(deps, request);
   } catch (error) {
     // Open no incident if another run holds the table's lease (that run reports its own failures), or if a
-    // person stopped or cancelled this run.
+    // person stopped this run or sees its error.
     const { state, error: words } = failedEnd(error);
     const isKnown = error instanceof LeaseHeldError || state === 'cancelled' || request.signal?.aborted;
-    if (!isKnown) await reportIncident(words);
+    if (!isKnown && !runOrigin().isInteractive) await reportIncident(words);
     throw error;
   }
   await reportIncident();

@@ -16,6 +16,7 @@ export const loadRun: RunKind<z.output<typeof loadInput>> = {
   failure: (table) => `Load of ${table} failed`,
   docs: 'docs/data/load.md',
   ordered: true,
+  overwrites: (input) => input.arguments.some((argument) => argument.startsWith('--replace')),
 };
 
 export const loadQueues = [runQueue(loadRun)];

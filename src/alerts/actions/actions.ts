@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { Jobs } from '../../platform/jobs/jobs.ts';
+import { automatic, isStartedByCommand } from '../../platform/jobs/retry-policy.ts';
 import type { RetryRun } from '../../platform/jobs/run-kinds.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { isPublicAddress } from '../../platform/messaging/webhooks.ts';
@@ -42,7 +43,7 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
   scale: { targetOf: ({ service }) => service, run: (service) => onAws(services).scale(service) },
   redrive: {
     targetOf: ({ queue }) => queue?.replace(/_dead$/, ''),
-    run: async (queue) => `${await jobs.redrive(queue)} dead jobs of ${queue} were requeued`,
+    run: async (queue) => `${await jobs.redrive(queue, 'repeatable')} dead jobs of ${queue} were requeued`,
   },
   retry: {
     targetOf: ({ kind, subject }) => (kind && subject ? `${kind} ${subject}` : undefined),
@@ -50,9 +51,12 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
       const [kind = '', ...subject] = target.split(' ');
       const [run] = await listRuns(db, { kinds: [kind], subject: subject.join(' '), limit: 1 });
       if (run?.state !== 'failed') return 'the latest run did not fail; nothing to retry';
+      if (await isStartedByCommand(db, run))
+        return `not retried, because a command started it; to repeat it, use lastro runs retry ${run.runId}`;
+
       const retry = retries[kind];
       if (!retry) throw new Error(`runs of kind ${kind} cannot be retried`);
-      await retry({ pool: db, jobs }, run, 'lastro');
+      await retry({ pool: db, jobs }, run, automatic);
       return `run ${run.runId} was queued for retry`;
     },
   },

@@ -10,6 +10,7 @@ const knownNames = [
   'TWILIO_FROM',
   'TWILIO_URL',
   'LASTRO_RUN_BY',
+  'LASTRO_RUN_JOB',
   'LASTRO_RUN_TRIGGER',
 ];
 

@@ -45,6 +45,7 @@ export const openRunLastro = ({ home, stopping }: { home: string; stopping: Abor
       ...process.env,
       LASTRO_HOME: home,
       ...(origin ? { LASTRO_RUN_TRIGGER: origin.trigger, LASTRO_RUN_BY: origin.startedBy } : {}),
+      LASTRO_RUN_JOB: origin?.jobId ?? '',
     };
     if (!warm) {
       const child = spawn(process.execPath, [program, ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });

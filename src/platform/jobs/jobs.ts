@@ -84,8 +84,11 @@ export type Jobs = {
   overview: () => Promise<QueueOverview[]>;
   /** The newest dead jobs. */
   dead: (limit: number) => Promise<DeadJob[]>;
-  /** Moves dead jobs back to their original queue and returns their number. */
-  redrive: (queueName: string, ids?: string[]) => Promise<number>;
+  /**
+   * Moves dead jobs back to their original queue and returns their number. `repeatable` selects those that
+   * Lastro may repeat without being asked.
+   */
+  redrive: (queueName: string, ids?: string[] | 'repeatable') => Promise<number>;
   /** Stops fetching jobs and waits at most `graceMs` for running ones. */
   close: (graceMs?: number) => Promise<void>;
 };

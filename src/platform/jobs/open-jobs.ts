@@ -10,7 +10,7 @@ import { workOn } from './job-execution.ts';
 import type { Jobs, Queue } from './jobs.ts';
 import { deadLetterOf, declareQueues } from './queue.ts';
 import { startMaintenance } from './queue-maintenance.ts';
-import { deadJobs, jobDuration, queueOverview, watchDepth } from './queue-status.ts';
+import { deadJobs, jobDuration, queueOverview, repeatableJobs, watchDepth } from './queue-status.ts';
 
 /**
  * Turns pg-boss's SQL into prepared statements named by their hash. The statements are few and long, and each
@@ -79,7 +79,8 @@ export const openJobs = async ({
     max: connections,
     supervise: works,
     schedule: works,
-    superviseIntervalSeconds: 5,
+    // A full pass rewrites the row of every queue. `releaseOverdue` covers the time between passes.
+    superviseIntervalSeconds: 120,
     monitorIntervalSeconds: 5,
     maintenanceIntervalSeconds: 300,
     useListenNotify: works,
@@ -134,7 +135,10 @@ export const openJobs = async ({
     },
     overview: () => queueOverview(boss, queues),
     dead: (limit) => deadJobs(boss, queues, limit),
-    redrive: (queueName, ids) => boss.redrive(deadLetterOf(queueName), ids ? { ids } : {}),
+    redrive: async (queueName, selection) => {
+      const ids = selection === 'repeatable' ? await repeatableJobs(boss, queueName) : selection;
+      return ids?.length === 0 ? 0 : boss.redrive(deadLetterOf(queueName), ids ? { ids } : {});
+    },
     close: (graceMs = 20_000) => {
       stopMaintenance?.();
       closed ??= boss.stop({ graceful: true, timeout: graceMs, close: true });

@@ -1,5 +1,6 @@
 import type { PgBoss } from 'pg-boss';
 import type { Log } from '../log.ts';
+import { isObsoleteSql } from './retry-policy.ts';
 
 /**
  * Wakes pg-boss's polling loops for the queues that have ready jobs. Polling is needed because only urgent
@@ -40,6 +41,26 @@ const tidyDead = async (boss: PgBoss): Promise<void> => {
   );
 };
 
+/** Deletes the dead jobs of runs whose subject has had a successful run since, which resolves their alert. */
+const removeObsolete = async (boss: PgBoss): Promise<void> => {
+  await boss.getDb().executeSql(
+    `DELETE FROM pgboss.job dead
+     WHERE dead.name = ANY (ARRAY (SELECT dead_letter FROM pgboss.queue)) AND dead.state < 'active' AND ${isObsoleteSql}`,
+  );
+};
+
+/**
+ * Lets pg-boss release the jobs that have timed out or lost their worker. Only their queues are supervised,
+ * so that an idle installation writes nothing.
+ */
+const releaseOverdue = async (boss: PgBoss): Promise<void> => {
+  const { rows } = await boss.getDb().executeSql(
+    `SELECT DISTINCT name FROM pgboss.job WHERE state = 'active'
+       AND least(heartbeat_on + heartbeat_seconds * interval '1s', started_on + expire_seconds * interval '1s') < now()`,
+  );
+  for (const { name } of rows as { name: string }[]) await boss.supervise(name);
+};
+
 /** Starts a worker's periodic queue tasks, and returns the function that stops them. */
 export const startMaintenance = (boss: PgBoss, log: Log): (() => void) => {
   let isStopped = false;
@@ -52,6 +73,8 @@ export const startMaintenance = (boss: PgBoss, log: Log): (() => void) => {
   const timers = [
     every(500, wakeFetchers, 'could not poll the database for jobs'),
     every(2_000, tidyDead, 'could not clean up dead jobs; later jobs with the same key are delayed'),
+    every(5_000, releaseOverdue, 'could not release the jobs of lost workers'),
+    every(30_000, removeObsolete, 'could not remove obsolete dead jobs'),
   ];
   return () => {
     isStopped = true;

@@ -4,10 +4,11 @@ import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
 import type { DeadJob, Queue, QueueOverview } from './jobs.ts';
 import { deadLetterOf } from './queue.ts';
+import { isRepeatableSql } from './retry-policy.ts';
 
 type Depth = { waiting: number; deferred: number; active: number };
 
-/** Counts the jobs in the queues now. pg-boss's own counts are up to a minute old, too stale to check a redrive. */
+/** Counts the jobs in the queues now. pg-boss's own counts are minutes old, too stale to check a redrive. */
 const countJobs = async (boss: PgBoss, queues: readonly Queue<object>[]): Promise<Map<string, Depth>> => {
   const names = queues.flatMap(({ name }) => [name, deadLetterOf(name)]);
   const { rows } = await boss.getDb().executeSql(
@@ -51,6 +52,17 @@ export const deadJobs = async (
   }));
 };
 
+/** The ids of a queue's dead jobs that may be redriven automatically. */
+export const repeatableJobs = async (boss: PgBoss, queueName: string): Promise<string[]> => {
+  const { rows } = await boss
+    .getDb()
+    .executeSql(
+      `SELECT id FROM pgboss.job dead WHERE name = $1 AND state < 'active' AND ${isRepeatableSql}`,
+      [deadLetterOf(queueName)],
+    );
+  return (rows as { id: string }[]).map(({ id }) => id);
+};
+
 /** Registers the histogram of job durations. */
 export const jobDuration = (metrics: Metrics): Histogram<'queue' | 'outcome'> =>
   new Histogram({
@@ -75,15 +87,14 @@ export const watchDepth = (
     labelNames: ['queue', 'state'] as const,
     registers: [metrics],
     async collect() {
-      const found = await boss.getQueues(names).catch((error: unknown) => {
+      const found = await countJobs(boss, queues).catch((error: unknown) => {
         log.warn({ err: error }, 'queue depths could not be read');
-        return [];
       });
-      for (const queue of found) {
-        this.set({ queue: queue.name, state: 'waiting' }, queue.readyCount);
-        this.set({ queue: queue.name, state: 'deferred' }, queue.deferredCount);
-        this.set({ queue: queue.name, state: 'active' }, queue.activeCount);
-      }
+      if (!found) return;
+
+      for (const queue of names)
+        for (const state of ['waiting', 'deferred', 'active'] as const)
+          this.set({ queue, state }, found.get(queue)?.[state] ?? 0);
     },
   });
 };

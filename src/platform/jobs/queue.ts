@@ -5,7 +5,7 @@ import type { Queue } from './jobs.ts';
 export const deadLetterOf = (queueName: string): string => `${queueName}_dead`;
 
 /**
- * The shortest heartbeat interval that pg-boss allows. Since it checks heartbeats every 5 s, the jobs of a
+ * The shortest heartbeat interval that pg-boss allows. Since heartbeats are checked every 5 s, the jobs of a
  * dead process are released within about 15 s.
  */
 const heartbeatSeconds = 10;

@@ -7,8 +7,9 @@ import type { Log } from '../log.ts';
 import { type Tx, transaction } from '../postgres/pool.ts';
 import type { RunLastro } from './child-process.ts';
 import { reportOutcome, type ServiceNow, type Subject } from './incidents.ts';
-import { type Jobs, PermanentJobError, type Queue } from './jobs.ts';
-import { type Run, type RunOrigin, runLease } from './runs.ts';
+import { type JobContext, type Jobs, PermanentJobError, type Queue } from './jobs.ts';
+import { automatic, hasFailedRun, supersedingRun } from './retry-policy.ts';
+import { listRuns, type Run, type RunOrigin, runLease } from './runs.ts';
 
 /**
  * A kind of long-running work that workers start on a schedule or as a retry. Each run is a separate `lastro`
@@ -38,6 +39,8 @@ export type RunKind<Input extends object> = {
    * is working on that resource.
    */
   readonly ordered?: boolean;
+  /** Whether a run discards what other runs wrote. Even a requested retry of it yields to a newer run. */
+  readonly overwrites?: (input: Input) => boolean;
   /** If true, runs may reuse the process of an earlier run. For kinds whose runs are often small. */
   readonly warm?: boolean;
   /** Called in a transaction after a successful run, for follow-up work. */
@@ -63,7 +66,12 @@ const defaultRetry = {
   expireInSeconds: 23 * 3_600,
 };
 
-type RunJob<Input extends object> = { readonly input: Input; readonly retriedBy?: string | undefined };
+type RunJob<Input extends object> = {
+  readonly input: Input;
+  readonly retriedBy?: string | undefined;
+  /** For a retry: the id of the subject's latest run when the retry was queued. */
+  readonly after?: string | undefined;
+};
 
 export const runQueue = <Input extends object>({
   name,
@@ -82,8 +90,8 @@ export const enqueueRun = <Input extends object>(
   tx: Tx,
   kind: RunKind<Input>,
   input: NoInfer<Input>,
-  { retriedBy }: { retriedBy?: string } = {},
-): Promise<void> => jobs.enqueue(tx, runQueue(kind), { input, retriedBy }, { key: kind.subject(input) });
+  retry: Omit<RunJob<Input>, 'input'> = {},
+): Promise<void> => jobs.enqueue(tx, runQueue(kind), { input, ...retry }, { key: kind.subject(input) });
 
 export type ScheduledRun<Input extends object> = { readonly cron: string; readonly input: Input };
 
@@ -148,7 +156,13 @@ export const retryOf =
         `run ${run.runId} cannot be retried because its input is not stored; see ${kind.docs}`,
         1,
       );
-    await transaction(pool, (tx) => enqueueRun(jobs, tx, kind, input, { retriedBy: by }));
+
+    // A person may retry any earlier run.
+    const [latest] =
+      by === automatic ? [run] : await listRuns(pool, { kinds: [run.kind], subject: run.subject, limit: 1 });
+    await transaction(pool, (tx) =>
+      enqueueRun(jobs, tx, kind, input, { retriedBy: by, after: latest?.runId }),
+    );
   };
 
 export type RunWorkDeps = {
@@ -168,7 +182,7 @@ export const workOnRuns = async <Input extends object>(
   // Each concurrency slot fetches its own jobs. Jobs fetched in one batch are completed together, so a short
   // run would wait for a long one.
   for (let slot = 0; slot < concurrency; slot++)
-    await deps.jobs.work(runQueue(kind), 1, (job, { signal }) => runOnce(deps, kind, job, signal));
+    await deps.jobs.work(runQueue(kind), 1, (job, context) => runOnce(deps, kind, job, context));
 };
 
 export const incidentOf = <Input extends object>(kind: RunKind<Input>, subject: string): Subject => ({
@@ -177,11 +191,28 @@ export const incidentOf = <Input extends object>(kind: RunKind<Input>, subject: 
   title: kind.failure(subject),
 });
 
+const isRequested = ({ retriedBy = automatic }: RunJob<object>): boolean => retriedBy !== automatic;
+
+/** Returns why a job must not run any more, if that is so. */
+const reasonToDrop = async <Input extends object>(
+  db: Pool,
+  kind: RunKind<Input>,
+  job: RunJob<Input>,
+  jobId: string,
+): Promise<string | undefined> => {
+  if (isRequested(job) && !kind.overwrites?.(job.input)) return undefined;
+  if (job.retriedBy === automatic && job.after === undefined)
+    return 'an earlier release queued it, possibly for a refused command';
+
+  const newer = await supersedingRun(db, jobId, job.after);
+  return newer && `run ${newer} is newer`;
+};
+
 const runOnce = async <Input extends object>(
   deps: RunWorkDeps,
   kind: RunKind<Input>,
   job: RunJob<Input>,
-  signal: AbortSignal,
+  { id: jobId, signal }: JobContext,
 ): Promise<void> => {
   const { db, jobs, log, runLastro } = deps;
   const { success, data: input, error } = kind.input.safeParse(job.input);
@@ -189,6 +220,10 @@ const runOnce = async <Input extends object>(
   const subject = kind.subject(input);
   const about = { kind: kind.name, subject };
   const incidents = { ...deps, notice: (message: string) => log.warn(about, message) };
+
+  const dropped = await reasonToDrop(db, kind, job, jobId);
+  if (dropped) return log.warn(about, `retry dropped: ${dropped}`);
+
   if (await isHeld(db, runLease(kind.name, subject))) {
     // The resource's lease is held by a manually started run, or by a process that just died. In an ordered
     // queue every job must run, so this one is retried instead of skipped.
@@ -197,10 +232,9 @@ const runOnce = async <Input extends object>(
     log.info(about, 'run skipped: another run is in progress for the same subject');
     return;
   }
-  const origin: RunOrigin =
-    job.retriedBy === undefined
-      ? { trigger: 'schedule', startedBy: 'lastro' }
-      : { trigger: 'retry', startedBy: job.retriedBy };
+
+  const trigger = job.retriedBy === undefined ? 'schedule' : 'retry';
+  const origin: RunOrigin = { trigger, startedBy: job.retriedBy ?? automatic, jobId };
   const { code, stdout, stderr, isStopped } = await runLastro(kind.command(input), {
     signal,
     origin,
@@ -212,6 +246,7 @@ const runOnce = async <Input extends object>(
     await transaction(db, async (tx) => kind.onDone?.(tx, jobs, input));
     return;
   }
+
   const reason =
     stderr
       .trim()
@@ -222,7 +257,11 @@ const runOnce = async <Input extends object>(
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');
   await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs, error: reason });
-  throw code === 2 ? new PermanentJobError(reason) : new Error(reason);
+
+  // A person asked for one attempt. Its failed run raises the alert; without one, the dead job does.
+  if (isRequested(job) && (await hasFailedRun(db, jobId)))
+    return log.warn({ ...about, reason }, 'run failed');
+  throw code === 2 || isRequested(job) ? new PermanentJobError(reason) : new Error(reason);
 };
 
 const jsonOr = (text: string): unknown => {

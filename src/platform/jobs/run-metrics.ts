@@ -10,7 +10,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
   const newestRuns = (value: string): string =>
     `SELECT DISTINCT ON (kind, subject) kind, subject, ${value} AS value
      FROM (SELECT * FROM runs ORDER BY seq DESC LIMIT 2000) r
-     WHERE state IN ('done', 'failed') ORDER BY kind, subject, seq DESC`;
+     WHERE state = 'done' OR (state = 'failed' AND NOT interactive) ORDER BY kind, subject, seq DESC`;
   queriedGauge(
     deps,
     {
@@ -22,7 +22,11 @@ export const watchRuns = (deps: GaugeDeps): void => {
   );
   queriedGauge(
     deps,
-    { name: 'lastro_run_failed', help: '1 if the latest finished run failed, otherwise 0.', labelNames },
+    {
+      name: 'lastro_run_failed',
+      help: '1 if the latest finished run failed, otherwise 0. Failures at a terminal do not count.',
+      labelNames,
+    },
     newestRuns("(state = 'failed')::int"),
   );
   queriedGauge(

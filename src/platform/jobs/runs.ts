@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { isatty } from 'node:tty';
 import type { Pool } from 'pg';
 import { firstError, messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
@@ -17,7 +18,14 @@ export type RunState = 'running' | 'done' | 'failed' | 'cancelled' | 'rolled_bac
 /** How a run was started. `retry` means `lastro runs retry`. */
 export type RunTrigger = 'schedule' | 'terminal' | 'api' | 'retry';
 
-export type RunOrigin = { readonly trigger: RunTrigger; readonly startedBy: string };
+export type RunOrigin = {
+  readonly trigger: RunTrigger;
+  readonly startedBy: string;
+  /** A person sees the run's errors at a terminal, so a failure raises no alert and opens no incident. */
+  readonly isInteractive?: boolean;
+  /** The worker's job that started the run. */
+  readonly jobId?: string | undefined;
+};
 
 export type Progress = { readonly done: number; readonly total?: number; readonly unit: string };
 
@@ -97,10 +105,12 @@ export const cancelRun = async (db: Db, runId: string, by: string): Promise<void
  */
 export const runOrigin = (env: NodeJS.ProcessEnv = process.env): RunOrigin => {
   const trigger = env['LASTRO_RUN_TRIGGER'];
-  return {
-    trigger: trigger === 'schedule' || trigger === 'retry' ? trigger : 'terminal',
-    startedBy: env['LASTRO_RUN_BY'] || `${localUser()}@${hostname()}`,
-  };
+  const startedBy = env['LASTRO_RUN_BY'] || `${localUser()}@${hostname()}`;
+
+  if (trigger === 'schedule' || trigger === 'retry')
+    return { trigger, startedBy, jobId: env['LASTRO_RUN_JOB'] || undefined };
+  // Some CI services give their scripts a terminal that nobody watches.
+  return { trigger: 'terminal', startedBy, isInteractive: isatty(2) && !env['CI'] };
 };
 
 /** The run was cancelled. Exit code 3 tells the parent process not to retry. */
@@ -139,8 +149,9 @@ const startRun = async (tx: Tx, run: NewRun): Promise<void> => {
     [fence.name, String(fence.token)],
   );
   await tx.query(
-    `INSERT INTO runs (run_id, kind, subject, source, input, trigger, started_by, lease, fence, details, started_at)
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
+    `INSERT INTO runs (run_id, kind, subject, source, input, trigger, started_by, lease, fence, details, started_at,
+       interactive, job_id)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)`,
     [
       runId,
       kind,
@@ -153,6 +164,8 @@ const startRun = async (tx: Tx, run: NewRun): Promise<void> => {
       String(fence.token),
       JSON.stringify(details),
       at,
+      origin.isInteractive ?? false,
+      origin.jobId ?? null,
     ],
   );
 };

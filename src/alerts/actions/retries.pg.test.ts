@@ -1,0 +1,139 @@
+import { Registry } from 'prom-client';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { z } from 'zod';
+import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import type { RunLastro } from '../../platform/jobs/child-process.ts';
+import type { Jobs } from '../../platform/jobs/jobs.ts';
+import { openJobs } from '../../platform/jobs/open-jobs.ts';
+import { enqueueRun, type RunKind, retryOf, runQueue, workOnRuns } from '../../platform/jobs/run-kinds.ts';
+import { watchRuns } from '../../platform/jobs/run-metrics.ts';
+import { listRuns, type RunOrigin, runUnderLease } from '../../platform/jobs/runs.ts';
+import { silentLog } from '../../platform/log.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
+import { type Actions, openActions } from './actions.ts';
+
+const copy: RunKind<{ table: string }> = {
+  name: 'copy',
+  input: z.strictObject({ table: z.string() }),
+  subject: ({ table }) => table,
+  command: ({ table }) => [table],
+  failure: (table) => `Copy of ${table} failed`,
+  docs: 'docs/copy.md',
+  overwrites: ({ table }) => table === 'replaced',
+  retry: { retryLimit: 1 },
+};
+const script: RunOrigin = { trigger: 'terminal', startedBy: 'ana' };
+const schedule: RunOrigin = { trigger: 'schedule', startedBy: 'lastro' };
+
+let database: TestDatabase;
+let jobs: Jobs;
+let actions: Actions;
+
+const run = (table: string, origin: RunOrigin | undefined, outcome: 'done' | 'failed'): Promise<void> =>
+  runUnderLease(
+    { pool: database.pool, clock: () => new Date() },
+    { kind: copy.name, subject: table, source: 'a.csv', input: { table }, origin },
+    async () => {
+      if (outcome === 'failed') throw new Error('refused');
+    },
+  ).catch(() => {});
+
+const failingCommand: RunLastro = async ([table = ''], { origin }) => {
+  await run(table, origin, 'failed');
+  return { code: 1, stdout: '', stderr: 'lastro: refused' };
+};
+
+/** Holds new jobs back until `work`, as if no worker were running. */
+const enqueue: Jobs['enqueue'] = (tx, queue, data) => jobs.enqueue(tx, queue, data, { afterSeconds: 600 });
+
+/** Gives each queued job one attempt. */
+const work = async (): Promise<void> => {
+  await database.pool.query(
+    `UPDATE pgboss.job SET start_after = now() WHERE name = 'copy' AND state < 'active'`,
+  );
+  await expect.poll(jobs.overview).toMatchObject([{ waiting: 0, active: 0 }]);
+};
+
+const history = async (subject: string): Promise<string[]> =>
+  (await listRuns(database.pool, { subject })).map(({ trigger, state }) => `${trigger} ${state}`).reverse();
+
+const queue = (table: string, retry = {}): Promise<void> =>
+  transaction(database.pool, (tx) => enqueueRun({ enqueue }, tx, copy, { table }, retry));
+
+const requestRetry = async (subject: string): Promise<void> => {
+  const [latest = expect.unreachable()] = await listRuns(database.pool, { subject });
+  await retryOf(copy)({ pool: database.pool, jobs: { enqueue } }, latest, 'ana');
+};
+
+beforeAll(async () => {
+  database = await testDatabase();
+  jobs = await openJobs({ url: database.url, queues: [runQueue(copy)], works: true, log: silentLog() });
+  actions = openActions({ db: database.pool, jobs: { ...jobs, enqueue }, retries: { copy: retryOf(copy) } });
+  await workOnRuns({ jobs, db: database.pool, log: silentLog(), runLastro: failingCommand }, copy, 4);
+});
+afterAll(async () => {
+  await jobs.close();
+  await database.drop();
+});
+
+it('never repeats a refused command, even if an earlier release queued its retry', async () => {
+  await run('refused', script, 'failed');
+
+  expect(await actions.retry.run('copy refused')).toContain('not retried');
+  await queue('refused', { retriedBy: 'lastro' });
+  await work();
+
+  expect(await history('refused')).toEqual(['terminal failed']);
+});
+
+it('gives a requested retry one attempt, and drops it if it would overwrite a newer run', async () => {
+  for (const table of ['appended', 'replaced']) {
+    await run(table, script, 'failed');
+    await requestRetry(table);
+    await run(table, script, 'done');
+  }
+  await work();
+
+  expect(await history('appended')).toEqual(['terminal failed', 'terminal done', 'retry failed']);
+  expect(await history('replaced')).toEqual(['terminal failed', 'terminal done']);
+  expect(await actions.retry.run('copy appended')).toContain('not retried');
+  expect(await jobs.overview()).toMatchObject([{ deferred: 0, dead: 0 }]);
+});
+
+it('retries and redrives a scheduled job only until its subject has a newer run', async () => {
+  for (const table of ['early', 'late', 'never']) await queue(table);
+  await work();
+  await run('early', script, 'done');
+  await work();
+  await run('late', script, 'done');
+
+  expect(await actions.redrive.run('copy')).toBe('1 dead jobs of copy were requeued');
+  await expect.poll(() => history('never')).toEqual(Array(3).fill('schedule failed'));
+  expect(await history('early')).toEqual(['schedule failed', 'terminal done']);
+  expect(await history('late')).toEqual(['schedule failed', 'schedule failed', 'terminal done']);
+});
+
+it('lets an alert retry a scheduled run, unless a newer run comes first', async () => {
+  for (const table of ['nightly', 'repaired']) {
+    await run(table, schedule, 'failed');
+    await actions.retry.run(`copy ${table}`);
+  }
+  await run('repaired', script, 'done');
+  await work();
+
+  expect(await history('nightly')).toEqual(['schedule failed', 'retry failed']);
+  expect(await history('repaired')).toEqual(['schedule failed', 'terminal done']);
+});
+
+it("reports a script's failure, while a failure at a terminal neither raises nor clears an alert", async () => {
+  await run('typed', script, 'done');
+  await run('scripted', script, 'failed');
+  for (const table of ['typed', 'scripted']) await run(table, { ...script, isInteractive: true }, 'failed');
+
+  const metrics = new Registry();
+  watchRuns({ db: database.pool, metrics, log: silentLog() });
+  const text = await metrics.getSingleMetricAsString('lastro_run_failed');
+
+  expect(text).toContain('subject="typed"} 0');
+  expect(text).toContain('subject="scripted"} 1');
+});
