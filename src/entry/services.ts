@@ -24,6 +24,7 @@ import type { Jobs } from '../platform/jobs/jobs.ts';
 import { openJobs } from '../platform/jobs/open-jobs.ts';
 import { type Log, openLog } from '../platform/log.ts';
 import { watchDisk } from '../platform/machine-metrics.ts';
+import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSenders, type Senders } from '../platform/messaging/senders.ts';
 import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.ts';
 import { type Metrics, openMetrics } from '../platform/metrics.ts';
@@ -169,7 +170,8 @@ export const openParts = async (
     await installationSecret(config, db, 'PERSON_ID_KEY'),
     knownPersonIdKeys(config),
   );
-  const webhookProblem = (url: string) => callbackProblem(url, webhookPolicy(config));
+  const webhookProblem = (url: string, areas?: readonly string[]) =>
+    callbackProblem(url, webhookPolicy(config), areas);
   const maker = openReportMaker({ config, db, store: store.store });
   const webhookSecret = await installationSecret(config, db, 'WEBHOOK_SECRET');
   const senders = openSenders(config, { webhookSecret, clock });
@@ -211,7 +213,7 @@ export const openParts = async (
       partners,
       clock,
       idOf,
-      sqsUrl: config.MESSAGES_SQS_URL,
+      ...subscribersOf(config),
       archivedOrder: (orderKey) => archivedOrder(db, orderKey),
       callbackProblem: webhookProblem,
     },

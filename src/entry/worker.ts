@@ -22,6 +22,7 @@ import { watchStuckJobs } from '../platform/jobs/stuck-jobs.ts';
 import { holderName } from '../platform/ledger/leases.ts';
 import { watchUnsentMail } from '../platform/messaging/mail-metrics.ts';
 import { workOnMail } from '../platform/messaging/mail-worker.ts';
+import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSqs } from '../platform/messaging/sqs.ts';
 import { reportRunning } from '../platform/metrics.ts';
 import { workOnAuditChecks } from '../platform/security/audit-check.ts';
@@ -58,7 +59,7 @@ export const startWorker = async (
     log,
     keys,
     metrics: parts.metrics,
-    sqsUrl: config.MESSAGES_SQS_URL,
+    ...subscribersOf(config),
     idOf: parts.orders.idOf,
     sendWebhook: senders.sendWebhook,
     sendToQueue: sqs.send,

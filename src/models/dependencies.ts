@@ -57,6 +57,7 @@ export const openModelDeps = async (context: CliContext): Promise<ModelDeps> => 
     clock: () => new Date(),
     jobs: outbox.jobs,
     sqsUrl: outbox.sqsUrl,
+    areaWebhooks: outbox.areaWebhooks,
     close: () => kept.disposeAsync(),
   };
 };

@@ -112,7 +112,7 @@ const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<numbe
  * Ends drafts that are older than the area's draft retention. Such a draft was never assembled: its job was
  * dead-lettered and never redriven.
  */
-const endAbandonedDrafts = ({ db, jobs, clock, sqsUrl }: HousekeepingDeps, now: Date): Promise<number> =>
+const endAbandonedDrafts = ({ db, ...outbox }: HousekeepingDeps, now: Date): Promise<number> =>
   transaction(db, async (tx) => {
     const { rows } = await tx.query<{ envelope_id: string; area_id: string }>(
       `SELECT envelope_id, area_id FROM envelopes
@@ -123,13 +123,13 @@ const endAbandonedDrafts = ({ db, jobs, clock, sqsUrl }: HousekeepingDeps, now: 
     );
     for (const { envelope_id: orderKey, area_id: areaId } of rows) {
       const requestId = newId('req', now);
-      await endWithoutVerdict({ clock, jobs, sqsUrl }, tx, {
+      await endWithoutVerdict(outbox, tx, {
         order: { orderKey, areaId },
         reason: 'abandoned',
         author: 'lastro',
         requestId,
       });
-      await jobs.enqueue(tx, notificationQueue, { orderKey, requestId });
+      await outbox.jobs.enqueue(tx, notificationQueue, { orderKey, requestId });
     }
     return rows.length;
   });
@@ -164,7 +164,7 @@ const expiredMessagesSql = `
   DELETE FROM mensagens WHERE mensagem_id = ANY (ARRAY(
     SELECT m.mensagem_id FROM mensagens m
     WHERE m.data_criacao < $1::timestamptz - interval '90 days'
-      AND NOT EXISTS (SELECT FROM entregas d WHERE d.mensagem_id = m.mensagem_id AND d.status_entrega <> 'entregue')
+      AND NOT EXISTS (SELECT FROM todas_entregas d WHERE d.mensagem_id = m.mensagem_id AND d.status_entrega <> 'entregue')
     LIMIT ${batch}))`;
 
 /** Deletes partner change records after 90 days. No partner response is reused for that long. */

@@ -72,6 +72,9 @@ const messagesQuery = z.strictObject({
     .max(64)
     .optional()
     .describe('The `next` of the previous page. Default: the first message.'),
+  orderKey: storableText(64).optional().describe('Only the messages about this order.'),
+  from: instant.optional().describe('Created at or after.'),
+  to: instant.optional().describe('Created before.'),
   limit: z.coerce.number().int().min(1).max(1_000).default(100),
 });
 
@@ -243,11 +246,11 @@ export const orderRoutes =
         { serialPerClient: true },
       ),
       async (request) => {
-        const { after, limit } = request.query;
+        const { after, ...filter } = request.query;
         return readMessages(deps.db, {
           areas: visibleAreas(principalOf(request)),
           after: checkedCursor(after, isMessageCursor),
-          limit,
+          ...filter,
         }) as Promise<z.output<typeof messagePageSchema>>;
       },
     );

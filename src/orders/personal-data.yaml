@@ -40,6 +40,7 @@
     reconferencias: { plain: envelope_id }
     mudancas_a_propagar: { expires: documento, expiresAfter: the open orders are checked again }
     notificacoes: { plain: envelope_id destinatario modelo notificacao_id canal situacao }
+    entregas_area: { redacted: ultimo_erro, kept: destino, plain: mensagem_id canal status_entrega }
     entregas: { redacted: ultimo_erro, kept: destino, plain: mensagem_id canal status_entrega }
     chaves_idempotencia: { expires: cliente_id chave resposta, expiresAfter: a day, plain: hash_corpo local_http }
     mudancas_parceiros: { expires: documento, expiresAfter: 90 days, plain: parceiro }

@@ -30,7 +30,7 @@ import {
 } from '../../platform/journal/replay.ts';
 import { findForeignStore, markBehind } from '../../platform/journal/state.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
+import { type OutboxDeps, subscribersOf } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
@@ -154,10 +154,7 @@ const replayWithJobs = async (
     return jobs;
   });
   const jobs: OutboxDeps['jobs'] = { enqueue: async (...job) => (await open()).enqueue(...job) };
-  return await replayDesk(
-    { journal, jobs, clock: () => new Date(), sqsUrl: config.MESSAGES_SQS_URL },
-    backlog,
-  );
+  return await replayDesk({ journal, jobs, clock: () => new Date(), ...subscribersOf(config) }, backlog);
 };
 
 const journalProblems = async (

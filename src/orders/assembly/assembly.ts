@@ -3,7 +3,7 @@ import type { PartnerName, Partners } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
-import { planDeliveries } from '../../platform/messaging/outbox.ts';
+import { planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
@@ -285,14 +285,19 @@ const finalizeOrder = async (
     },
     message,
   };
-  const callbackUrl = order.request.callbackUrl ?? null;
-  const follows = open !== null || order.attempts > 0 || callbackUrl !== null || deps.sqsUrl !== undefined;
+  const deliveries = {
+    messageId: id,
+    orderKey,
+    areaId: order.areaId,
+    callbackUrl: order.request.callbackUrl ?? null,
+  };
+  const follows = open !== null || order.attempts > 0 || targetsOf(deps, deliveries).length > 0;
   const written = follows
     ? await within(deps, open, async (tx) => {
         if (order.attempts > 0) await deleteParties(tx, orderKey);
         if (!(await writeOutcome(tx, outcome))) return false;
         if (open && outcome.status === 'completed') await insertUses(tx, order, { facts, decision, at });
-        await planDeliveries(deps, tx, { messageId: id, orderKey, callbackUrl });
+        await planDeliveries(deps, tx, deliveries);
         await deps.reached?.('outcome-written');
         return true;
       })

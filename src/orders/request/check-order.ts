@@ -80,7 +80,7 @@ export const checkOrder = async (
   const broken = checkStandards(request, parameters.value, domains.value);
   violations.push(...broken.filter(({ pointer }) => !isWrong(pointer)));
   violations.push(...declared);
-  const unreachable = request.callbackUrl && callbackProblem?.(request.callbackUrl);
+  const unreachable = request.callbackUrl && callbackProblem?.(request.callbackUrl, [request.areaId]);
   if (unreachable) violations.push({ pointer: '/callbackUrl', message: unreachable });
   if (violations.length > 0 || parameters.value === null) throw refused(violations, omitted);
   const accepted = request as OrderRequest;

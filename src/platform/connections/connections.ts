@@ -2,7 +2,25 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import type { Config } from '../config.ts';
 import { isInline, readYamlSetting } from '../yaml-file.ts';
-import { connectionSchemas, type HttpConnection } from './definition.ts';
+import { connectionSchemas, type HttpConnection, type WebhookReceiver } from './definition.ts';
+
+/** Refuses entries that leave it unclear where an area's messages go, or which secret signs them. */
+const checkAreaWebhooks = (webhooks: Record<string, WebhookReceiver>, context: z.RefinementCtx): void => {
+  const entries = Object.entries(webhooks).filter(([, { url }]) => URL.canParse(url));
+
+  for (const [index, [name, { url, areas }]] of entries.entries())
+    for (const [otherName, other] of entries.slice(0, index)) {
+      const refuse = (field: string, message: string): void =>
+        context.addIssue({ code: 'custom', path: [name, field], message });
+
+      const shared = areas?.find((area) => other.areas?.includes(area));
+      if (shared) refuse('areas', `${shared} already has the webhook ${otherName}; an area can have one`);
+
+      const isSamePath = isBelow(url, new URL(other.url)) && isBelow(other.url, new URL(url));
+      if (isSamePath && (areas || other.areas))
+        refuse('url', `${otherName} has the same address; use another path, or list all areas in one entry`);
+    }
+};
 
 const fileSchema = (folder: string) => {
   const { http, partner, webhook, serviceNow, smtp, kafka, revocation } = connectionSchemas(folder);
@@ -19,7 +37,7 @@ const fileSchema = (folder: string) => {
   return z.strictObject({
     partners: z.partialRecord(partnerName, partner).default({}),
     sources: z.record(name, http).default({}),
-    webhooks: z.record(name, webhook).default({}),
+    webhooks: z.record(name, webhook).superRefine(checkAreaWebhooks).default({}),
     alerts: z.record(name, http).default({}),
     kafka: z.record(name, kafka).default({}),
     servicenow: serviceNow.optional(),

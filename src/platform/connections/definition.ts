@@ -80,7 +80,19 @@ export const connectionSchemas = (folder: string) => {
       secondUrl: address.optional(),
       healthPath: z.string().startsWith('/').optional(),
     }),
-    webhook: http.extend({ signingSecrets: z.array(secret).min(1).max(3).optional() }),
+    webhook: http
+      .extend({
+        signingSecrets: z.array(secret).min(1).max(3).optional(),
+        /** The receiver gets every message of these areas, and no other. */
+        areas: z
+          .array(z.string().regex(/^[\w.-]{1,64}$/, 'expected the id of an area'))
+          .min(1)
+          .optional(),
+      })
+      .refine(({ areas, signingSecrets }) => !areas || signingSecrets, {
+        path: ['signingSecrets'],
+        error: "required with areas: an area's webhook has its own secret",
+      }),
     // Revocation checks call the URLs written in certificates, so this connection has no URL and no
     // credentials, and must list the allowed networks.
     revocation: http

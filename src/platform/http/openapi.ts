@@ -217,7 +217,7 @@ const webhookHeaders = {
 
 const messageWebhook = {
   operationId: 'receiveMessage',
-  summary: "Receive a message at an order's callbackUrl",
+  summary: "Receive a message at an area's webhook or an order's callbackUrl",
   description:
     'Signed as Standard Webhooks specifies. Delivery is at least once: de-duplicate by `id`, and ignore unknown types.',
   security: [],

@@ -178,3 +178,26 @@ it("an SQS delivery created in another AWS region is sent to the sending region'
   const { items } = await listDeliveries(database.pool, { areas: null, target: sqsUrl, limit: 10 });
   expect(items).toMatchObject([{ channel: 'sqs', state: 'delivered' }]);
 });
+
+it("a pending delivery follows an area's webhook to its new URL, and is not sent once the webhook is removed", async () => {
+  await post(null);
+  await database.pool.query(
+    `INSERT INTO entregas_area (mensagem_id, canal, destino) VALUES ('msg_1', 'area', 'https://old.example')`,
+  );
+  const deps = { db: database.pool, log: silentLog(), clock: () => at, sendWebhook: send, sendToQueue: send };
+  const job = { messageId: 'msg_1', channel: 'area' } as const;
+
+  await expect(deliver(deps, job, { attempt: 0 })).rejects.toThrow('CRD01 no longer has a webhook');
+  await deliver({ ...deps, areaWebhooks: new Map([['CRD01', 'https://new.example']]) }, job, { attempt: 0 });
+
+  expect(sent.map(({ target }) => target)).toEqual(['https://new.example']);
+});
+
+it('retries a delivery for three days, even with the shortest back-off', () => {
+  const { retryLimit, retryDelaySeconds, retryDelayMaxSeconds } = deliveryQueue;
+  let seconds = 0;
+  for (let retry = 0; retry < retryLimit; retry++)
+    seconds += Math.min(retryDelayMaxSeconds, retryDelaySeconds * 2 ** retry);
+
+  expect(Math.floor(seconds / 86_400)).toBe(3);
+});

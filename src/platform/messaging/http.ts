@@ -15,8 +15,8 @@ import {
   listDeliveries,
   listReceivers,
   receiverSchema,
-  resendDeliveries,
 } from './receivers.ts';
+import { resendDeliveries } from './resend.ts';
 import type { SendWebhook } from './webhooks.ts';
 
 const operation = operationsOf('deliveries');
@@ -64,7 +64,7 @@ const deliveriesSchema = z
             messageId: 'msg_01M81PDKNT2V6W0Q4S8Y1Z3X5C',
             channel: 'webhook',
             areaId: 'CRD01',
-            attempts: 13,
+            attempts: 83,
             target: 'https://rural.bank.example/orders',
             orderKey: 'ord_01M81PDKKEBBWBKYMFH9KZJZRH',
             type: 'envelope.quorum_decided',
@@ -84,7 +84,9 @@ const resendBody = z
     target: z.url().max(2_000),
     messageId: storableText(64)
       .optional()
-      .describe('Resend only this message, even if it was delivered. Default: all dead deliveries.'),
+      .describe(
+        'Resend only this message, even if it was delivered. Default: all pending and dead deliveries.',
+      ),
   })
   .meta({ title: 'Resend', examples: [{ target: 'https://rural.bank.example/orders' }] });
 
@@ -179,7 +181,8 @@ export const deliveryRoutes =
         const id = newId('msg', at);
         const start = performance.now();
         const body = JSON.stringify({ type: 'test', id, at: at.toISOString() });
-        const error = await sendWebhook(request.body.target, { id, orderKey: id, body, at }).then(
+        const sender = { areas: visibleAreas(principalOf(request)), requestedAt: at };
+        const error = await sendWebhook(request.body.target, { id, orderKey: id, body, at }, sender).then(
           () => null,
           (failure: unknown) => messageOf(failure),
         );

@@ -1,7 +1,13 @@
+import type { Config } from '../config.ts';
+import { connectionsOf } from '../connections/connections.ts';
 import type { Jobs, Queue } from '../jobs/jobs.ts';
 import { byArea, type Db, type Tx } from '../postgres/pool.ts';
 
-export type Channel = 'webhook' | 'sqs';
+/** Where a delivery goes: to an order's or report's `callbackUrl`, to the area's webhook, or to SQS. */
+export type Channel = 'webhook' | 'area' | 'sqs';
+
+/** The table that stores each channel's deliveries. The view `todas_entregas` reads them all. */
+export const deliveryTables = { webhook: 'entregas', area: 'entregas_area', sqs: 'entregas' } as const;
 
 /**
  * Job queue of message deliveries. Deliveries with the same key (a signature order) run in sequence. Each
@@ -10,7 +16,8 @@ export type Channel = 'webhook' | 'sqs';
  */
 export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
   name: 'delivery',
-  retryLimit: 12,
+  // Three days: the delay doubles ten times, and then the retries are hourly.
+  retryLimit: 82,
   retryDelaySeconds: 5,
   retryDelayMaxSeconds: 3_600,
   expireInSeconds: 120,
@@ -18,34 +25,67 @@ export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
   maxPerGroup: 4,
 };
 
-export type OutboxDeps = {
-  jobs: Pick<Jobs, 'enqueue'>;
+/** The configured receivers, which get messages without an order asking for it. */
+export type Subscribers = {
   /** URL of another team's SQS queue that receives every message, if there is one. */
   sqsUrl?: string | undefined;
+  /** The URL of each area's webhook, by area id. */
+  areaWebhooks?: ReadonlyMap<string, string> | undefined;
 };
 
-export type Deliveries = { messageId: string; orderKey: string; callbackUrl: string | null };
+export const subscribersOf = (
+  config: Pick<Config, 'MESSAGES_SQS_URL' | 'LASTRO_CONNECTIONS'>,
+): Subscribers => ({
+  sqsUrl: config.MESSAGES_SQS_URL,
+  areaWebhooks: new Map(
+    Object.values(connectionsOf(config).webhooks).flatMap(({ url, areas = [] }) =>
+      areas.map((area) => [area, url] as const),
+    ),
+  ),
+});
+
+export type OutboxDeps = Subscribers & { jobs: Pick<Jobs, 'enqueue'> };
+
+export type Deliveries = {
+  messageId: string;
+  orderKey: string;
+  areaId: string | null;
+  callbackUrl: string | null;
+};
+
+/** Returns the channel and URL of each receiver of a message. */
+export const targetsOf = (
+  { sqsUrl, areaWebhooks }: Subscribers,
+  { areaId, callbackUrl }: Pick<Deliveries, 'areaId' | 'callbackUrl'>,
+): [Channel, string][] => {
+  const areaUrl = areaId === null ? undefined : areaWebhooks?.get(areaId);
+
+  const targets: [Channel, string][] = [];
+  if (callbackUrl && callbackUrl !== areaUrl) targets.push(['webhook', callbackUrl]);
+  if (areaUrl) targets.push(['area', areaUrl]);
+  if (sqsUrl) targets.push(['sqs', sqsUrl]);
+  return targets;
+};
 
 /**
  * Enqueues a stored message's webhook and SQS deliveries, in the transaction that stored it. Clients that
  * poll need no delivery.
  */
-export const planDeliveries = async (
-  { jobs, sqsUrl }: OutboxDeps,
-  tx: Tx,
-  { messageId, orderKey, callbackUrl }: Deliveries,
-): Promise<void> => {
-  const targets: [Channel, string][] = [];
-  if (callbackUrl) targets.push(['webhook', callbackUrl]);
-  if (sqsUrl) targets.push(['sqs', sqsUrl]);
-  for (const [channel, target] of targets) {
-    const { rows } = await tx.query<{ area: string | null }>(
-      `INSERT INTO entregas (mensagem_id, canal, destino) VALUES ($1, $2, $3)
-       RETURNING (SELECT area_id FROM mensagens m WHERE m.mensagem_id = entregas.mensagem_id) AS area`,
+export const planDeliveries = async (deps: OutboxDeps, tx: Tx, deliveries: Deliveries): Promise<void> => {
+  const { messageId, orderKey, areaId } = deliveries;
+
+  for (const [channel, target] of targetsOf(deps, deliveries)) {
+    await tx.query(
+      `INSERT INTO ${deliveryTables[channel]} (mensagem_id, canal, destino) VALUES ($1, $2, $3)`,
       [messageId, channel, target],
     );
-    const key = `${orderKey}:${channel}`;
-    await enqueueDelivery(jobs, tx, { messageId, channel, target, key, areaId: rows[0]?.area ?? null });
+    await enqueueDelivery(deps.jobs, tx, {
+      messageId,
+      channel,
+      target,
+      key: `${orderKey}:${channel}`,
+      areaId,
+    });
   }
 };
 
@@ -96,6 +136,7 @@ export const postMessage = async (
   await planDeliveries(deps, tx, {
     messageId: message.id,
     orderKey: message.orderKey,
+    areaId: message.areaId,
     callbackUrl: message.callbackUrl,
   });
 };
@@ -118,6 +159,16 @@ export const isMessageCursor = (text: string): boolean => {
  */
 const pageBytes = 8 * 1_024 * 1_024;
 
+type MessageFilter = {
+  areas: readonly string[] | null;
+  after?: string | undefined;
+  orderKey?: string | undefined;
+  /** The half-open interval in which the messages were created, in RFC 3339. */
+  from?: string | undefined;
+  to?: string | undefined;
+  limit: number;
+};
+
 /**
  * Reads messages after a cursor, in an order that no later commit can change. Only messages of transactions
  * older than every open one are returned, so a reader that keeps its cursor misses none. A page may be
@@ -125,26 +176,24 @@ const pageBytes = 8 * 1_024 * 1_024;
  */
 export const readMessages = async (
   db: Db,
-  {
-    areas,
-    after = startCursor,
-    limit,
-  }: { areas: readonly string[] | null; after?: string | undefined; limit: number },
+  { areas, after = startCursor, orderKey, from, to, limit }: MessageFilter,
 ): Promise<MessagePage> => {
   const [transaction, sequence] = after.split('-');
   const oldest = (inArea: string): string =>
     `SELECT corpo, transacao, sequencia FROM mensagens
      WHERE ${inArea} AND transacao < transacoes_encerradas() AND (transacao, sequencia) > ($1::bigint, $2::bigint)
+       AND ($4::text IS NULL OR envelope_id = $4)
+       AND ($5::timestamptz IS NULL OR data_criacao >= $5) AND ($6::timestamptz IS NULL OR data_criacao < $6)
      ORDER BY transacao, sequencia LIMIT $3`;
   const { rows } = await db.query<{ corpo: string; transacao: string; sequencia: string }>(
     // ORDER BY uses qualified names, since bare ones would refer to the output columns, which are cast to
     // text.
     `SELECT corpo, transacao::text, sequencia::text FROM (
        SELECT *, sum(octet_length(corpo)) OVER (ORDER BY transacao, sequencia) - octet_length(corpo) AS antes
-       FROM (${byArea(areas, 4, oldest)}) n
+       FROM (${byArea(areas, 7, oldest)}) n
      ) m
      WHERE m.antes < ${pageBytes} ORDER BY m.transacao, m.sequencia LIMIT $3`,
-    [transaction, sequence, limit, ...(areas ?? [])],
+    [transaction, sequence, limit, orderKey, from && new Date(from), to && new Date(to), ...(areas ?? [])],
   );
   const last = rows.at(-1);
   return {

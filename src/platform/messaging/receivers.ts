@@ -1,11 +1,11 @@
-import type { Pool } from 'pg';
 import { z } from 'zod';
-import type { Jobs } from '../jobs/jobs.ts';
-import { type Db, transaction } from '../postgres/pool.ts';
-import { recordAudit } from '../security/audit.ts';
-import { type Channel, enqueueDelivery, isMessageCursor } from './outbox.ts';
+import type { Db } from '../postgres/pool.ts';
+import { isMessageCursor } from './outbox.ts';
 
 const channel = z.enum(['webhook', 'sqs']);
+
+/** The API calls both an order's callback and an area's receiver a webhook. */
+const channelSql = `CASE canal WHEN 'sqs' THEN 'sqs' ELSE 'webhook' END`;
 
 export const deliveryState = z
   .enum(['pending', 'delivered', 'dead'])
@@ -38,16 +38,16 @@ const maxMessages = 10_000;
 /** Lists the receivers of recent or undelivered messages, those with the most dead deliveries first. */
 export const listReceivers = async (db: Db, areas: readonly string[] | null): Promise<Receiver[]> => {
   const { rows } = await db.query<Receiver>(
-    `SELECT canal AS channel, destino AS target, area_id AS "areaId",
+    `SELECT ${channelSql} AS channel, destino AS target, area_id AS "areaId",
        count(*) FILTER (WHERE status_entrega = 'pendente')::int AS pending,
        count(*) FILTER (WHERE status_entrega = 'morta')::int AS dead,
        ${utcText('max(data_entrega)')} AS "deliveredAt"
      FROM (
        SELECT mensagem_id FROM (SELECT mensagem_id FROM mensagens ORDER BY transacao DESC, sequencia DESC LIMIT ${maxMessages}) n
-       UNION SELECT mensagem_id FROM entregas WHERE status_entrega <> 'entregue'
-     ) m JOIN mensagens USING (mensagem_id) JOIN entregas USING (mensagem_id)
+       UNION SELECT mensagem_id FROM todas_entregas WHERE status_entrega <> 'entregue'
+     ) m JOIN mensagens USING (mensagem_id) JOIN todas_entregas USING (mensagem_id)
      WHERE $1::text[] IS NULL OR area_id = ANY ($1)
-     GROUP BY canal, destino, area_id ORDER BY dead DESC, pending DESC, "deliveredAt" DESC NULLS LAST, destino LIMIT 200`,
+     GROUP BY channel, destino, area_id ORDER BY dead DESC, pending DESC, "deliveredAt" DESC NULLS LAST, destino LIMIT 200`,
     [areas],
   );
   return rows;
@@ -79,10 +79,10 @@ type DeliveryFilter = {
 
 /**
  * Whether a string is a well-formed `listDeliveries` cursor: a message cursor plus the channel, since a
- * message may be delivered on two channels (webhook and SQS).
+ * message may be delivered on several channels.
  */
 export const isDeliveryCursor = (text: string): boolean =>
-  isMessageCursor(/^(.+)-(?:webhook|sqs)$/.exec(text)?.[1] ?? '');
+  isMessageCursor(/^(.+)-(?:webhook|area|sqs)$/.exec(text)?.[1] ?? '');
 
 /** Deliveries, newest first. */
 export const listDeliveries = async (
@@ -94,11 +94,11 @@ export const listDeliveries = async (
     // The literal `<> 'entregue'` lets PostgreSQL use the partial index of pending and dead deliveries. The
     // cursor is compared twice: once without the channel, which no index includes, so that an index can find
     // the message.
-    `SELECT mensagem_id AS "messageId", canal AS channel, destino AS target, envelope_id AS "orderKey", area_id AS "areaId",
+    `SELECT mensagem_id AS "messageId", ${channelSql} AS channel, destino AS target, envelope_id AS "orderKey", area_id AS "areaId",
        tipo AS type, CASE status_entrega WHEN 'pendente' THEN 'pending' WHEN 'morta' THEN 'dead' ELSE 'delivered' END AS state,
        tentativas AS attempts, ultimo_erro AS "lastError", ${utcText('data_criacao')} AS "createdAt",
        ${utcText('data_entrega')} AS "deliveredAt", m.transacao || '-' || m.sequencia || '-' || canal AS place
-     FROM mensagens m JOIN entregas e USING (mensagem_id)
+     FROM mensagens m JOIN todas_entregas e USING (mensagem_id)
      WHERE ($1::text[] IS NULL OR area_id = ANY ($1)) AND ($2::text IS NULL OR destino = $2)
        AND ($3::text IS NULL OR status_entrega = $3)${state && state !== 'delivered' ? ` AND status_entrega <> 'entregue'` : ''}
        AND ($4::bigint IS NULL
@@ -112,45 +112,3 @@ export const listDeliveries = async (
     next: rows.length > limit ? (page.at(-1)?.place ?? null) : null,
   };
 };
-
-type Resending = {
-  areas: readonly string[] | null;
-  target: string;
-  /** The message to resend. Default: all dead deliveries. */
-  messageId?: string | undefined;
-  by: string;
-  at: Date;
-  requestId: string;
-};
-
-/**
- * Resends one message, whatever its state, or all of a receiver's dead deliveries. Returns the count.
- * Receivers de-duplicate by message id, as usual.
- */
-export const resendDeliveries = (
-  { db, jobs }: { db: Pool; jobs: Pick<Jobs, 'enqueue'> },
-  { areas, target, messageId, by, at, requestId }: Resending,
-): Promise<number> =>
-  transaction(db, async (tx) => {
-    const { rows } = await tx.query<{ messageId: string; channel: Channel; areaId: string | null }>(
-      `UPDATE entregas e SET status_entrega = 'pendente' FROM mensagens m
-       WHERE m.mensagem_id = e.mensagem_id AND e.destino = $1 AND ($2::text[] IS NULL OR m.area_id = ANY ($2))
-         AND CASE WHEN $3::text IS NULL THEN e.status_entrega = 'morta' ELSE e.mensagem_id = $3 END
-       RETURNING e.mensagem_id AS "messageId", e.canal AS channel, m.area_id AS "areaId"`,
-      [target, areas, messageId ?? null],
-    );
-    // Each resent delivery gets a new ordering key. Under its signature order's key, it would wait for any
-    // pending retries of itself or of earlier deliveries.
-    for (const delivery of rows)
-      await enqueueDelivery(jobs, tx, { ...delivery, target, key: `${delivery.messageId}:${requestId}` });
-    if (rows.length > 0)
-      await recordAudit(tx, {
-        at,
-        by,
-        requestId,
-        action: 'delivery.resend',
-        resource: messageId ?? new URL(target).host,
-        detail: { deliveries: rows.length },
-      });
-    return rows.length;
-  });

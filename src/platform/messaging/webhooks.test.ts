@@ -126,6 +126,22 @@ describe('webhook delivery', () => {
     expect([await sendNow(), await sendNow()]).toEqual(['sent', 'sent']);
     await webhooks.close();
   });
+
+  it('sends to a paused receiver if that was requested after its last failure', async () => {
+    const now = new Date();
+    const webhooks = openWebhooks({ secret, allowPrivate: true, timeoutMs: 200, clock: () => now });
+    const sendAt = (offsetMs: number) =>
+      webhooks
+        .send(url, message, { requestedAt: new Date(now.getTime() + offsetMs) })
+        .then(() => 'sent', String);
+    answer = { status: 204, hang: true };
+    await Promise.all([sendAt(-1), sendAt(-1), sendAt(-1)]);
+
+    answer = { status: 204 };
+    expect(await sendAt(-1)).toContain('the next attempt is after');
+    expect(await sendAt(1)).not.toContain('the next attempt is after');
+    await webhooks.close();
+  });
 });
 
 describe('with private addresses forbidden', () => {

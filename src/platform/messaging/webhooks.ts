@@ -9,7 +9,14 @@ import { isInNetworks } from '../connections/networks.ts';
 import { secretValue } from '../connections/secrets.ts';
 import { PermanentJobError } from '../jobs/jobs.ts';
 
-export type SendWebhook = (url: string, message: DeliveredMessage) => Promise<void>;
+type SendOptions = {
+  /** The areas on whose behalf the message is sent; null for all. Default: none. */
+  areas?: readonly string[] | null;
+  /** When a caller asked for this attempt. The receiver's earlier failures then do not delay it. */
+  requestedAt?: Date | null;
+};
+
+export type SendWebhook = (url: string, message: DeliveredMessage, options?: SendOptions) => Promise<void>;
 
 /**
  * Whether an IP address is on the public Internet. Any other (loopback, private, link-local such as a cloud's
@@ -50,11 +57,20 @@ const isAllowedAddress = (address: string, { allowedNetworks = [] }: WebhookPoli
  * Checks a callback URL without connecting. Returns the reason for rejecting it, or undefined if it is
  * allowed.
  */
-export const callbackProblem = (address: string, policy: WebhookPolicy): string | undefined => {
+export const callbackProblem = (
+  address: string,
+  policy: WebhookPolicy,
+  areas: SendOptions['areas'] = [],
+): string | undefined => {
   if (!URL.canParse(address)) return 'expected an absolute URL';
   const url = new URL(address);
   if (url.username || url.password) return 'expected a URL without credentials';
-  if (policy.allowPrivate || connectionFor(policy.receivers ?? [], url)) return undefined;
+
+  const receiver = connectionFor(policy.receivers ?? [], url);
+  if (receiver?.areas && areas && !receiver.areas.some((area) => areas.includes(area)))
+    return "not allowed: this is an area's webhook, which gets only that area's messages";
+  if (policy.allowPrivate || receiver) return undefined;
+
   if (url.protocol !== 'https:')
     return 'expected an https URL; WEBHOOK_ALLOW_PRIVATE allows http for local tests';
   const name = url.hostname.replace(/^\[|\]$/g, '');
@@ -94,12 +110,14 @@ const maxUnresponsive = 10_000;
  * attempt probes whether the receiver has recovered.
  */
 const openCircuitBreaker = (clock: () => Date) => {
-  const receivers = new Map<string, { attempts: number; until: number }>();
+  const receivers = new Map<string, { attempts: number; failedAt: number; until: number }>();
   return {
     /** Checks that an attempt is allowed. @throws Error while the receiver is paused */
-    check: (origin: string): void => {
+    check: (origin: string, requestedAt?: Date | null): void => {
       const found = receivers.get(origin);
       if (!found || found.attempts < silent.attempts) return;
+      if (requestedAt && requestedAt.getTime() > found.failedAt) return;
+
       const now = clock().getTime();
       if (now < found.until)
         throw new Error(
@@ -115,7 +133,8 @@ const openCircuitBreaker = (clock: () => Date) => {
       receivers.delete(origin);
       const [oldest] = receivers.keys();
       if (receivers.size >= maxUnresponsive && oldest !== undefined) receivers.delete(oldest);
-      receivers.set(origin, { attempts, until: clock().getTime() + pauseMs });
+      const failedAt = clock().getTime();
+      receivers.set(origin, { attempts, failedAt, until: failedAt + pauseMs });
     },
   };
 };
@@ -143,13 +162,13 @@ export const openWebhooks = ({
     isAllowed: allowPrivate ? undefined : (address) => isAllowedAddress(address, policy),
   });
   return {
-    send: async (url, { id, body }) => {
-      const problem = callbackProblem(url, policy);
+    send: async (url, { id, body }, { areas, requestedAt } = {}) => {
+      const problem = callbackProblem(url, policy, areas);
       if (problem) throw new PermanentJobError(`webhook ${id}: ${problem}`);
       const address = new URL(url);
       const receiver = connectionFor(receivers, address);
       const signers = (receiver && signersOf(receiver)) ?? [sharedSigner];
-      breaker.check(address.origin);
+      breaker.check(address.origin, requestedAt);
       const now = clock();
       const headers = {
         'content-type': 'application/json',

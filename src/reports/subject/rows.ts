@@ -32,7 +32,7 @@ const ordersSql = `
        ORDER BY v.recebida_em), '[]')
      FROM evidencias v WHERE v.envelope_id = e.envelope_id AND strpos(v.corpo, $1) > 0) AS evidence,
     (SELECT coalesce(json_agg(json_build_object('channel', d.canal, 'host', d.destino, 'at', d.data_entrega)), '[]')
-     FROM mensagens m JOIN entregas d USING (mensagem_id)
+     FROM mensagens m JOIN todas_entregas d USING (mensagem_id)
      WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith"
   FROM envelopes e WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
 
