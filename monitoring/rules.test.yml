@@ -20,6 +20,36 @@ tests:
               description: As ordens que precisam dele esperam e seguem sozinhas quando ele voltar.
               runbook: docs/runbooks/partner-away.md
       - { eval_time: 4m, alertname: PartnerAway, exp_alerts: [] }
+  - name: orders wait for a partner whose breaker keeps closing
+    interval: 15s
+    input_series:
+      - series: 'lastro_partner_breaker_state{partner="powers",instance="w1"}'
+        values: '0 2 0 2 0 2 0x9'
+      - series: 'lastro_orders_waiting{reason="waiting_partner",partner="powers",instance="w1"}'
+        values: '0 3x5 0x9'
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: PartnerAway
+        exp_alerts:
+          - exp_labels: { type: application, severity: warning, partner: powers }
+            exp_annotations:
+              summary: O parceiro powers não responde
+              description: As ordens que precisam dele esperam e seguem sozinhas quando ele voltar.
+              runbook: docs/runbooks/partner-away.md
+      - { eval_time: 2m, alertname: PartnerAway, exp_alerts: [] }
+  - name: a failing check alerts with its own severity
+    interval: 15s
+    input_series:
+      - series: 'lastro_pipeline_check_failed{pipeline="tarifas",check="teto",severity="critical",instance="w1"}'
+        values: '1x4'
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: CheckFailed
+        exp_alerts:
+          - exp_labels: { type: business, severity: critical, pipeline: tarifas, check: teto }
+            exp_annotations:
+              summary: A verificação "teto" de tarifas falhou
+              runbook: docs/runbooks/check-failed.md
   - name: lost events alert for one day after the latest loss
     interval: 1m
     input_series:
@@ -230,7 +260,7 @@ tests:
       - eval_time: 3m
         alertname: CreditModelOff
         exp_alerts:
-          - exp_labels: { type: business, severity: warning, model: giro_pj }
+          - exp_labels: { type: business, severity: critical, model: giro_pj }
             exp_annotations:
               summary: O modelo de crédito giro_pj precisa de atenção
               runbook: docs/runbooks/credit-model-off.md

@@ -11,16 +11,14 @@ import {
 } from '../lake/lake.ts';
 import { type Assistance, removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
-import * as ledger from '../platform/ledger/ledger.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
-import type { Domain } from './domains/models.ts';
 import { refreshDomains } from './domains/refresh.ts';
 import { type BatchDeps, type BatchTools, ingestBatch, type Report } from './ingest-batch.ts';
 import type { Source } from './listing/source.ts';
 import type { Plan } from './plan.ts';
 import { openReaders, type Readers } from './reading/pool.ts';
 import { addPlans, emptyPlan, planRounds, type Round } from './rounds.ts';
-import { finishDay, pipeline, type Summary, startDay } from './runs.ts';
+import { failDay, finishIngestion, pipeline, type Summary, startDay } from './runs.ts';
 import { addBatchTask, type BatchTask, ingestTask, openBatchSession } from './shared-batches.ts';
 import { type BatchCounts, summarize } from './writing/batch.ts';
 import { countGaps } from './writing/offsets.ts';
@@ -33,8 +31,6 @@ export type ConsolidateDeps = BatchDeps & {
   readonly clock: () => Date;
   /** Parent folder for staged files. Each table has a subfolder, which is emptied when a run starts. */
   readonly stagingFolder: string;
-  /** SQL models to refresh after the events are ingested. */
-  readonly domains?: readonly Domain[];
   /** Other workers that may take batches of a large run. */
   readonly assistance?: Assistance | undefined;
 };
@@ -85,7 +81,7 @@ export const planOnly = async (
  * listed (nothing was done), or if a batch exceeded its memory or time limit
  * @throws LeaseHeldError if another run has the table's lease; the message names the holder
  * @throws FenceLostError if the run was superseded; nothing of the rejected batch was committed
- * @throws ModelError if a SQL model failed, or violated its key or a test; the events are committed
+ * @throws ExpectedError if a SQL model failed, or violated its key or a test; the events are committed
  */
 export const consolidate = async (
   deps: ConsolidateDeps,
@@ -108,8 +104,7 @@ export const consolidate = async (
         onStart: async (tx, held) => {
           interval = await startDay(tx, { ...held, table, source: source.url });
         },
-        onFailure: (tx, { fence, runId }, error) =>
-          ledger.markFailed(tx, { id: interval, fence, runId, error }),
+        onFailure: (tx, run, error) => failDay(tx, run, interval, error),
       },
       (held) => runHeld(deps, { ...request, readers, signal: held.signal }, held, interval),
     );
@@ -168,7 +163,7 @@ const runHeld = async (
   const summary = await runBatches(deps, request, { run, readers, folder, session, signal }, interval);
   await refreshDomains(
     { ...deps, session, notice: deps.report.notice },
-    { run, domains: deps.domains ?? [], signal },
+    { run, rows: summary.rows, domains: deps.domains ?? [], signal },
   );
   await deps.failpoint?.('before-feedback');
   return { runId: run.runId, summary };
@@ -234,8 +229,7 @@ const runBatches = async (
       ms: performance.now() - started,
       snapshotId: (await loadTable(lake, name, tx)).metadata['current-snapshot-id'] ?? null,
     });
-    await run.finish(tx, { counts: summary });
-    await finishDay(tx, run, interval, summary);
+    await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
     return summary;
   };
 

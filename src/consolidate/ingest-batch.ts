@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { type FileCache, type Lake, loadTable } from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import type { Domain } from './domains/models.ts';
 import { type Limits, watchLimits } from './limits.ts';
 import type { Batch, Plan } from './plan.ts';
 import type { BatchReading, Readers } from './reading/pool.ts';
@@ -39,6 +40,8 @@ export type BatchDeps = {
   readonly limits: Limits;
   /** Kafka topic for the feedback messages that announce each commit. If absent, none are queued. */
   readonly feedbackTopic?: string | undefined;
+  /** SQL models to refresh after the events are ingested. */
+  readonly domains?: readonly Domain[];
   readonly report?: Report;
   /** Test hook called at each named point. An error that it throws ends the run like a crash. */
   readonly failpoint?: (point: Failpoint) => void | Promise<void>;
@@ -132,12 +135,21 @@ const attempt = async (
   }
 };
 
-const reportProblems = ({ report }: BatchDeps, { unread }: BatchReading, counts: BatchCounts): void => {
+const reportProblems = (
+  { report, domains = [] }: BatchDeps,
+  { unread, wrapped }: BatchReading,
+  counts: BatchCounts,
+): void => {
   const notice = report?.notice ?? (() => {});
   for (const { file, message } of unread.slice(0, 20)) {
     notice(`${file.folder}${file.name} was deferred to the next run: ${message}`);
   }
   if (unread.length > 20) notice(`${unread.length - 20} more files were deferred to the next run`);
+  if (wrapped > 0 && !domains.some(({ unwrap }) => unwrap)) {
+    notice(
+      `${wrapped} documents are JSON strings or arrays, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
+    );
+  }
   if (counts.rewritten > 0) {
     notice(
       `${counts.rewritten} files were overwritten with different content after they were loaded: their new documents were loaded`,

@@ -5,16 +5,16 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import { type LeasedRun, runLeaseTtlMs, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
-import * as ledger from '../platform/ledger/ledger.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
-import { changedDay, refreshDomains } from './domains/refresh.ts';
+import { changedDay } from './domains/events.ts';
+import { refreshDomains } from './domains/refresh.ts';
 import type { Limits } from './limits.ts';
 import { parseObjectName } from './listing/object-name.ts';
 import { createDocumentCutter } from './parsing/documents.ts';
 import type { Batch } from './plan.ts';
 import { unpack } from './reading/stage-contents.ts';
 import { openStage } from './reading/staging.ts';
-import { batchCommitId, finishDay, leaseName, startDay, type TableRun } from './runs.ts';
+import { batchCommitId, failDay, finishIngestion, leaseName, startDay, type TableRun } from './runs.ts';
 import { type BatchCounts, recordBatch, summarize } from './writing/batch.ts';
 import { type StagedDocuments, writeEvents } from './writing/parquet.ts';
 import { partitionColumns } from './writing/partition.ts';
@@ -93,13 +93,12 @@ const replayUnderLease = async (
       onStart: async (tx, run) => {
         interval = await startDay(tx, { ...run, table, source });
       },
-      onFailure: (tx, { fence, runId }, error) =>
-        ledger.markFailed(tx, { id: interval, fence, runId, error }),
+      onFailure: (tx, run, error) => failDay(tx, run, interval, error),
     },
     async (started) => {
       const run = { ...started, table, source };
       const { count, snapshotId } = await commitPieces(deps, session, run, interval, pieces);
-      await refreshDomains({ ...deps, session }, { run, domains: deps.domains ?? [] });
+      await refreshDomains({ ...deps, session }, { run, rows: count, domains: deps.domains ?? [] });
       return { runId: run.runId, pieces: pieces.length, rows: count, stillBad, snapshotId };
     },
   );
@@ -190,8 +189,7 @@ const commitPieces = async (
       await recordBatch(tx, run, 0, { counts, snapshotId, quarantineSnapshotId: null, feedbackTopic });
       const read = { files: pieces.length, skipped: 0, gaps: 0, snapshotId };
       const summary = summarize([counts], { ...read, ms: performance.now() - started });
-      await run.finish(tx, { counts: summary });
-      await finishDay(tx, run, interval, summary);
+      await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
       return { count, snapshotId };
     },
   );

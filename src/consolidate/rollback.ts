@@ -6,7 +6,8 @@ import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts'
 import * as ledger from '../platform/ledger/ledger.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
-import { buildWithout, changedDay } from './domains/refresh.ts';
+import { changedDay } from './domains/events.ts';
+import { buildWithout } from './domains/refresh.ts';
 import { queueFeedback } from './feedback/queue.ts';
 import type { RolledBackBody } from './feedback/schemas.ts';
 import { consolidateKinds, leaseName, ledgerSource, pipeline } from './runs.ts';

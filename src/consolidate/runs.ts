@@ -1,4 +1,4 @@
-import { runLease } from '../platform/jobs/runs.ts';
+import { type LeasedRun, recordCounts, runLease } from '../platform/jobs/runs.ts';
 import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
@@ -85,7 +85,7 @@ export const startDay = async (tx: Tx, run: TableRun): Promise<string> => {
  * Marks the ledger interval for the run's day as done, in the transaction of the run's last commit. Earlier
  * unfinished days are marked done too, because a run ingests all input files, whatever their date.
  */
-export const finishDay = async (tx: Tx, run: TableRun, interval: string, summary: Summary): Promise<void> => {
+const finishDay = async (tx: Tx, run: TableRun, interval: string, summary: Summary): Promise<void> => {
   const { fence, runId } = run;
   await ledger.markDone(tx, { id: interval, fence, runId, output: { ...summary } });
   const left = await tx.query<{ id: string }>(
@@ -96,4 +96,26 @@ export const finishDay = async (tx: Tx, run: TableRun, interval: string, summary
     await ledger.start(tx, { id, fence, runId });
     await ledger.markDone(tx, { id, fence, runId, output: { coveredBy: runId } });
   }
+};
+
+/** Records, in their last commit, that a run's events are loaded. A run with domains ends only after those. */
+export const finishIngestion = async (
+  tx: Tx,
+  run: TableRun & Pick<LeasedRun, 'finish'>,
+  { interval, summary, hasDomains }: { interval: string; summary: Summary; hasDomains: boolean },
+): Promise<void> => {
+  if (hasDomains) await recordCounts(tx, run.runId, summary);
+  else await run.finish(tx, { counts: summary });
+  await finishDay(tx, run, interval, summary);
+};
+
+/** Marks the ledger interval for the run's day as failed, unless all its events were committed before the failure. */
+export const failDay = async (
+  tx: Tx,
+  { fence, runId }: Pick<TableRun, 'fence' | 'runId'>,
+  id: string,
+  error: string,
+): Promise<void> => {
+  const done = await tx.query(`SELECT FROM intervals WHERE id = $1 AND state = 'done'`, [id]);
+  if (done.rowCount === 0) await ledger.markFailed(tx, { id, fence, runId, error });
 };

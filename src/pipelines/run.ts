@@ -15,6 +15,7 @@ import { captureWindow } from './extract/capture-window.ts';
 import { type GoldOutcome, goldModel } from './gold/gold.ts';
 import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
 import { measureFreshness } from './monitoring/freshness.ts';
+import { runDueChecks } from './quality/due-checks.ts';
 import { isModelChanged, newRun, pipelineKind, type RunReport } from './runs.ts';
 import { captureEvents } from './streams/captured-events.ts';
 import { type Body, bodiesOf } from './transform/bodies.ts';
@@ -59,6 +60,8 @@ export type PipelineRun = {
    * are none.
    */
   readonly goldFailures?: readonly GoldFailure[];
+  /** Failures of the checks that ran after gold. Absent if there are none. */
+  readonly checkFailures?: readonly string[];
 };
 
 /**
@@ -86,13 +89,31 @@ export const runPipeline = (
     const gold = refreshed?.gold ?? [];
     if (windows.length > 0 || gold.length > 0) await recordFreshness(deps, session, pipeline, gold);
     if (refreshed?.ownError) throw refreshed.ownError;
+
+    const checkFailures: string[] = [];
+    for (const each of refreshed ? [pipeline, ...otherOwners(deps, pipeline, gold)] : [])
+      checkFailures.push(...(await runDueChecks(deps, session, each)));
+
     return {
       pipeline: pipeline.name,
       windows: windows.map((each) => ({ ...each, attemptId: each.runId })),
       gold,
       ...(refreshed?.failures.length ? { goldFailures: refreshed.failures } : {}),
+      ...(checkFailures.length > 0 ? { checkFailures } : {}),
     };
   });
+
+/** The other pipelines whose gold tables a run has refreshed. */
+const otherOwners = (
+  { pipelines }: PipelineDeps,
+  pipeline: Pipeline,
+  refreshed: readonly GoldOutcome[],
+): Pipeline[] => {
+  const names = new Set(refreshed.map(({ gold }) => gold));
+  return pipelines.filter(
+    ({ name, gold }) => name !== pipeline.name && gold?.some((each) => names.has(each.name)),
+  );
+};
 
 /**
  * Records on the pipeline's silver and gold tables who owns them and who may read them (`readers`), so that a

@@ -126,7 +126,10 @@ groups:
     interval: 30s
     rules:
       - alert: PartnerAway
-        expr: max by (partner) (lastro_partner_breaker_state) > 0
+        expr: |
+          max by (partner) (lastro_partner_breaker_state) > 0
+          or (max by (partner) (lastro_orders_waiting{reason="waiting_partner"}) > 0
+            unless max by (partner) (lastro_partner_consecutive_rejections) >= 3)
         for: 15s
         labels: { type: application, severity: warning }
         annotations:
@@ -249,10 +252,28 @@ groups:
         annotations:
           summary: 'Há ordens que esperam há {{ $value | humanizeDuration }}'
           runbook: docs/runbooks/orders-wait-long.md
+      - alert: CheckFailed
+        expr: max by (pipeline, check) (lastro_pipeline_check_failed{severity="critical"}) > 0
+        labels: { type: business, severity: critical }
+        annotations:
+          summary: 'A verificação "{{ $labels.check }}" de {{ $labels.pipeline }} falhou'
+          runbook: docs/runbooks/check-failed.md
+      - alert: CheckFailed
+        expr: max by (pipeline, check) (lastro_pipeline_check_failed{severity="warning"}) > 0
+        labels: { type: business, severity: warning }
+        annotations:
+          summary: 'A verificação "{{ $labels.check }}" de {{ $labels.pipeline }} falhou'
+          runbook: docs/runbooks/check-failed.md
+      - alert: CheckFailed
+        expr: max by (pipeline, check) (lastro_pipeline_check_failed{severity="info"}) > 0
+        labels: { type: business, severity: info }
+        annotations:
+          summary: 'A verificação "{{ $labels.check }}" de {{ $labels.pipeline }} falhou'
+          runbook: docs/runbooks/check-failed.md
       - alert: CreditModelOff
         expr: max by (model) (lastro_model_alerts) > 0
         for: 30s
-        labels: { type: business, severity: warning }
+        labels: { type: business, severity: critical }
         annotations:
           summary: 'O modelo de crédito {{ $labels.model }} precisa de atenção'
           runbook: docs/runbooks/credit-model-off.md

@@ -21,9 +21,8 @@ export type DomainTest = { readonly name: string; readonly sql: string };
  * SELECT * FROM result WHERE author IS NULL
  * ```
  *
- * `events` has the events of the changed days: the columns of the events table, `day` (of ingestion, UTC) and
- * `payload` (the document as JSON; null if DuckDB cannot parse it, e.g. a lone surrogate). The result must
- * include `day`: its table is partitioned by it, and a day is always replaced as a whole.
+ * `events` has the columns of the events table, `day` (of ingestion, UTC) and `payload` (the document as JSON;
+ * null if DuckDB cannot parse it, e.g. a lone surrogate).
  */
 export type Domain = {
   /** Name of the file without `.sql`: lower-case letters, digits and `_`. */
@@ -48,11 +47,19 @@ export type Domain = {
    * column masks and row filter of the events table.
    */
   readonly declassify?: string | undefined;
+  /** Whether to recompute the changed days of ingestion, or everything. Default: see `isByIngestionDay`. */
+  readonly refresh?: (typeof refreshModes)[number] | undefined;
+  /** Whether `events` decodes documents that are JSON strings, and has a row for each element of an array. */
+  readonly unwrap?: boolean;
   /** SHA-256 of the model's file. */
   readonly hash: string;
 };
 
 const setting = /^\s*--\s*(\w+)\s*:\s*(.*?)\s*$/;
+
+const settingNames = ['key', 'feedback', 'dialect', 'readers', 'declassify', 'refresh', 'unwrap'];
+
+const refreshModes = ['incremental', 'full'] as const;
 
 const wrong = (file: string, message: string): ExpectedError => new ExpectedError(`${file}: ${message}`);
 
@@ -93,8 +100,7 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
     const current = tests.at(-1);
     if (key === 'test') tests.push({ name: value, sql: '' });
     else if (current) current.sql += `${line}\n`;
-    else if (key !== undefined && ['key', 'feedback', 'dialect', 'readers', 'declassify'].includes(key))
-      settings.set(key, value);
+    else if (key !== undefined && settingNames.includes(key)) settings.set(key, value);
     else sql += `${line}\n`;
   }
   const key = (settings.get('key') ?? '')
@@ -108,6 +114,12 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
     throw wrong(file, `expected \`-- feedback: changes\` or none, found ${JSON.stringify(feedback)}`);
   }
   if (stripEnd(sql) === '') throw wrong(file, 'expected a SELECT before the first test');
+
+  const unwrap = settings.get('unwrap') === 'true';
+  const dialect = dialectOf(file, settings.get('dialect'));
+  if (unwrap && dialect === 'trino')
+    throw wrong(file, '`-- unwrap: true` runs only on DuckDB; remove `-- dialect:`');
+
   return {
     name,
     sql: stripEnd(sql),
@@ -115,7 +127,10 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
     tests: tests.map((test) => ({ ...test, sql: stripEnd(test.sql) })),
     feedback: feedback === 'changes',
     schema,
-    dialect: dialectOf(file, settings.get('dialect')),
+    unwrap,
+    // Any other value is an ordinary comment, such as `-- refresh: every night`.
+    refresh: refreshModes.find((mode) => mode === settings.get('refresh')),
+    dialect: unwrap ? 'duckdb' : dialect,
     readers: readersOf(file, settings.get('readers')),
     declassify: settings.get('declassify') || undefined,
     hash: createHash('sha256').update(text).digest('hex'),

@@ -13,74 +13,56 @@ import {
   registerModel,
   type SqlModel,
 } from '../../lake/lake.ts';
-import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { type Feedback, queueFeedback } from '../feedback/queue.ts';
 import type { TableRun } from '../runs.ts';
+import { eventsInput, grouping, isByIngestionDay } from './events.ts';
+import { describeFailure } from './failure.ts';
 import type { Domain } from './models.ts';
 
 export type DomainDeps = ModelDeps & { readonly feedbackTopic?: string };
-
-const grouping = 'ingestion day';
-
-/** Tags a change to the events table with its ingestion day, so that SQL models recompute only that day. */
-export const changedDay = (ingestedAt: Date): Pick<Change, 'groups'> => ({
-  groups: { [grouping]: [ingestedAt.toISOString().slice(0, 10)] },
-});
-
-const payloadSql = {
-  duckdb: ', TRY_CAST(document AS JSON) AS payload',
-  trino: ', try(json_parse(document)) AS payload',
-  portable: '',
-};
 
 /**
  * Converts a `<domain>.sql` definition to a lake SQL model. For example, `pull_requests` over
  * `kconnect.events` becomes the table `kconnect.pull_requests`.
  */
-const modelOf = (eventsTable: string, domain: Domain, exceptRun?: string): SqlModel => ({
+const modelOf = async (
+  deps: DomainDeps,
+  eventsTable: string,
+  domain: Domain,
+  exceptRun?: string,
+): Promise<SqlModel> => ({
   ...domain,
   table: `${eventsTable.slice(0, eventsTable.lastIndexOf('.'))}.${domain.name}`,
   label: `domain ${domain.name}`,
   owner: `domains of ${eventsTable}`,
   reads: [eventsTable],
   allowNullKey: false,
-  incremental: { column: 'day', grouping },
-  input: {
-    name: 'events',
-    table: eventsTable,
-    filter: (days) =>
-      days
-        ? [
-            { column: 'ingested_at', op: '>=', value: `${days[0]}T00:00:00Z` },
-            { column: 'ingested_at', op: '<=', value: `${days.at(-1)}T23:59:59.999999Z` },
-          ]
-        : [],
-    select: (rows, dialect, days) => {
-      // SQL sessions use UTC on every engine, so this cast gives the UTC day.
-      const day = 'CAST(ingested_at AS DATE)';
-      const conditions = [
-        days ? `${day} IN (${days.map((each) => `DATE ${quoteText(each)}`).join(', ')})` : 'true',
-        exceptRun === undefined ? 'true' : `run_id <> ${quoteText(exceptRun)}`,
-      ];
-      return `SELECT e.*, ${day} AS day${payloadSql[dialect]} FROM ${rows} e WHERE ${conditions.join(' AND ')}`;
-    },
-  },
+  incremental: (await isByIngestionDay(deps, eventsTable, domain)) ? { column: 'day', grouping } : undefined,
+  input: eventsInput(eventsTable, domain, exceptRun),
 });
 
 /**
- * Brings every SQL model's table up to date, recomputing only the days that changed; a model whose file
- * changed is fully rebuilt. Each model has its own commit, and stays marked stale until that commit.
- * @throws ModelError after the other models have been refreshed
+ * Brings every SQL model's table up to date, recomputing only the changed days where that is possible.
+ * Each model has its own commit, and stays marked stale until that commit.
+ * `rows` is the number of events that the run has committed.
+ * @throws ExpectedError if a model failed, after the other models have been refreshed
  */
 export const refreshDomains = async (
   deps: DomainDeps,
-  { run, domains, signal }: { run: TableRun; domains: readonly Domain[]; signal?: AbortSignal },
+  {
+    run,
+    rows,
+    domains,
+    signal,
+  }: { run: TableRun; rows: number; domains: readonly Domain[]; signal?: AbortSignal },
 ): Promise<void> => {
-  const failures: unknown[] = [];
+  const failures: string[] = [];
   for (const domain of domains) {
     signal?.throwIfAborted();
-    const model = modelOf(run.table, domain);
+    const model = await modelOf(deps, run.table, domain);
     await registerModel(deps.pool, model, model.reads);
     const stale = await readStaleness(deps.pool, model);
     if (!stale) continue;
@@ -98,10 +80,17 @@ export const refreshDomains = async (
       });
     } catch (error) {
       if (!(error instanceof ModelError)) throw error;
-      failures.push(error);
+      const filter = model.input?.filter(stale.groups);
+      failures.push(await describeFailure(deps, error, { table: run.table, filter }));
     }
   }
-  if (failures.length > 0) throw failures[0];
+  if (failures.length === 0) return;
+
+  const current = `${domains.length - failures.length} of ${domains.length} domains are up to date`;
+  throw new ExpectedError(
+    `${failures.join('; ')}. Run ${run.runId} committed ${rows} new events to ${run.table}, and ${current}`,
+    1,
+  );
 };
 
 /**
@@ -115,7 +104,7 @@ type DomainRun = Pick<TableRun, 'runId' | 'table'> & { readonly changeId: string
  * `changes` together with the deletion of those events, and call `record` in that transaction.
  */
 export const buildWithout = async (deps: DomainDeps, run: DomainRun, domain: Domain, day: string) => {
-  const model = modelOf(run.table, domain, run.runId);
+  const model = await modelOf(deps, run.table, domain, run.runId);
   await registerModel(deps.pool, model, model.reads);
   const stale = await readStaleness(deps.pool, model);
   const groups = stale?.groups === null ? null : [...new Set([...(stale?.groups ?? []), day])].sort();

@@ -30,6 +30,8 @@ export type BatchReading = {
   readonly documents: number;
   readonly quarantined: number;
   readonly reasons: Readonly<Record<string, number>>;
+  /** Number of documents that are JSON strings or arrays. */
+  readonly wrapped: number;
   readonly unread: readonly { readonly file: PlannedFile; readonly message: string }[];
 };
 
@@ -252,6 +254,7 @@ const gather = ({ files }: Batch) => {
   const documentsOf = new Uint32Array(files.length);
   const hashes = new Uint8Array(files.length * hashBytes);
   const unread: { file: PlannedFile; message: string }[] = [];
+  let wrapped = 0;
   const reasons: Record<string, number> = {};
   let quarantined = 0;
   return {
@@ -260,6 +263,7 @@ const gather = ({ files }: Batch) => {
       documentsOf.set(result.documents, from);
       hashes.set(result.hashes, from * hashBytes);
       quarantined += sum(result.quarantined);
+      wrapped += result.wrapped;
       for (const [reason, count] of Object.entries(result.reasons)) {
         reasons[reason] = (reasons[reason] ?? 0) + count;
       }
@@ -274,6 +278,7 @@ const gather = ({ files }: Batch) => {
       documents: sum(documentsOf),
       quarantined,
       reasons,
+      wrapped,
       unread,
     }),
   };

@@ -56,6 +56,8 @@ export type ChunkResult = {
   /** Concatenated content hashes, `hashBytes` per file. */
   readonly hashes: Uint8Array;
   readonly bytes: number;
+  /** Number of documents that are JSON strings or arrays. */
+  wrapped: number;
   readonly reasons: Record<string, number>;
   readonly problems: { readonly index: number; readonly message: string }[];
 };

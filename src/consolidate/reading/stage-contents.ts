@@ -21,6 +21,9 @@ export type Content = { readonly bytes: Buffer; readonly length: number };
 /** Reads and stages a chunk's files, and records the outcomes in `result`. */
 export type ReadFiles = (chunk: ReadChunk, result: ChunkResult) => void | Promise<void>;
 
+const quote = 0x22;
+const openingBracket = 0x5b;
+
 const fromAvro = (file: Buffer, maxBytes: number): Content | ParseFailure => {
   try {
     const bytes = Buffer.from(`${avroFileToJsonLines(file, maxBytes)}\n`);
@@ -95,6 +98,7 @@ export const createReadWork = (limits: ReadLimits) => {
     const position = result.documents[index] ?? 0;
     result.documents[index] = position + 1;
     if (!fault) {
+      if (bytes[from] === quote || bytes[from] === openingBracket) result.wrapped++;
       events.document(object, position, bytes, from, to);
       return;
     }

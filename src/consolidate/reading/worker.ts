@@ -74,6 +74,7 @@ const readChunk = async (readFiles: ReadFiles, id: number, chunk: ReadChunk): Pr
     quarantined: new Uint32Array(count),
     hashes: new Uint8Array(count * hashBytes),
     bytes: chunk.sizes.reduce((sum, size) => sum + size, 0),
+    wrapped: 0,
     reasons: {},
     problems: [],
   };

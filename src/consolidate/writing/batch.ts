@@ -1,6 +1,6 @@
 import { type CommitDeps, commit, type RewriteDeps, type Table } from '../../lake/lake.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { changedDay } from '../domains/refresh.ts';
+import { changedDay } from '../domains/events.ts';
 import { queueFeedback } from '../feedback/queue.ts';
 import type { BatchBody } from '../feedback/schemas.ts';
 import { type Batch, enumerate } from '../plan.ts';

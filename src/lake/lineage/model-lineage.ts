@@ -27,7 +27,7 @@ const tableRelation = (name: string, { metadata }: Table): Relation => ({
 const traceModel = async (
   { lake, connection }: Deps,
   { sql, input }: Pick<SqlModel, 'sql' | 'input'>,
-  columns: readonly string[],
+  columns?: readonly string[],
 ): Promise<Lineage> => {
   const views = new Map((await lake.catalog.views?.())?.map((view) => [view.name, view.sql]));
   const known = [...(await listTables(lake)).map(formatTableName), ...views.keys()];
@@ -62,14 +62,27 @@ const traceModel = async (
     given.set(input.name, await traceSql(input.select(rows, 'duckdb', null)));
   }
   const result = await traceSql(sql, given);
-  if (result.columns.length !== columns.length)
+  if (columns && result.columns.length !== columns.length)
     throw new UntraceableError('an expression with several columns');
   return {
     tables: [...result.tables].sort(),
-    columns: result.columns.map((flow, at) => ({ ...flow, name: columns[at] ?? '' })),
+    columns: result.columns.map((flow, at) => ({ ...flow, name: columns?.[at] ?? flow.name })),
     conditions: [...trace.conditions].sort(),
     matches: trace.matches,
   };
+};
+
+/** Returns where each column of a SQL model comes from, without running it. Undefined if its SQL cannot be traced. */
+export const traceColumns = async (
+  deps: Deps,
+  model: Pick<SqlModel, 'sql' | 'input'>,
+): Promise<Lineage['columns'] | undefined> => {
+  try {
+    return (await traceModel(deps, model)).columns;
+  } catch (error) {
+    if (error instanceof UntraceableError || error instanceof QueryError) return undefined;
+    throw error;
+  }
 };
 
 /**

@@ -155,6 +155,7 @@ export const showRun = (run: PipelineRun & { error?: string }): string => {
     ...windows,
     ...gold,
     ...others,
+    ...(run.checkFailures ?? []).map((failure) => `  ${failure}`),
     ...(run.error === undefined ? [] : [`  failed: ${run.error}`]),
   ];
   return [`${run.pipeline}${lines.length === 0 ? ': nothing is due' : ''}`, ...lines].join('\n');
@@ -209,6 +210,10 @@ const showStatus = (status: PipelineStatus): string => {
     lines.push(`  newest window ended ${age} h ago${target}`);
   } else if (stale) lines.push(`  STALE: never loaded, the target is ${freshness} h`);
   lines.push(...showTables(status));
+  for (const { name, outcome, severity } of status.failingChecks)
+    lines.push(
+      `  ${severity.toUpperCase()}: check "${name}" ${outcome === 'error' ? 'could not be run' : 'failed'}`,
+    );
   if (modelChanged) lines.push('  model changed: the next run rebuilds silver (see `lastro pipeline plan`)');
   if (quarantined > 0) lines.push(`  ${quarantined} in quarantine`);
   if (goldOwed.length > 0) lines.push(`  stale gold tables: ${goldOwed.join(', ')}`);

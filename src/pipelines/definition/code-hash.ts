@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import type { Gold, Pipeline } from './declaration.ts';
+import type { Check, Gold, Pipeline } from './declaration.ts';
 
 /** Converts a value to hashable JSON: functions become their source text, and zod types their JSON Schema. */
 const plain = (value: unknown): unknown => {
@@ -23,13 +23,18 @@ const hash = (value: unknown): string =>
     .digest('hex')
     .slice(0, 24);
 
+const withoutSeverity = (check: Check): object => ({ ...check, severity: undefined });
+
+/** Hashes the parts of a check that determine its outcome. */
+export const checkHash = (check: Check): string => hash(withoutSeverity(check));
+
 /**
  * Hashes the parts of a pipeline that turn responses into silver rows. The source URL, schedule, quarantine
  * limit (`budget`) and minimum record count (`expects`) are excluded, so changing them triggers no rebuild.
  */
 export const silverHash = ({ silver, source, checks, zone }: Pipeline): string => {
   const { budget: _budget, expects: _expects, partition: _partition, ...model } = silver;
-  const quarantining = (checks ?? []).filter(({ onFail }) => onFail === 'quarantine');
+  const quarantining = (checks ?? []).filter(({ onFail }) => onFail === 'quarantine').map(withoutSeverity);
   return hash({ model, records: source.records ?? null, quarantining, zone });
 };
 

@@ -197,6 +197,7 @@ const check = <Options extends z.ZodRawShape>(kind: string, options: Options) =>
     ...options,
     name: z.string().optional(),
     onFail: z.enum(['warn', 'stop', 'quarantine']).optional(),
+    severity: z.enum(['critical', 'warning', 'info']).optional(),
   });
 const bound = z.union([z.string(), z.number()]).optional();
 const text = z.string();

@@ -369,7 +369,12 @@ export type Gold = {
 };
 
 /** A data quality check on each row of a table, or on the table as a whole; see quality/. */
-export type Check = { readonly name?: string; readonly onFail?: OnFail } & (
+export type Check = {
+  readonly name?: string;
+  readonly onFail?: OnFail;
+  /** Severity of the alert that a failure raises. Default: `warning` if `onFail` is `warn`, otherwise no alert. */
+  readonly severity?: 'critical' | 'warning' | 'info';
+} & (
   | { readonly kind: 'not_null'; readonly column: string }
   | { readonly kind: 'unique'; readonly columns: readonly string[] }
   | { readonly kind: 'accepted_values'; readonly column: string; readonly values: readonly string[] }

@@ -4,6 +4,7 @@ import type { Log } from '../../platform/log.ts';
 import type { Metrics } from '../../platform/metrics.ts';
 import type { Pipeline, SourceHold } from '../definition/declaration.ts';
 import type { Catalogue } from '../definition/registry.ts';
+import { failingChecks } from '../quality/outcomes.ts';
 import { type TableAge, tableAges, windowAge } from './freshness.ts';
 import { fetchRetention } from './replication-lag.ts';
 
@@ -89,6 +90,30 @@ export const watchPipelines = (deps: GaugeDeps, catalogue: () => Promise<Catalog
     },
   });
   watchHolds(deps, declared);
+  watchChecks(deps, catalogue);
+};
+
+const watchChecks = ({ db, metrics, log }: GaugeDeps, catalogue: () => Promise<Catalogue>): void => {
+  new Gauge({
+    name: 'lastro_pipeline_check_failed',
+    help: '1 for each check of your own pipelines that failed or could not run the last time.',
+    labelNames: ['pipeline', 'check', 'severity'] as const,
+    registers: [metrics],
+    async collect() {
+      try {
+        const failing = [];
+        for (const { pipeline } of (await catalogue()).listed.filter(({ own }) => own))
+          for (const { name, severity } of await failingChecks(db, pipeline))
+            failing.push({ pipeline: pipeline.name, check: name, severity });
+
+        // The old values stay until the new ones are read, so that a database outage resolves no alert.
+        this.reset();
+        for (const labels of failing) this.set(labels, 1);
+      } catch (error) {
+        log.warn({ err: error }, 'could not read the pipeline metric: checks');
+      }
+    },
+  });
 };
 
 const watchHolds = ({ metrics, log, env }: GaugeDeps, declared: () => Promise<readonly Pipeline[]>): void => {

@@ -5,6 +5,7 @@ import type { Pipeline } from '../definition/declaration.ts';
 import { cadencesOf, isoWindow } from '../definition/windows.ts';
 import { dueWindows } from '../due-windows.ts';
 import type { GoldNode } from '../gold/gold-graph.ts';
+import { failingChecks } from '../quality/outcomes.ts';
 import { isModelChanged, pipelineKind, runView } from '../runs.ts';
 import { countQuarantine } from '../transform/4-commit/quarantine.ts';
 import { withLazySession } from '../transform/session.ts';
@@ -15,8 +16,15 @@ import { fetchRetention, isRetentionCritical } from './replication-lag.ts';
 export type PipelineStatus = Awaited<ReturnType<typeof pipelineStatus>>;
 
 /** Whether the status shows anything that an operator should look at. */
-export const needsAttention = ({ cadences, stale, tables, hold }: PipelineStatus): boolean =>
+export const needsAttention = ({
+  cadences,
+  stale,
+  tables,
+  hold,
+  failingChecks: checks,
+}: PipelineStatus): boolean =>
   stale ||
+  checks.some(({ severity }) => severity !== 'info') ||
   cadences.some(({ failed, holes }) => failed > 0 || holes.length > 0) ||
   tables.some((table) => table.stale) ||
   (hold !== null && isRetentionCritical(hold));
@@ -58,6 +66,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     // If true, the next run rebuilds silver.
     modelChanged: await isModelChanged(pool, pipeline),
     quarantined: await countQuarantine(deps, pipeline),
+    failingChecks: await failingChecks(pool, pipeline),
     // Names of the stale gold tables.
     goldOwed: staleGold,
     lastRuns: (await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 })).map(

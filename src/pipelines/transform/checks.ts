@@ -1,10 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { findTable, parseStatement, scan } from '../../lake/lake.ts';
+import { findTable, loadTable, parseStatement, scan } from '../../lake/lake.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
-import { blockingResults, type CheckResult, type QualityReport, runChecks } from '../quality/run-checks.ts';
+import { goldInputs } from '../quality/outcomes.ts';
+import {
+  blockingResults,
+  type CheckResult,
+  type ChecksRequest,
+  type QualityReport,
+  runChecks,
+} from '../quality/run-checks.ts';
 import { sessionQuery } from '../quality/session-query.ts';
 import type { SilverDeps } from './2-select/lines.ts';
 import type { MergedSilver } from './3-merge/merge-lines.ts';
@@ -59,6 +66,31 @@ export const quarantineByChecks = async (
   });
 };
 
+const silverRequest = (
+  deps: CheckDeps,
+  { name, silver }: Pipeline,
+  checks: readonly Check[],
+): ChecksRequest => ({
+  table: silverTable(name),
+  pointer: [...silver.key, 'captura_id', 'posicao'],
+  checks,
+  file: failingFile(deps),
+});
+
+/** Runs checks on the tables as they are committed. Silver must exist. */
+export const checkCommitted = async (
+  deps: CheckDeps,
+  pipeline: Pipeline,
+  checks: readonly Check[],
+): Promise<QualityReport> => {
+  const request = silverRequest(deps, pipeline, checks);
+  using silver = await scan(deps, await loadTable(deps.lake, request.table));
+
+  return await withTables(deps, { ...pipeline, checks }, { rows: async () => silver.relation }, () =>
+    runChecks({ query: sessionQuery(deps.session.connection), clock: deps.clock }, request),
+  );
+};
+
 /**
  * Runs the non-quarantine checks on the merged, uncommitted silver. Returns undefined if there are none or
  * nothing changed.
@@ -68,15 +100,12 @@ export const checkSilver = async (
   pipeline: Pipeline,
   merged: MergedSilver,
 ): Promise<QualityReport | undefined> => {
-  const checks = (pipeline.checks ?? []).filter((check) => !quarantines(check));
+  const checks = (pipeline.checks ?? []).filter(
+    (check) => !quarantines(check) && goldInputs(pipeline, check).length === 0,
+  );
   if (checks.length === 0 || !merged.changed) return undefined;
   const table = silverTable(pipeline.name);
-  const request = {
-    table,
-    pointer: [...pipeline.silver.key, 'captura_id', 'posicao'],
-    checks,
-    file: failingFile(deps),
-  };
+  const request = silverRequest(deps, pipeline, checks);
   const references = checks.flatMap((check) => (check.kind === 'reference' ? [check.table] : []));
   // SQL checks run in the local DuckDB session: they use its dialect, and only there can the silver table's
   // name refer to the uncommitted rows.
@@ -108,13 +137,13 @@ export const qualityNotices = (report: QualityReport | undefined): string[] =>
   (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
 
 /**
- * Runs `work` with session views of the tables that the checks reference. Silver's view shows the merged,
- * uncommitted rows.
+ * Runs `work` with session views of the tables that the checks reference. Silver's view shows the rows of
+ * `merged`.
  */
 const withTables = async <T>(
   deps: CheckDeps,
   pipeline: Pipeline,
-  merged: MergedSilver | undefined,
+  merged: Pick<MergedSilver, 'rows'> | undefined,
   work: () => Promise<T>,
 ): Promise<T> => {
   const { session, lake } = deps;

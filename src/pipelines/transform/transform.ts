@@ -14,8 +14,9 @@ import { requestsOf } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
 import { abandonSets, allSets, type CaptureSet, capturesOf, waitingSets } from '../extract/capture-sets.ts';
 import { type GoldNode, goldGraph } from '../gold/gold-graph.ts';
+import { recordOutcomes } from '../quality/outcomes.ts';
 import { qualityChanges, type StagedQuality, stageQuality } from '../quality/quality-tables.ts';
-import type { QualityReport } from '../quality/run-checks.ts';
+import { blockingResults, type QualityReport } from '../quality/run-checks.ts';
 import { type RunReport, readSilverState, type SilverState } from '../runs.ts';
 import type { PipelineDeps } from '../types.ts';
 import { recordsPerResponse } from './1-type/read-records.ts';
@@ -199,7 +200,12 @@ const merge = async (
       ...quality.flatMap(qualityChanges),
       ...(listChanges ? [appendChanges(listChanges)] : []),
     ];
-    await commitSilver(deps, request, mergedSets, { changes, quarantine, deletions: merged.deletions });
+    await commitSilver(deps, request, mergedSets, {
+      changes,
+      quarantine,
+      checks,
+      deletions: merged.deletions,
+    });
     return { state: 'done', report };
   });
 };
@@ -294,7 +300,11 @@ const requireGood = async (
   try {
     for (const report of reports) requireQuality(pipeline, report);
   } catch (error) {
-    await commit(deps, { fence: run.fence, runId: run.runId }, staged.flatMap(qualityChanges));
+    // Silver is unchanged, so the other checks keep their earlier outcomes.
+    const stopped = reports.map((report) => ({ ...report, results: blockingResults(report) }));
+    await commit(deps, { fence: run.fence, runId: run.runId }, staged.flatMap(qualityChanges), (tx) =>
+      recordOutcomes(tx, pipeline, stopped),
+    );
     throw error;
   }
 };

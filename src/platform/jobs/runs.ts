@@ -207,6 +207,11 @@ export const endRun = async (
   );
 };
 
+/** Stores the counts of a run that goes on after this commit. They are kept if the run then fails. */
+export const recordCounts = async (db: Db, runId: string, counts: object): Promise<void> => {
+  await db.query('UPDATE runs SET counts = $2 WHERE run_id = $1', [runId, JSON.stringify(counts)]);
+};
+
 /** Maps an error to a run's end: `cancelled` for a cancellation or abort, otherwise `failed`. */
 export const failedEnd = (failure: unknown): RunEnd & { readonly error: string } => {
   const error = firstError(failure);

@@ -5,6 +5,8 @@ import { listIntervals } from '../../../platform/ledger/queries.ts';
 import type { Tx } from '../../../platform/postgres/pool.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { type CaptureSet, mergeSets } from '../../extract/capture-sets.ts';
+import { clearBlockingOutcomes, recordOutcomes } from '../../quality/outcomes.ts';
+import type { QualityReport } from '../../quality/run-checks.ts';
 import { type RunReport, type RunSnapshots, type SilverState, writeSilverState } from '../../runs.ts';
 import type { PipelineDeps } from '../../types.ts';
 import { type DeletionIndex, indexDeletions } from '../2-select/order/deletions.ts';
@@ -38,6 +40,7 @@ export type MergedSets = {
 export type StagedMerge = {
   readonly changes: readonly Change[];
   readonly quarantine: WrittenQuarantine;
+  readonly checks: readonly QualityReport[];
   readonly deletions: DeletionIndex | undefined;
 };
 
@@ -55,7 +58,9 @@ export const commitSilver = (
   commit(deps, { fence: run.fence, id: run.runId, runId: run.runId }, merge?.changes ?? [], async (tx) => {
     const { name } = pipeline;
     if (merge?.deletions) await indexDeletions(tx, pipeline, merge.deletions);
+    await clearBlockingOutcomes(tx, pipeline);
     if (merge) {
+      await recordOutcomes(tx, pipeline, merge.checks);
       await recordReplays(tx, { pipeline: name, runId: run.runId, ...merge.quarantine });
     }
     await writeSilverState(tx, name, seen);

@@ -1,0 +1,88 @@
+import { type Change, type Dialect, type ModelDeps, type SqlModel, traceColumns } from '../../lake/lake.ts';
+import { quoteText } from '../../platform/duckdb/session.ts';
+import type { Domain } from './models.ts';
+
+export const grouping = 'ingestion day';
+
+/** Tags a change to the events table with its ingestion day, so that SQL models recompute only that day. */
+export const changedDay = (ingestedAt: Date): Pick<Change, 'groups'> => ({
+  groups: { [grouping]: [ingestedAt.toISOString().slice(0, 10)] },
+});
+
+const payloadSql: Readonly<Record<Dialect, string>> = {
+  duckdb: ', TRY_CAST(document AS JSON) AS payload',
+  trino: ', try(json_parse(document)) AS payload',
+  portable: '',
+};
+
+/** The payload or, if it is a string that holds JSON, that JSON. */
+const decoded = `CASE WHEN json_type(payload) = 'VARCHAR'
+  THEN coalesce(TRY_CAST(payload ->> '$' AS JSON), payload) ELSE payload END`;
+
+const elements = `CASE WHEN json_type(payload) = 'ARRAY' THEN json_extract(payload, '$[*]') ELSE [payload] END`;
+
+/** Decodes events that were written as JSON strings, and gives each element of an array its own row. */
+const unwrapped = (events: string): string =>
+  [
+    `* REPLACE (${decoded} AS payload)`,
+    `* REPLACE (${elements} AS payload)`,
+    '* REPLACE (unnest(payload) AS payload), unnest(range(len(payload))) AS element',
+    `* REPLACE (${decoded} AS payload)`,
+    '* REPLACE (coalesce(CAST(payload AS VARCHAR), document) AS document)',
+  ].reduce((from, columns) => `SELECT ${columns} FROM (${from}) e`, events);
+
+/** The relation `events` that a domain reads. `exceptRun` leaves out the events of one run. */
+export const eventsInput = (
+  table: string,
+  { unwrap }: Domain,
+  exceptRun?: string,
+): NonNullable<SqlModel['input']> => ({
+  name: 'events',
+  table,
+  filter: (days) =>
+    days
+      ? [
+          { column: 'ingested_at', op: '>=', value: `${days[0]}T00:00:00Z` },
+          { column: 'ingested_at', op: '<=', value: `${days.at(-1)}T23:59:59.999999Z` },
+        ]
+      : [],
+  select: (rows, dialect, days) => {
+    // SQL sessions use UTC on every engine, so this cast gives the UTC day.
+    const day = 'CAST(ingested_at AS DATE)';
+    const conditions = [
+      days ? `${day} IN (${days.map((each) => `DATE ${quoteText(each)}`).join(', ')})` : 'true',
+      exceptRun === undefined ? 'true' : `run_id <> ${quoteText(exceptRun)}`,
+    ];
+
+    const events = `SELECT e.*, ${day} AS day${payloadSql[dialect]} FROM ${rows} e WHERE ${conditions.join(' AND ')}`;
+    return unwrap ? unwrapped(events) : events;
+  },
+});
+
+/**
+ * Whether a domain can be recomputed one day of ingestion at a time. Its `day` must be that of ingestion, and
+ * either be part of its key or be the same in all the events behind a row. In any other domain, a new event
+ * can change any row.
+ */
+export const isByIngestionDay = async (
+  { lake, session: { connection } }: Pick<ModelDeps, 'lake' | 'session'>,
+  table: string,
+  domain: Domain,
+): Promise<boolean> => {
+  const { sql, key, refresh } = domain;
+  if (refresh) return refresh === 'incremental';
+
+  // Only a plain copy of a column can be followed through groups and windows, so `day` is traced as one.
+  const select = (rows: string): string =>
+    `SELECT e.*, ingested_at AS day, document AS payload, position AS element FROM ${rows} e`;
+  const columns = await traceColumns(
+    { lake, connection },
+    { sql, input: { ...eventsInput(table, domain), select } },
+  );
+  if (!columns) return key.includes('day') && !/\bAS\s+"?day\b/i.test(sql);
+
+  const day = columns.find(({ name }) => name === 'day');
+  const isIngestion = (origin: string): boolean => /\bingested_at\W*$/.test(origin);
+  if (!day || ![...day.copies, ...day.uses].every(isIngestion)) return false;
+  return key.includes('day') || day.pins.some(isIngestion);
+};

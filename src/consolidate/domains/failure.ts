@@ -1,0 +1,31 @@
+import { loadTable, type ModelDeps, type ModelError, type Predicate, scan } from '../../lake/lake.ts';
+import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+
+/** Matches the value that one of DuckDB's conversion errors quotes. */
+const rejectedValue = /(?:Conversion|Invalid Input) Error: [^'"]*(['"])(.*?)\1/;
+
+/**
+ * Describes a domain's failure in one line, since workers and incidents quote only the last line of a command's
+ * output. If a value could not be converted, it names the newest file that has this value.
+ */
+export const describeFailure = async (
+  deps: ModelDeps,
+  { message }: ModelError,
+  { table, filter }: { table: string; filter: Predicate | undefined },
+): Promise<string> => {
+  const line = message.replace(/\n+LINE \d+:.*\n *\^/, '').replaceAll(/\s*\n\s*/g, ' ');
+  if (line.includes('expected only rows for')) return `${line}, or add the line \`-- refresh: full\``;
+
+  const value = rejectedValue.exec(line)?.[2];
+  if (value === undefined) return line;
+
+  using events = await scan(deps, await loadTable(deps.lake, table), { filter });
+  const [found] = await allRows(
+    deps.session.connection,
+    `SELECT object_key, position FROM ${events.relation} WHERE contains(document, ${quoteText(JSON.stringify(value))})
+     ORDER BY ingested_at DESC, object_key, position LIMIT 1`,
+  );
+  return found
+    ? `${line} (the value is in ${found['object_key']}#${found['position']}; TRY_CAST reads such values as null)`
+    : line;
+};

@@ -1,0 +1,82 @@
+/** The latest outcome of each check, for alerts and `pipeline status`. The history is in the lake. */
+import type { Db } from '../../platform/postgres/pool.ts';
+import { checkHash } from '../definition/code-hash.ts';
+import type { Check, Pipeline } from '../definition/declaration.ts';
+import { checkName } from './check-sql.ts';
+import type { CheckResult, QualityReport } from './run-checks.ts';
+
+const warns = ({ onFail = 'warn' }: Check): boolean => onFail === 'warn';
+
+/** The pipeline's own gold tables that a warning check reads. Such a check runs after they are refreshed. */
+export const goldInputs = ({ gold = [] }: Pipeline, check: Check): string[] =>
+  check.kind === 'sql' && warns(check)
+    ? gold
+        .filter(({ name }) => new RegExp(`\\bgold"?\\."?${name}\\b`, 'i').test(check.sql))
+        .map(({ name }) => `gold.${name}`)
+    : [];
+
+/** Stores the outcomes of these reports, and forgets those of checks that were changed or removed. */
+export const recordOutcomes = async (
+  db: Db,
+  { name, checks = [] }: Pipeline,
+  reports: readonly QualityReport[],
+): Promise<void> => {
+  await db.query('DELETE FROM pipeline_checks WHERE pipeline = $1 AND check_hash <> ALL ($2)', [
+    name,
+    checks.map(checkHash),
+  ]);
+
+  const results = reports.flatMap((report) => report.results);
+  for (const check of checks) {
+    const result = results.find(
+      (each) => each.name === checkName(check) && each.onFail === (check.onFail ?? 'warn'),
+    );
+    if (!result) continue;
+    await db.query(
+      `INSERT INTO pipeline_checks (pipeline, check_hash, outcome, checked_at) VALUES ($1, $2, $3, clock_timestamp())
+       ON CONFLICT (pipeline, check_hash) DO UPDATE SET outcome = $3, checked_at = excluded.checked_at`,
+      [name, checkHash(check), result.outcome],
+    );
+  }
+};
+
+/** Forgets the failures that stopped earlier merges. Checks do not run if the source returns to its previous rows. */
+export const clearBlockingOutcomes = async (db: Db, { name, checks = [] }: Pipeline): Promise<void> => {
+  const hashes = checks.filter(({ onFail }) => onFail === 'stop').map(checkHash);
+  if (hashes.length === 0) return;
+  await db.query('DELETE FROM pipeline_checks WHERE pipeline = $1 AND check_hash = ANY ($2)', [name, hashes]);
+};
+
+/** The warning checks that are new or changed, or that read gold and are older than the latest build. */
+export const dueChecks = async (db: Db, pipeline: Pipeline): Promise<Check[]> => {
+  const due: Check[] = [];
+  for (const check of (pipeline.checks ?? []).filter(warns)) {
+    const current = await db.query(
+      `SELECT FROM pipeline_checks WHERE pipeline = $1 AND check_hash = $2 AND NOT EXISTS (
+         SELECT FROM sql_models m, pipeline_silver s
+         WHERE m.table_name = ANY ($3) AND s.pipeline = $1 AND greatest(m.built_at, s.built_at) > checked_at)`,
+      [pipeline.name, checkHash(check), goldInputs(pipeline, check)],
+    );
+    if (current.rowCount === 0) due.push(check);
+  }
+  return due;
+};
+
+export type FailingCheck = Pick<CheckResult, 'name' | 'outcome'> & {
+  readonly severity: NonNullable<Check['severity']>;
+};
+
+/** The checks that have a severity, and that failed or could not run the last time. */
+export const failingChecks = async (db: Db, { name, checks = [] }: Pipeline): Promise<FailingCheck[]> => {
+  if (checks.length === 0) return [];
+  const { rows } = await db.query<{ check_hash: string; outcome: CheckResult['outcome'] }>(
+    `SELECT check_hash, outcome FROM pipeline_checks WHERE pipeline = $1 AND outcome <> 'pass'`,
+    [name],
+  );
+
+  return checks.flatMap((check) => {
+    const outcome = rows.find((row) => row.check_hash === checkHash(check))?.outcome;
+    const severity = check.severity ?? (warns(check) ? 'warning' : undefined);
+    return outcome && severity ? [{ name: checkName(check), outcome, severity }] : [];
+  });
+};
