@@ -117,6 +117,7 @@ export const startWorker = async (
     clock,
     env: process.env,
     folder: config.LASTRO_PIPELINES,
+    home: config.LASTRO_HOME,
     missingAddress: missingAddressOf(config, process.env, hasSandbox),
     concurrency: config.PIPELINE_CONCURRENCY,
   });

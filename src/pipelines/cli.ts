@@ -3,6 +3,7 @@ import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import type { BackfillOptions, DiffOptions } from './commands/change.ts';
+import type { NewOptions } from './commands/new.ts';
 import type { QuarantineFilter } from './commands/quarantine.ts';
 import { pipelineQuarantine, streamQuarantine } from './commands/quarantine-kinds.ts';
 import type { RunCommandOptions } from './commands/run.ts';
@@ -55,7 +56,7 @@ Exit codes: 0 success, 1 a run or a check failed, 2 invalid usage.`,
 const addList = (pipeline: Command, context: CliContext): void => {
   pipeline
     .command('list')
-    .description('list the built-in pipelines and those in LASTRO_PIPELINES')
+    .description('list the built-in pipelines, those from `pipeline new` and those in LASTRO_PIPELINES')
     .option(...jsonOption)
     .action(async (options: { json?: boolean }) => (await load()).listCommand(context, options));
 };
@@ -247,14 +248,21 @@ Examples:
 const addNew = (pipeline: Command, context: CliContext): void => {
   pipeline
     .command('new')
-    .description('create a pipeline file from a commented template, or from a saved response')
+    .description('create a pipeline file from an API, a saved response or a commented template')
     .argument('<name>', 'pipeline name: lower-case letters, digits and _')
     .option('--folder <path>', 'target folder (default: LASTRO_PIPELINES, or ./pipelines)')
-    .option('--from <file>', 'propose records, key, pagination and column types from this JSON response')
+    .option(
+      '--from <url-or-file>',
+      'propose pagination, key and column types from the first pages of this API, or from a saved JSON response',
+    )
+    .option(
+      '--header <header>',
+      "header for --from URL, such as 'authorization: Bearer $API_TOKEN'; repeatable",
+      (header: string, earlier: string[] = []) => [...earlier, header],
+    )
     .option('--print', 'print the template instead of writing a file')
     .option(...jsonOption)
-    .action(
-      async (name: string, options: { folder?: string; from?: string; print?: boolean; json?: boolean }) =>
-        (await import('./commands/new.ts')).newCommand(context, name, options),
+    .action(async (name: string, options: NewOptions) =>
+      (await import('./commands/new.ts')).newCommand(context, name, options),
     );
 };

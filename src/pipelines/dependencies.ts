@@ -18,7 +18,7 @@ export type CommandDeps = PipelineDeps & {
 /** Opens the dependencies of the pipeline commands from the settings. The SQL engine is opened lazily. */
 export const openCommandDeps = async (context: CliContext): Promise<CommandDeps> => {
   const config = context.config();
-  const catalogue = await loadPipelines(config.LASTRO_PIPELINES);
+  const catalogue = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
   for (const each of catalogue.broken) context.stderr.write(`${formatBrokenFile(each)}\n`);
   const pool = await context.postgres();
   const { lake, close: closeLake } = await openConfiguredLake({ config, pool });

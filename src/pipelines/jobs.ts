@@ -13,7 +13,7 @@ import type { Metrics } from '../platform/metrics.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { lastTime } from './definition/cron.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { type Catalogue, loadPipelines } from './definition/registry.ts';
+import { type Catalogue, type PipelineFiles, scheduledPipelines } from './definition/registry.ts';
 import { cadenceNames, cadencesOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
 import { goldTable } from './gold/gold.ts';
@@ -82,10 +82,9 @@ export const pipelineQueues: readonly Queue<object>[] = [
 export const pipelineRetries = { [pipelineKind]: retryOf(pipelineRun), [goldKind]: retryOf(goldRun) };
 
 export type PipelineWorkDeps = RunWorkDeps &
+  PipelineFiles &
   AlertDeps & {
     readonly metrics: Metrics;
-    /** Folder with the user's pipeline definition files. */
-    readonly folder: string | undefined;
     /** Max number of pipelines that run concurrently. */
     readonly concurrency: number;
     /**
@@ -101,7 +100,7 @@ export type PipelineWorkDeps = RunWorkDeps &
  * ledger).
  */
 export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => {
-  const { jobs, folder } = deps;
+  const { jobs } = deps;
   const checkedAt = new Map<string, number>();
   const queued: Queued = new Map();
   await jobs.work(dueQueue, 1, async () => {
@@ -115,14 +114,14 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   await jobs.schedule({ queue: dueQueue, cron: '* * * * *' });
   await jobs.schedule({ queue: alertQueue, cron: '0 * * * *' });
   // A broken pipeline file does not stop the others. The hourly alert job logs it again.
-  const catalogue = await loadPipelines(folder);
+  const catalogue = await scheduledPipelines(deps);
   logBroken(deps, catalogue);
   for (const { pipeline } of catalogue.listed) {
     const setting = deps.missingAddress?.(pipeline);
     if (setting)
       deps.log.info({ pipeline: pipeline.name }, `pipeline is not scheduled until ${setting} is set`);
   }
-  watchPipelines(deps, () => loadPipelines(folder));
+  watchPipelines(deps, () => scheduledPipelines(deps));
 };
 
 /**
@@ -136,11 +135,12 @@ export const startDue = async (
     clock,
     jobs,
     folder,
+    home,
     missingAddress,
-  }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder' | 'missingAddress'>,
+  }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder' | 'home' | 'missingAddress'>,
   checkedAt: Map<string, number>,
 ): Promise<void> => {
-  for (const { pipeline } of (await loadPipelines(folder)).listed) {
+  for (const { pipeline } of (await scheduledPipelines({ db, folder, home })).listed) {
     if (missingAddress?.(pipeline)) continue;
     for (const { name: cadence, cron } of cadencesOf(pipeline)) {
       const now = lastTime(cron, pipeline.zone, clock());
@@ -168,12 +168,12 @@ const refreshEveryMs = 5 * 60_000;
 
 /** Queues a refresh for each pipeline with a gold table that any writer's commit has marked stale. */
 export const startStale = async (
-  { db, clock, jobs, folder }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder'>,
+  { db, clock, jobs, folder, home }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder' | 'home'>,
   queued: Queued,
 ): Promise<void> => {
   const stale = await staleModels(db);
   if (stale.size === 0) return;
-  for (const { pipeline } of (await loadPipelines(folder)).listed) {
+  for (const { pipeline } of (await scheduledPipelines({ db, folder, home })).listed) {
     const marks = (pipeline.gold ?? []).flatMap(({ name }) => stale.get(goldTable(name)) ?? []).join();
     const [last, now] = [queued.get(pipeline.name), clock().getTime()];
     if (marks === '' || (last && (last.marks === marks || now - last.at < refreshEveryMs))) continue;
@@ -183,7 +183,7 @@ export const startStale = async (
 };
 
 const alertOnAll = async (deps: PipelineWorkDeps): Promise<void> => {
-  const catalogue = await loadPipelines(deps.folder);
+  const catalogue = await scheduledPipelines(deps);
   logBroken(deps, catalogue);
   for (const { pipeline } of catalogue.listed)
     if (!deps.missingAddress?.(pipeline)) await alertOn(deps, pipeline);

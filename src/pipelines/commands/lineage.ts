@@ -18,7 +18,7 @@ export const lineageCommand = async (
   { json, openlineage }: { json?: boolean; openlineage?: boolean },
 ): Promise<void> => {
   const config = context.config();
-  const { listed, broken } = await loadPipelines(config.LASTRO_PIPELINES);
+  const { listed, broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
   for (const each of broken) context.stderr.write(`${formatBrokenFile(each)}\n`);
   const pipelines = listed.map(({ pipeline }) => pipeline);
   const stagingFolder = join(await workFolder(config.LASTRO_HOME), 'pipelines');

@@ -1,16 +1,24 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { registerFile } from '../../platform/cli/registered-files.ts';
+import { connectionsOf } from '../../platform/connections/connections.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
-import { definitionFor, readSample } from '../sample/propose.ts';
+import { openTransport } from '../extract/http.ts';
+import { probeApi } from '../sample/probe.ts';
+import { definitionFor, literal, type Proposal, propose, readSample } from '../sample/propose.ts';
+import { parametersOf, parseRequest } from '../sample/request.ts';
 
 /**
  * The template that `lastro pipeline new` writes. It runs unchanged against the sandbox's daily rates API.
  */
-const example = (name: string, sandboxPort: number): string => `import { definePipeline } from 'lastro';
+const example = (
+  name: string,
+  sandboxPort: number,
+): string => `import { definePipeline, secret } from 'lastro';
 
-// A pipeline is one file. LASTRO_PIPELINES names its folder; docs/data/pipelines.md explains every field.
+// A pipeline is one file. docs/data/pipelines.md explains every field.
 export default definePipeline({
   // Tables: bronze.${name} (raw responses), silver.${name} (typed rows, the latest per key).
   name: '${name}',
@@ -24,7 +32,7 @@ export default definePipeline({
     // {from:…} is the start of the range, {last:…} its last day, {to:…} its end (exclusive).
     path: '/v1/rates?from={from:date}&to={last:date}&page={page}&size={limit}',
     headers: {
-      // Import \`secret\` to read a value from the environment; bronze stores only its name.
+      // secret() reads a value from the environment; bronze stores only its name.
       // authorization: secret('${name.toUpperCase()}_TOKEN', 'Bearer '),
     },
     // auth: { kind: 'client_credentials', url: { env: …, default: 'https://…/token' }, id: secret(…), secret: secret(…) },
@@ -77,23 +85,69 @@ FROM silver.${name} GROUP BY moeda, CAST(date_trunc('month', dia) AS DATE)\`,
 });
 `;
 
+export type NewOptions = {
+  folder?: string;
+  from?: string;
+  header?: string[];
+  print?: boolean;
+  json?: boolean;
+};
+
+const proposeFrom = async (
+  context: CliContext,
+  name: string,
+  options: { from: string; header: readonly string[] },
+): Promise<Proposal> => {
+  if (!/^https?:\/\//i.test(options.from)) return readSample(options.from);
+
+  const request = parseRequest(name, options, context.env);
+  const transport = openTransport(Object.values(connectionsOf(context.config()).sources));
+  return withOpened(Promise.resolve(transport), async ({ send }) =>
+    propose({ ...(await probeApi(send, request, context.signal)), request }),
+  );
+};
+
+/** Says what was proposed, and what is left to do before the first run. */
+const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.ProcessEnv): string[] => {
+  const keyLine = key
+    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${count} records`
+    : 'no key was found: name the columns that identify a row in silver.key';
+  if (!request)
+    return [keyLine, 'set its base and path, and check the pagination; with --from URL, Lastro does both'];
+
+  const unset = Object.entries(request.secrets).filter(([variable, value]) => env[variable] !== value);
+  const exposed = [...parametersOf(request.path).keys()].filter((name) =>
+    /(key|token|secret|password|senha)$/i.test(name),
+  );
+  return [
+    paging
+      ? `pagination, tested on two pages: ${literal(paging.pagination)}`
+      : `no second page was found: check that the list has only ${count} records`,
+    keyLine,
+    ...unset.map(([variable]) => `credentials are not written to the file: set ${variable}, for workers too`),
+    ...exposed.map(
+      (name) => `the parameter ${name} is stored in the file and in bronze; if it is a secret, use --header`,
+    ),
+  ];
+};
+
 /** `lastro pipeline new` */
 export const newCommand = async (
   context: CliContext,
   name: string,
-  { folder, from, print, json }: { folder?: string; from?: string; print?: boolean; json?: boolean },
+  { folder, from, header = [], print, json }: NewOptions,
 ): Promise<void> => {
   if (!/^[a-z][a-z0-9_]{0,60}$/.test(name)) {
     throw new ExpectedError(
       `expected a name of lower-case letters, digits and _, found ${JSON.stringify(name)}`,
     );
   }
+
   const target = resolve(folder ?? context.config().LASTRO_PIPELINES ?? 'pipelines');
-  const text =
-    from === undefined
-      ? example(name, context.config().LASTRO_SANDBOX_PORT)
-      : definitionFor(name, await readSample(from));
+  const proposal = from === undefined ? undefined : await proposeFrom(context, name, { from, header });
+  const text = proposal ? definitionFor(name, proposal) : example(name, context.config().LASTRO_SANDBOX_PORT);
   if (print) return writeOutput(context, json, { pipeline: name, content: text }, text.trimEnd());
+
   const file = join(target, `${name.replaceAll('_', '-')}.ts`);
   await mkdir(target, { recursive: true });
   await writeOutputFile(file, text, { replace: false }).catch((error: NodeJS.ErrnoException) => {
@@ -101,10 +155,12 @@ export const newCommand = async (
       ? new ExpectedError(`${file} already exists; nothing was written`, 1)
       : error;
   });
-  await writeOutput(
-    context,
-    json,
-    { pipeline: name, file },
-    `wrote ${file}\nnext: ${from === undefined ? '' : 'set its base and path, check the proposed key and types, then run\n  '}LASTRO_PIPELINES=${target} lastro pipeline plan ${name}`,
-  );
+  await registerFile(context, 'pipelines', file);
+
+  const lines = [
+    `wrote ${file}`,
+    ...(proposal ? describe(proposal, context.env) : []),
+    `next: lastro pipeline run ${name}`,
+  ];
+  await writeOutput(context, json, { pipeline: name, file }, lines.join('\n'));
 };

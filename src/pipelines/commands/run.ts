@@ -39,7 +39,8 @@ export const assistCommand = (
 
 /** `lastro pipeline list` */
 export const listCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
-  const { listed, broken } = await loadPipelines(context.config().LASTRO_PIPELINES);
+  const config = context.config();
+  const { listed, broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
   const rows = listed.map(toRow);
   const lines = rows.map(
     ({ name, about, windows, gold }) =>

@@ -1,23 +1,40 @@
 import { basename, join, resolve } from 'node:path';
-import { type BrokenFile, formatBrokenFile, loadDeclared } from '../../platform/cli/declared-files.ts';
+import {
+  type BrokenFile,
+  formatBrokenFile,
+  loadDeclared,
+  loadOtherFiles,
+} from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { registeredFiles } from '../../platform/cli/registered-files.ts';
+import { hasSucceeded } from '../../platform/jobs/runs.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { pipelineKind } from '../runs.ts';
 import type { Pipeline } from './declaration.ts';
 import { pipelineKit } from './define.ts';
 
-export type Listed = { readonly pipeline: Pipeline; readonly file: string; readonly own: boolean };
+export type Listed = {
+  readonly pipeline: Pipeline;
+  readonly file: string;
+  readonly own: boolean;
+  /** True if the file was found only because `pipeline new` registered it. */
+  readonly isRegistered?: boolean;
+};
+
+/** Where the user's pipeline files are: in `folder`, and registered in `home`. */
+export type PipelineFiles = { readonly folder: string | undefined; readonly home?: string };
 
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
 const builtIn = join(import.meta.dirname, '../sources');
 
 /**
- * Loads the built-in pipelines of `sources/` and those in the user's folder. A file's default export is a
+ * Loads the built-in pipelines of `sources/` and the user's own files. A file's default export is a
  * pipeline, or a function that builds one from the helpers passed to it (`kit`). Files that fail to load,
  * export no pipeline or reuse a name are returned as `broken`.
  */
-export const loadPipelines = async (folder: string | undefined): Promise<Catalogue> => {
-  const found = await load(builtIn, false);
-  if (folder !== undefined) found.push(...(await load(resolve(folder), true)));
+export const loadPipelines = async (folder: string | undefined, home?: string): Promise<Catalogue> => {
+  const found = await load(folder, home);
   const listed: Listed[] = [];
   const broken: BrokenFile[] = [];
   for (const each of found) {
@@ -34,17 +51,50 @@ export const loadPipelines = async (folder: string | undefined): Promise<Catalog
   return { listed, broken };
 };
 
-const load = (folder: string, own: boolean): Promise<(Listed | BrokenFile)[]> =>
-  loadDeclared(folder, {
+/** The pipelines that workers run and watch. A registered file is a draft until its first successful run. */
+export const scheduledPipelines = async ({
+  db,
+  folder,
+  home,
+}: PipelineFiles & { readonly db: Db }): Promise<Catalogue> => {
+  const { listed, broken } = await loadPipelines(folder, home);
+  const scheduled: Listed[] = [];
+  for (const each of listed)
+    if (!each.isRegistered || (await hasSucceeded(db, pipelineKind, each.pipeline.name)))
+      scheduled.push(each);
+  return { listed: scheduled, broken };
+};
+
+const load = async (
+  folder: string | undefined,
+  home: string | undefined,
+): Promise<(Listed | BrokenFile)[]> => {
+  const about = {
     setting: 'LASTRO_PIPELINES',
     kit: pipelineKit,
     isDeclared: isPipeline,
     expected: 'the result of definePipeline()',
     docs: 'docs/data/pipelines.md',
-    fresh: own,
-  }).then((found) =>
-    found.map((each) => ('error' in each ? each : { pipeline: each.declared, file: each.file, own })),
+    fresh: true,
+  };
+  const shipped = await loadDeclared(builtIn, { ...about, fresh: false });
+  const configured = folder === undefined ? [] : await loadDeclared(resolve(folder), about);
+  const registered =
+    home === undefined
+      ? []
+      : await loadOtherFiles(await registeredFiles(home, 'pipelines'), configured, about);
+
+  return [...shipped, ...configured, ...registered].map((each) =>
+    'error' in each
+      ? each
+      : {
+          pipeline: each.declared,
+          file: each.file,
+          own: !shipped.includes(each),
+          isRegistered: registered.includes(each),
+        },
   );
+};
 
 const isPipeline = (value: unknown): value is Pipeline =>
   typeof value === 'object' && value !== null && 'checked' in value && value.checked === true;
@@ -57,5 +107,7 @@ export const pipelineNamed = ({ listed, broken }: Catalogue, name: string): Pipe
   if (own) throw new ExpectedError(`${own.file}: ${own.error}`);
   const names = listed.map(({ pipeline }) => pipeline.name).join(', ');
   const skipped = broken.map((each) => `\n${formatBrokenFile(each)}`).join('');
-  throw new ExpectedError(`unknown pipeline ${JSON.stringify(name)} (pipelines: ${names})${skipped}`);
+  throw new ExpectedError(
+    `unknown pipeline ${JSON.stringify(name)} (pipelines: ${names}); for a file that you wrote, set LASTRO_PIPELINES to its folder${skipped}`,
+  );
 };

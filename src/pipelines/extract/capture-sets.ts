@@ -26,6 +26,8 @@ export type Progress = PageState & {
    * deleted from silver.
    */
   readonly partial?: string | undefined;
+  /** A doubt about where the list ended, for the run's report. */
+  readonly notice?: string | undefined;
 };
 
 export const initialProgress = (plan: string): Progress => ({ ...firstPage, request: 0, plan });

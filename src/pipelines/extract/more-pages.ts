@@ -1,3 +1,4 @@
+import { counter, membersOf, totalNames } from './envelope.ts';
 import { nextLink } from './link-header.ts';
 import { type ParsedResponse, valueAt } from './response.ts';
 
@@ -18,6 +19,21 @@ const usualLinks = ['next', 'next_page', 'links.next', '_links.next.href', 'pagi
 
 export const flagsMore = ({ json, records }: ParsedResponse): boolean =>
   records.length > 0 && ['has_more', 'hasMore'].some((name) => valueAt(json, name) === true);
+
+/** If a response states a total above the `count` records read so far, returns a message that says so. */
+export const unreachedTotal = (
+  { json, records }: ParsedResponse,
+  count: number,
+  names = totalNames,
+): string | undefined => {
+  const total =
+    records.length === 0 || records[0] === json ? undefined : counter(membersOf(json), names, count + 1);
+  return total && `${count} records were read, but "${total.path}" is ${total.value}`;
+};
+
+/** Like `unreachedTotal`, for a field that may also mean something else, such as a sum. */
+export const possibleTotal = (page: ParsedResponse, count: number): string | undefined =>
+  unreachedTotal(page, count) ?? unreachedTotal(page, count, /^(total|count)$/);
 
 /**
  * Returns the path of the response field that links to a next page. A link to anything else, such as the next

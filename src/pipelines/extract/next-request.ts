@@ -48,7 +48,11 @@ export const nextStep = (
   const parent = request.isParent ? http?.parent : undefined;
   const cursor = http && advanceCursor(http, request, at, read);
   const { plan, children } = at;
-  const carried = { latest: cursor?.latest, partial: at.partial ?? read.partial };
+  const carried = {
+    latest: cursor?.latest,
+    partial: at.partial ?? read.partial,
+    notice: at.notice ?? read.notice,
+  };
   const go = (page: PageState | null | undefined, rest?: Progress['children']): Progress =>
     page
       ? { ...page, request: at.request, plan, children: rest, ...carried }

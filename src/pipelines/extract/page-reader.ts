@@ -15,6 +15,8 @@ import { PipelineError } from '../errors.ts';
 import { openTokens, type Tokens } from './client-credentials.ts';
 import { type HttpResponse, Refusal, type Transport } from './http.ts';
 import {
+  endNotice,
+  followsShortPage,
   hasMoved,
   mayBePastEnd,
   newRecords,
@@ -64,7 +66,7 @@ export type ReaderDeps = {
 const defaultTimeoutMs = 30_000;
 
 const keptHeaders =
-  /^(date|etag|last-modified|content-(type|length|encoding|language)|retry-after|link|x-(ratelimit|request|correlation)-.*|ratelimit.*|age|cache-control)$/;
+  /^(date|etag|last-modified|content-(type|length|encoding|language)|retry-after|link|x-total(-count)?|x-(ratelimit|request|correlation)-.*|ratelimit.*|age|cache-control)$/;
 
 /** Rejection reasons that are transient, and so are retried. */
 const retryableReasons = new Set([
@@ -146,6 +148,7 @@ export type PageRead = {
   readonly response?: ParsedResponse | undefined;
   /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
+  readonly notice?: string | undefined;
 };
 
 /** The parameters of a page request, including the template values shared by all pages. */
@@ -259,7 +262,12 @@ const acceptPage = (
 ) => {
   const pagination = source.pagination ?? { kind: 'none' };
   const response = {
-    ...parseResponse(source, httpResponse, mayBePastEnd(pagination, state)),
+    ...parseResponse(
+      source,
+      httpResponse,
+      mayBePastEnd(pagination, state),
+      followsShortPage(pagination, state),
+    ),
     headers: httpResponse.headers,
   };
   if (hasMoved(pagination, state, response, { keyPaths })) throw new Refusal('moved', rowsMoved);
@@ -269,10 +277,11 @@ const acceptPage = (
       !source.pagination &&
       (isFullList || source.parent || hasPlaceholder(source, 'from', 'to', 'last', 'since'))
     )
-      requireOnlyPage(response);
+      requireOnlyPage(response, isFullList);
     const after = pageAfter(pagination, state, response, { canCount, knownSize, isFullList, keyPaths });
     const partial = isFullList ? whyPartial(pagination, response, { canCount }) : undefined;
-    return { response, after, partial, records: newRecords(pagination, state, response) };
+    const notice = endNotice(source.pagination, state, response);
+    return { response, after, partial, notice, records: newRecords(pagination, state, response) };
   } catch (error) {
     throw error instanceof PaginationLostError ? new Refusal('incomplete', error.message) : error;
   }
@@ -345,7 +354,8 @@ const readHttp = async (
     detail: refusal?.message ?? null,
     watermark: null,
   };
-  return { capture, after: accepted?.after, response: accepted?.response, partial: accepted?.partial };
+  const { after, response, partial, notice } = accepted ?? {};
+  return { capture, after, response, partial, notice };
 };
 
 const readCustom = async (

@@ -68,6 +68,8 @@ describe('a server that caps pages at 100 records', () => {
     ['an empty page', jsonResponse({ data: [] })],
     ['a page with only its counters', jsonResponse({ page: 4, count: 0 })],
     ['a 404', rawResponse('no such page', 404)],
+    ['a 400', rawResponse('no such page', 400)],
+    ['a 422', jsonResponse({ error: 'no such page' }, 422)],
     ['the last page again', jsonResponse({ data: page(3) })],
     ['the first page again', jsonResponse({ data: page(1) })],
   ])(
@@ -77,6 +79,25 @@ describe('a server that caps pages at 100 records', () => {
       expect(await run(make(pages))).toMatchObject({ report: { records: 250, added: 250 } });
     },
   );
+
+  it('a 400 after a short page is no end if the response states a higher total', async () => {
+    api = ({ url }) =>
+      at(url) > 3 ? jsonResponse({}, 400) : jsonResponse({ total: 300, data: page(at(url)) });
+    expect(await run(make(pages))).toMatchObject(failure('status 400'));
+  });
+
+  it('a run says that its second page repeats the first, and fails if the response states a higher total', async () => {
+    api = () => jsonResponse({ data: ids(25) });
+    expect((await run(make(pages)))?.report.notices).toEqual([
+      expect.stringContaining('page 2 repeats page 1'),
+    ]);
+
+    api = () => jsonResponse({ data: ids(25), paginacao: { totalRegistros: 704 } });
+    for (const source of [pages, {}])
+      expect(await run(make(source))).toMatchObject(
+        failure('25 records were read, but "paginacao.totalRegistros" is 704'),
+      );
+  });
 
   it('pagination fails if a page smaller than requested is followed by an HTTP error, or if the server repeats a full page', async () => {
     api = ({ url }) => (at(url) > 1 ? jsonResponse({}, 400) : jsonResponse({ data: page(1) }));

@@ -2,7 +2,15 @@ import { hash } from 'node:crypto';
 import type { Pagination } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { nextLink } from './link-header.ts';
-import { cursorLink, flagsMore, numberedLink, type Page, unfollowedLink } from './more-pages.ts';
+import {
+  cursorLink,
+  flagsMore,
+  numberedLink,
+  type Page,
+  possibleTotal,
+  unfollowedLink,
+  unreachedTotal,
+} from './more-pages.ts';
 import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
 
 /**
@@ -42,6 +50,8 @@ type PagesBefore = {
    * Whether the previous page indicated that another page follows, by its total record count or `hasMore`.
    */
   readonly announced: boolean;
+  /** Whether a total or a link that the definition does not declare suggested another page. */
+  readonly hinted?: boolean;
   /** The URL from which the previous page was fetched, if a link led to it. */
   readonly link?: string | null;
   /**
@@ -159,6 +169,27 @@ export const mayBePastEnd = (pagination: Pagination, { before, next }: PageState
   before !== undefined &&
   before.count < pagination.size &&
   !before.announced;
+
+/** Whether the previous page was also shorter than an earlier one, and had no sign of more. */
+export const followsShortPage = (pagination: Pagination, state: PageState): boolean => {
+  const { count = 0, largest = 0, hinted = false } = state.before ?? {};
+  return mayBePastEnd(pagination, state) && count < largest && !hinted;
+};
+
+/** Returns a notice if a list that was accepted as ending with this page may have more records. */
+export const endNotice = (
+  pagination: Pagination | undefined,
+  state: PageState,
+  page: Page,
+): string | undefined => {
+  if (!pagination) {
+    const total = possibleTotal(page, page.records.length);
+    return total && `${total}: declare the pagination, or { kind: 'none' } if one response is all`;
+  }
+  return state.page === 1 && isRepeated(pagination, state, page)
+    ? `page 2 repeats page 1, so only its ${state.offset} records were loaded: if there are more, check the name of the page parameter`
+    : undefined;
+};
 
 /**
  * Whether the page repeats an earlier one. Past the end, some APIs return the last or the first page again.
@@ -311,8 +342,11 @@ export const pageAfter = (
       key: keyMark(page.records.at(-1), facts),
     },
     announced: hasMore === true || (total !== undefined && offset < total),
+    hinted: (possibleTotal(page, offset) ?? unfollowedLink(page)) !== undefined,
     ...(pagination.kind === 'link' && { link: state.next }),
   };
+  // Some APIs, such as CKAN, link to a next page forever.
+  if (count === 0 && offset === total && !hasMore && pagination.kind === 'link') return undefined;
   const next = nextOf(pagination, page);
   if (typeof next === 'string') {
     const mark = pagination.kind === 'link' && markOf(pagination, page, next, facts);
@@ -331,9 +365,13 @@ export const pageAfter = (
   }
   if (offset === total && !hasMore) return undefined;
   if (offset === state.offset) {
-    if (!isRepeated(pagination, state, page) || mayBePastEnd(pagination, state)) return end('no new records');
+    if (!isRepeated(pagination, state, page)) return end('no new records');
+    const missing =
+      unreachedTotal(page, offset) ?? (offset < (total ?? 0) ? `its total is ${total}` : undefined);
+    if (!missing && mayBePastEnd(pagination, state)) return end('no new records');
+    const advice = missing ? ` (${missing})` : ', or declare pagination.total or hasMore';
     throw new PaginationLostError(
-      `page ${state.page + 1} repeats an earlier page; check that the API reads the page parameter, or declare pagination.total or hasMore`,
+      `page ${state.page + 1} repeats an earlier page; check that the API reads the page parameter${advice}`,
     );
   }
   if (facts.canCount === false && (count < pagination.size || state.next !== null))
@@ -344,9 +382,16 @@ export const pageAfter = (
 /**
  * Checks that the response to an unpaginated request announces no further pages. @throws PaginationLostError
  */
-export const requireOnlyPage = (page: Page): void => {
+export const requireOnlyPage = (page: Page, isFullList = false): void => {
   if (flagsMore(page)) throw new PaginationLostError('the API says that it has more: declare its pagination');
   requireNoLink(page);
+
+  // The total of a filtered request may be that of the unfiltered list.
+  const missing = isFullList && unreachedTotal(page, page.records.length);
+  if (missing)
+    throw new PaginationLostError(
+      `${missing}: declare the pagination, or { kind: 'none' } if one response is all`,
+    );
 };
 
 const requireNoLink = (page: Page): void => {

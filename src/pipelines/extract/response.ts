@@ -29,12 +29,14 @@ const hasOnlyCounters = (json: unknown): boolean =>
 /**
  * Checks the status and the body of a response, and finds its records. `mayBePastEnd`: the previous page was
  * not full, so a 404, a body with only paging counters, or a list that is null also means "no records".
+ * `followsShortPage`: it was shorter than an earlier page, so a refused page number does too.
  * @throws Refusal if the response is rejected
  */
 export const parseResponse = (
   { emptyOn, records: path }: Pick<HttpSource, 'emptyOn' | 'records'>,
   { status, headers, body }: HttpResponse,
   mayBePastEnd: boolean,
+  followsShortPage = false,
 ): ParsedResponse => {
   if (status === 429) throw new Refusal('throttled', 'status 429');
   if (status === 408 || status >= 500) throw new Refusal('server_error', `status ${status}`);
@@ -45,6 +47,7 @@ export const parseResponse = (
   }
   if (status < 200 || status >= 400) {
     const hint = mayBePastEnd && [400, 416, 422].includes(status);
+    if (hint && followsShortPage) return noRecords;
     const remedy =
       '; if the API answers so after its last page, declare emptyOn, or pagination.total or hasMore';
     throw new Refusal('rejected', `status ${status}${hint ? remedy : ''}`);

@@ -235,11 +235,17 @@ export const withProposal = async <T>(
     await using merged = await asPipelineError(pipeline, () => mergeLines(deps, pipeline, lines, scope));
     const budget = await budgetNotices(deps, pipeline, merged);
     const ofTables = await checkSilver(deps, pipeline, merged);
-    const partial = scope.sets.at(-1)?.progress.partial;
+    const { partial, notice } = scope.sets.at(-1)?.progress ?? {};
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
     return await work({
       merged,
-      notices: [...lines.notices, ...kept, ...budget, ...qualityNotices(ofTables)],
+      notices: [
+        ...lines.notices,
+        ...(notice ? [notice] : []),
+        ...kept,
+        ...budget,
+        ...qualityNotices(ofTables),
+      ],
       checks: [ofRows, ofTables].filter((report) => report !== undefined),
     });
   } finally {

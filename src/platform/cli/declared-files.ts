@@ -1,5 +1,5 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../shared/errors.ts';
 import { allowDefinitionImports } from './definition-imports.ts';
@@ -45,10 +45,25 @@ export const loadDeclared = async <Kit, Declaration>(
     .filter((name) => /\.(ts|mts|js|mjs)$/.test(name) && !/\.(test|d)\.[mc]?ts$/.test(name))
     .filter((name) => !(isConfigured && name.startsWith('.')));
   if (about.fresh)
-    for (const each of isConfigured ? [folder, dirname(folder)] : [folder])
-      allowDefinitionImports(pathToFileURL(join(await realpath(each), '/')).href);
+    for (const each of isConfigured ? [folder, dirname(folder)] : [folder]) await allowImportsIn(each);
   return Promise.all(files.sort().map((name) => loadFile(join(folder, name), about)));
 };
+
+/** Loads single files, except those that have the name of a file in `loaded`. */
+export const loadOtherFiles = async <Kit, Declaration>(
+  files: readonly string[],
+  loaded: readonly { readonly file: string }[],
+  about: DeclaredFiles<Kit, Declaration>,
+): Promise<(Declared<Declaration> | BrokenFile)[]> => {
+  const names = new Set(loaded.map(({ file }) => basename(file)));
+  const others = files.filter((file) => !names.has(basename(file)));
+
+  for (const file of others) await allowImportsIn(dirname(file));
+  return Promise.all(others.map((file) => loadFile(file, about)));
+};
+
+const allowImportsIn = async (folder: string): Promise<void> =>
+  allowDefinitionImports(pathToFileURL(join(await realpath(folder), '/')).href);
 
 const loadFile = async <Kit, Declaration>(
   file: string,

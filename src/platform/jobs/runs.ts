@@ -77,6 +77,15 @@ export const listRuns = async (
   return rows;
 };
 
+/** Whether a run of this kind on this subject has ever succeeded. */
+export const hasSucceeded = async (db: Db, kind: string, subject: string): Promise<boolean> => {
+  const { rowCount } = await db.query(
+    `SELECT FROM runs WHERE kind = $1 AND subject = $2 AND state IN ('done', 'rolled_back') LIMIT 1`,
+    [kind, subject],
+  );
+  return rowCount === 1;
+};
+
 export const findRun = async (db: Db, runId: string): Promise<Run | undefined> => {
   const { rows } = await db.query<Run>(`SELECT ${runColumns} FROM runs WHERE run_id = $1`, [runId]);
   return rows[0];

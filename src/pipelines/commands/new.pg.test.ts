@@ -1,0 +1,120 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runCommand } from '../../../test/services/command-line.ts';
+import * as lists from '../../../test/services/public-apis/lists.ts';
+import { asaas, github, stripe } from '../../../test/services/public-apis/stand-ins.ts';
+import { type Handler, json, type ScriptedApi, scriptedApi } from '../../../test/services/scripted-api.ts';
+import { register } from '../cli.ts';
+import { loadPipelines, pipelineNamed, scheduledPipelines } from '../definition/registry.ts';
+
+let api: ScriptedApi;
+let home: string;
+beforeAll(async () => {
+  api = await scriptedApi();
+  home = join(api.fixture.folder, 'home');
+});
+afterAll(() => api.close());
+
+const create = (name: string, from: string, ...options: string[]) =>
+  runCommand(
+    register,
+    ['pipeline', 'new', name, '--from', from, '--folder', api.fixture.folder, ...options],
+    {
+      pool: api.database.pool,
+      env: { LASTRO_HOME: home, KEY: 'k' },
+    },
+  );
+
+/** Runs a registered pipeline as it was proposed, and returns its number of rows or its error. */
+const load = async (name: string, env = {}): Promise<number | string> => {
+  const pipeline = pipelineNamed(await loadPipelines(undefined, home), name);
+  const { windows } = await api.run(pipeline, { KEY: 'k', ...env });
+  return windows[0]?.error ?? (await api.fixture.rows(`silver.${name}`, 'id')).length;
+};
+
+const rows = Array.from({ length: 130 }, (_, at) => ({ id: at + 1, status: 'open' }));
+const charges = rows.map(({ id, status }) => ({
+  id: `ch_${id}`,
+  status,
+  amount: 1,
+  currency: 'brl',
+  created: id,
+}));
+const issues = rows.map(({ id }) => ({
+  id,
+  number: id,
+  title: 't',
+  state: 'open',
+  updated_at: '2024-01-01',
+  comments: 0,
+}));
+const payments = charges.map(({ id, status }) => ({
+  id,
+  status,
+  dateCreated: '2024-01-01',
+  customer: 'c',
+  value: 1,
+}));
+const bearer = ['--header', 'Authorization: Bearer $KEY'];
+
+it.each<[string, Handler, string, string[]?]>([
+  ['stripe', stripe('k', charges), '/v1/charges', bearer],
+  ['github', github('k', issues), '/repos/acme/app/issues?page=3', bearer],
+  ['asaas', asaas('k', payments), '/v3/payments?limit=50', ['--header', 'access_token: $KEY']],
+  ['open_finance', lists.openFinance(rows), '/branches'],
+  ['slack', lists.slack(rows), '/api/users.list?limit=50'],
+  ['ckan', lists.ckan(rows), '/api/3/action/datastore_search?resource_id=a'],
+  ['spring', lists.spring(rows), '/vendas?page=1'],
+  ['portuguese', lists.portuguese('pagina')(rows), '/pagamentos'],
+  ['odata', lists.odata(rows), '/Taxas?$top=100&$format=json'],
+  ['pair', lists.pair(rows), '/country'],
+  ['unpaged', (_, response) => json(response, rows), '/bancos'],
+])('the unedited proposal for the %s API loads its whole list', async (name, handler, path, options = []) => {
+  api.handler = handler;
+  await create(name, `${api.url}${path}`, ...options);
+  expect(await load(name)).toBe(130);
+});
+
+it.each([
+  ['saved_spring', lists.spring(rows)],
+  ['saved_portuguese', lists.portuguese('pagina')(rows)],
+])('the proposal from the response %s needs only the address', async (name, handler) => {
+  api.handler = handler;
+  const file = join(api.fixture.folder, `${name}.json`);
+  await writeFile(file, await (await fetch(api.url)).text());
+
+  await create(name, file);
+  expect(await load(name, { [`${name.toUpperCase()}_URL`]: api.url })).toBe(130);
+});
+
+it('finds the pagination of a list that still fits one page, and schedules it only after a successful run', async () => {
+  const scheduled = async (): Promise<string[]> =>
+    (await scheduledPipelines({ db: api.database.pool, folder: undefined, home })).listed.map(
+      ({ pipeline }) => pipeline.name,
+    );
+  api.handler = github('s3cret', issues.slice(0, 5));
+  const { stdout } = await create(
+    'small',
+    `${api.url}/repos/acme/app/issues`,
+    '--header',
+    'authorization: Bearer s3cret',
+  );
+
+  expect(stdout).toContain('SMALL_TOKEN');
+  expect(stdout + (await readFile(join(api.fixture.folder, 'small.ts'), 'utf8'))).not.toContain('s3cret');
+  expect(await load('small')).toContain('SMALL_TOKEN is not set');
+  expect(await scheduled()).not.toContain('small');
+
+  api.handler = github('s3cret', issues);
+  expect(await load('small', { SMALL_TOKEN: 's3cret' })).toBe(130);
+  expect(await scheduled()).toContain('small');
+});
+
+it('proposes nothing for a list whose second page it cannot reach, or without credentials', async () => {
+  api.handler = lists.portuguese('folha')(rows);
+  await expect(create('odd', api.url)).rejects.toThrow('returned 25 records and it states a total of 130');
+  api.handler = stripe('k', charges);
+  await expect(create('odd', api.url)).rejects.toThrow('status 401; pass its credentials');
+  await expect(load('odd')).rejects.toThrow('unknown pipeline');
+});

@@ -1,0 +1,30 @@
+/** Finds fields by their usual names in a response's envelope: everything around its list of records. */
+
+export type Member = { readonly path: string; readonly name: string; readonly value: unknown };
+
+/** Lists the members of a JSON object with their paths, outermost first, without descending into arrays. */
+export const membersOf = (json: unknown, above = '', depth = 3): Member[] => {
+  if (typeof json !== 'object' || json === null || Array.isArray(json) || depth === 0) return [];
+  const own = Object.entries(json).map(([name, value]) => ({ path: `${above}${name}`, name, value }));
+  return [...own, ...own.flatMap(({ path, value }) => membersOf(value, `${path}.`, depth - 1))];
+};
+
+/** Whether a field or parameter has one of these names, ignoring case and punctuation. */
+export const isNamed = (name: string, names: RegExp): boolean =>
+  names.test(name.toLowerCase().replaceAll(/[^a-z]/g, ''));
+
+/** The first member with one of these names that holds a whole number of at least `min`, also as text. */
+export const counter = (
+  members: readonly Member[],
+  names: RegExp,
+  min = 0,
+): (Member & { readonly value: number }) | undefined => {
+  const isCount = (value: unknown): boolean =>
+    typeof value !== 'object' && /^\d+$/.test(String(value)) && Number(value) >= min;
+  const found = members.find(({ name, value }) => isNamed(name, names) && isCount(value));
+  return found && { ...found, value: Number(found.value) };
+};
+
+/** Names that can only mean the number of records in the whole list. A plain `total` may be a sum of money. */
+export const totalNames =
+  /^((quantidade)?total(de)?(count|elements|elementos|entries|items|itens|records|registros|results|resultados|rows)|odatacount|numfound)$/;

@@ -1,0 +1,171 @@
+/** The ways in which an API may paginate, judged from one response and the names of its request's parameters. */
+import type { Pagination } from '../definition/declaration.ts';
+import { counter, isNamed, type Member, totalNames } from '../extract/envelope.ts';
+import { nextLink } from '../extract/link-header.ts';
+import { isObject } from './columns.ts';
+import type { Sample } from './sample.ts';
+
+export type Paging = {
+  /** The parameters to set in the request, with their placeholders. */
+  readonly query: Readonly<Record<string, string>>;
+  readonly pagination: Pagination;
+};
+
+export const pageNames =
+  /^((current)?page(number|num|no|index)?|(numero|num)?pagina(atual)?|paginacaopaginaatual)$/;
+export const offsetNames = /^(offset|resultoffset|skip|startat|deslocamento)$/;
+export const sizeNames =
+  /^(limite?|size|top|rows|(items)?perpage|pagesize|maxresults|tamanho(da)?(pagina)?|itens|(itens|registros)?porpagina)$/;
+const pageCountNames = /^((total)?pages|pagecount|lastpage|(total|quantidade)(de)?paginas)$/;
+const hasMoreNames = /^(hasmore|hasnext(page)?|temmais|temproximapagina)$/;
+const nextNames =
+  /^((odata)?next(page|records)?(url|uri|link|cursor|token)?|(end)?cursor|after|continuation(token)?|proxim[ao](pagina|cursor)?|paginaseguinte)$/;
+
+const unique = (...names: (string | undefined)[]): string[] => [
+  ...new Set(names.filter((name) => name !== undefined)),
+];
+
+/** `total` and `count` may also count one page, so they are trusted only if they exceed it. */
+const totalOf = ({ envelope, rows }: Sample) =>
+  counter(envelope, totalNames, rows.length) ?? counter(envelope, /^(total|count)$/, rows.length + 1);
+
+const hasMoreOf = ({ envelope }: Sample): Member | undefined =>
+  envelope.find(({ name, value }) => isNamed(name, hasMoreNames) && typeof value === 'boolean');
+
+const listEnd = (sample: Sample): { total?: string; hasMore?: string } => {
+  const [total, hasMore] = [totalOf(sample)?.path, hasMoreOf(sample)?.path];
+  return { ...(total && { total }), ...(hasMore && { hasMore }) };
+};
+
+const isLink = ({ path, value }: Member): boolean =>
+  typeof value === 'string' && value !== ''
+    ? /^(https?:|\/|\?)/.test(value)
+    : !/cursor|token|after/i.test(path);
+
+/** The fields that may hold the next page's link or cursor. On a last page they are null or empty. */
+const nextFields = ({ envelope }: Sample): Member[] =>
+  envelope.filter((member) => {
+    const { path, name, value } = member;
+    if (typeof value === 'string' && /next/i.test(path) && isLink(member)) return true;
+    if (typeof value === 'number') return isNamed(name, /^nextcursor$/);
+    return isNamed(name, nextNames) && (typeof value === 'string' || value === null);
+  });
+
+const byLink = (sample: Sample): Paging[] => {
+  const places = [
+    ...(nextLink(sample.headers['link'] ?? '') === null ? [] : [{}]),
+    ...nextFields(sample)
+      .filter(isLink)
+      .map(({ path }) => ({ at: path })),
+  ];
+  return places.map((place) => ({ query: {}, pagination: { kind: 'link', ...place, ...listEnd(sample) } }));
+};
+
+const cursors = (sample: Sample, at: string, names: readonly string[]): Paging[] =>
+  names.map((param) => ({ query: {}, pagination: { kind: 'cursor', at, param, ...listEnd(sample) } }));
+
+const byCursor = (sample: Sample): Paging[] =>
+  nextFields(sample)
+    .filter((member) => !isLink(member))
+    .flatMap(({ path, name }) => {
+      // `nextPageToken` is sent back as `pageToken`, and `next_cursor` as `cursor`.
+      const stem = name.replace(/^(next|end)[_-]?/i, '').replace(/^./, (letter) => letter.toLowerCase());
+      return cursors(
+        sample,
+        path,
+        unique(stem || 'cursor', name, 'cursor', 'after', 'start_cursor', 'page_token'),
+      );
+    });
+
+const byLastKey = (sample: Sample): Paging[] =>
+  hasMoreOf(sample) && sample.keyPaths.length === 1
+    ? cursors(sample, `${sample.records}.-1.${sample.keyPaths[0]}`, ['starting_after', 'after', 'after_id'])
+    : [];
+
+const pageOf = (sample: Sample) =>
+  counter(sample.envelope, pageNames) ?? (totalOf(sample) && counter(sample.envelope, /^number$/));
+
+const byPage = (sample: Sample, given: string | undefined): Paging[] => {
+  const stated = pageOf(sample);
+  const isPortuguese = sample.envelope.some(({ name }) => /pagina(?!t)|registros|dados/i.test(name));
+  const names = given ? [given] : unique(isPortuguese ? 'pagina' : 'page', stated?.name, 'page', 'pagina');
+  // A request for page 1 may have skipped a page 0.
+  const firsts = given || stated?.value === 0 ? [{ first: 0 }, {}] : [{}, { first: 0 }];
+
+  return names.flatMap((name) =>
+    firsts.map(
+      (first): Paging => ({
+        query: { [name]: '{page}' },
+        pagination: { kind: 'page', size: sample.rows.length, ...first, ...listEnd(sample) },
+      }),
+    ),
+  );
+};
+
+const byOffset = (sample: Sample, names: readonly string[]): Paging[] =>
+  names.map((name) => ({
+    query: { [name]: '{offset}' },
+    pagination: { kind: 'offset', size: sample.rows.length, ...listEnd(sample) },
+  }));
+
+const isOData = ({ envelope }: Sample): boolean => envelope.some(({ name }) => name.startsWith('@odata.'));
+
+/** The paginations to try against an API, the most likely first. `parameters` names those of the sample's request. */
+export const pagingCandidates = (sample: Sample, parameters: readonly string[]): Paging[] => {
+  const given = (names: RegExp): string | undefined => parameters.find((name) => isNamed(name, names));
+  const offset = isOData(sample)
+    ? '$skip'
+    : (given(offsetNames) ?? counter(sample.envelope, offsetNames)?.name);
+
+  const pages = byPage(sample, given(pageNames));
+  const offsets = byOffset(sample, offset ? [offset] : ['offset', 'skip', 'start', '$offset']);
+  const counted = offset && !pageOf(sample) ? [...offsets, ...pages] : [...pages, ...offsets];
+  return [...byLink(sample), ...byCursor(sample), ...counted, ...byLastKey(sample)];
+};
+
+/** The pagination that a saved response suggests, with the names and the page size that it states. */
+export const likelyPaging = (sample: Sample): Paging | undefined => {
+  const { envelope } = sample;
+  if (isOData(sample))
+    return { query: { $top: '{limit}', $skip: '{offset}' }, pagination: { kind: 'odata', size: 100 } };
+
+  const [linked] = [...byLink(sample), ...byCursor(sample)];
+  if (linked) return linked;
+
+  const offset = pageOf(sample) ? undefined : counter(envelope, offsetNames);
+  const hasPages =
+    pageOf(sample) ?? totalOf(sample) ?? counter(envelope, pageCountNames) ?? counter(envelope, nextNames);
+  if (!offset && !hasPages)
+    return byLastKey(sample).map((paging) => ({ ...paging, query: { limit: '100' } }))[0];
+
+  const [paging] = offset ? byOffset(sample, [offset.name]) : byPage(sample, undefined);
+  const size = counter(envelope, sizeNames, 1);
+  return paging && size
+    ? withSize({ ...paging, query: { ...paging.query, [size.name]: '{limit}' } }, size.value)
+    : paging;
+};
+
+/** Sets the page size of a pagination that has one. */
+export const withSize = ({ query, pagination }: Paging, size: number): Paging => ({
+  query,
+  pagination: 'size' in pagination ? { ...pagination, size } : pagination,
+});
+
+/** Returns what shows that a response is not the whole list, if anything does. */
+export const signOfMore = (sample: Sample): string | undefined => {
+  const { envelope, rows, headers } = sample;
+  const total = totalOf(sample)?.value ?? Number(headers['x-total-count'] ?? headers['x-total']);
+  if (total > rows.length) return `it states a total of ${total}`;
+  if (nextLink(headers['link'] ?? '') !== null) return 'its Link header names a next page';
+
+  const hasMore = hasMoreOf(sample);
+  if (hasMore) return hasMore.value ? `"${hasMore.path}" is true` : undefined;
+
+  const isNextLink = (link: unknown): boolean => isObject(link) && link['rel'] === 'next';
+  const field =
+    counter(envelope, pageCountNames, 2) ??
+    nextFields(sample).find(({ value }) => value) ??
+    envelope.find(({ value }) => Array.isArray(value) && value.some(isNextLink));
+  const isComplete = total === rows.length || counter(envelope, /^total$/)?.value === rows.length;
+  return field && !isComplete ? `"${field.path}" shows more pages` : undefined;
+};
