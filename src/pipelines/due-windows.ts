@@ -32,6 +32,8 @@ export type DueOptions = {
   readonly cadence?: CadenceName | undefined;
   /** Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. */
   readonly refill?: boolean | undefined;
+  /** Includes the windows that have used up their attempts, without the usual delay. */
+  readonly retryNow?: boolean | undefined;
 };
 
 /** Returns the windows that a run would load now, oldest first per cadence. Changes nothing. */
@@ -57,7 +59,7 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
 
 const byStart = (a: Window, b: Window): number => a.from.getTime() - b.from.getTime();
 
-const reasonOf = (interval: Interval, { now, refill }: DueOptions): DueReason | undefined => {
+const reasonOf = (interval: Interval, { now, refill, retryNow }: DueOptions): DueReason | undefined => {
   const { state, attempts, maxAttempts, finishedAt } = interval;
   if (state === 'planned') return 'planned';
   if (state !== 'hole') return 'retry';
@@ -65,7 +67,8 @@ const reasonOf = (interval: Interval, { now, refill }: DueOptions): DueReason | 
   // An abandoned window is retried automatically only if it failed, which is the case if it used up all its
   // attempts. An operator's skip or a rollback leaves attempts unused.
   const failed = attempts >= maxAttempts;
-  return failed && now.getTime() - (finishedAt?.getTime() ?? 0) >= holeRetryMs ? 'hole' : undefined;
+  const hasWaited = now.getTime() - (finishedAt?.getTime() ?? 0) >= holeRetryMs;
+  return failed && (retryNow || hasWaited) ? 'hole' : undefined;
 };
 
 const missingWindows = async (

@@ -28,6 +28,8 @@ export type RunOptions = {
   readonly cadence?: CadenceName | undefined;
   /** Also loads the time windows that an operator skipped or rolled back. */
   readonly refill?: boolean | undefined;
+  /** Also loads the windows that have used up their attempts: a person may just have fixed the cause. */
+  readonly retryNow?: boolean | undefined;
   /** Max windows to load. The rest is left for the next run. */
   readonly limit?: number | undefined;
   /** Loads exactly these windows instead of the due ones. */

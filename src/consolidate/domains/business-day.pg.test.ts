@@ -85,3 +85,12 @@ it('gives notice of events in strings and arrays, which a domain can then unwrap
     '9007199254740993 30 0',
   ]);
 });
+
+it.each(['document', 'payload'])('suggests parentheses if AND takes %s away from ->>', async (column) => {
+  await fixture.put('a.json', '{"tipo":"pix","nome":"Ana"}');
+  const domains = [
+    domain('pix', 'day', `SELECT day FROM events WHERE position = 0 AND ${column} ->> '$.tipo' = 'pix'`),
+  ];
+
+  await expect(fixture.run({ domains })).rejects.toThrow(/^(?!.*Ana).*put ->> in parentheses/);
+});

@@ -13,7 +13,11 @@ export const describeFailure = async (
   { message }: ModelError,
   { table, filter }: { table: string; filter: Predicate | undefined },
 ): Promise<string> => {
-  const line = message.replace(/\n+LINE \d+:.*\n *\^/, '').replaceAll(/\s*\n\s*/g, ' ');
+  // DuckDB may quote a whole document, with its personal data.
+  const line = message
+    .replace(/'[{[].*[}\]]'(?= to )|(?<=numerical: )[{[].*[}\]]/s, '(a JSON value)')
+    .replace(/\n+LINE \d+:.*\n *\^/, '')
+    .replaceAll(/\s*\n\s*/g, ' ');
   if (line.includes('expected only rows for')) return `${line}, or add the line \`-- refresh: full\``;
 
   const value = rejectedValue.exec(line)?.[2];

@@ -11,6 +11,7 @@ import { exportProjection } from './duckdb-export.ts';
 import { parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
 import { type CopyTarget, type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
+import { withHint } from './error-hints.ts';
 import { runInChildProcess } from './isolation/run-in-process.ts';
 import { runPreparedQuery } from './isolation/run-query.ts';
 
@@ -178,7 +179,7 @@ const toQueryError = (error: unknown): unknown => {
       : undefined;
   if (error instanceof Error && kind !== undefined) {
     const fault = /^(out of memory|io|internal|fatal|http)$/i.test(kind) ? 'engine' : 'query';
-    return new QueryError(error.message.trim(), { cause: error, fault });
+    return new QueryError(withHint(error.message.trim()), { cause: error, fault });
   }
   return error;
 };

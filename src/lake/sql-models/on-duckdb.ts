@@ -7,6 +7,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { parseStatement, toSql } from '../engines/duckdb-statement.ts';
 import { planViews, viewSql } from '../engines/duckdb-views.ts';
 import type { LakeEngine } from '../engines/engine.ts';
+import { withHint } from '../engines/error-hints.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { planFiles, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
 import { duckType, icebergType } from '../iceberg/schema/duckdb-types.ts';
@@ -107,7 +108,7 @@ const inTableTypes = (columns: readonly ModelColumn[], { metadata }: Table): str
 const failed = (model: SqlModel, error: unknown): unknown =>
   error instanceof ModelError || !/^\w[\w ]* Error: /.test(messageOf(error))
     ? error
-    : new ModelError(model, `its model failed: ${messageOf(error)}`);
+    : new ModelError(model, `its model failed: ${withHint(messageOf(error))}`);
 
 /** The columns of a model's result on DuckDB, without reading a row. @throws ModelError DuckDB does not accept the SQL */
 export const describeOnDuckDb = async (deps: ModelDeps, model: SqlModel): Promise<ModelColumn[]> => {

@@ -118,3 +118,16 @@ it('proposes nothing for a list whose second page it cannot reach, or without cr
   await expect(create('odd', api.url)).rejects.toThrow('status 401; pass its credentials');
   await expect(load('odd')).rejects.toThrow('unknown pipeline');
 });
+
+it('pipeline run tries again at once after five failed trials', async () => {
+  api.handler = lists.spring(rows);
+  await create('stubborn', api.url);
+  api.handler = (_, response) => json(response, {}, 403);
+  for (let trial = 0; trial < 5; trial++) await load('stubborn');
+  const pipeline = pipelineNamed(await loadPipelines(undefined, home), 'stubborn');
+  expect(await api.states(pipeline)).toEqual(['hole']);
+
+  api.handler = lists.spring(rows);
+  await api.fixture.run(pipeline, { retryNow: true }, { send: api.transport.send });
+  expect(await api.states(pipeline)).toEqual(['done']);
+});

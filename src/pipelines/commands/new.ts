@@ -110,7 +110,7 @@ const proposeFrom = async (
 /** Says what was proposed, and what is left to do before the first run. */
 const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.ProcessEnv): string[] => {
   const keyLine = key
-    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${count} records`
+    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${count} records; check that it is unique in the whole list`
     : 'no key was found: name the columns that identify a row in silver.key';
   if (!request)
     return [keyLine, 'set its base and path, and check the pagination; with --from URL, Lastro does both'];

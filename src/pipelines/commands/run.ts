@@ -2,7 +2,7 @@ import { type CliContext, withOpened, write, writeOutput } from '../../platform/
 import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
-import { RunCancelledError } from '../../platform/jobs/runs.ts';
+import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../definition/registry.ts';
 import { type CadenceName, cadenceNames, cadencesOf } from '../definition/windows.ts';
@@ -94,9 +94,16 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
   withDeps(context, async (deps) => {
     const pipelines = chosen(deps, names, options.all === true);
     const [cadence, layer] = [cadenceOption(options.cadence), layerOption(options.layer)];
+    const retryNow = runOrigin(context.env).trigger !== 'schedule';
     const results = await mapSettled(pipelines, options.parallel, async (pipeline) => {
       try {
-        return await runPipeline(deps, pipeline, { ...options, cadence, layer, signal: context.signal });
+        return await runPipeline(deps, pipeline, {
+          ...options,
+          cadence,
+          layer,
+          retryNow,
+          signal: context.signal,
+        });
       } catch (error) {
         // A locked or broken pipeline must not stop the others.
         const known = expectedError(error);

@@ -14,9 +14,8 @@ import type { RangeRequest } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
 import { openTokens, type Tokens } from './client-credentials.ts';
 import { type HttpResponse, Refusal, type Transport } from './http.ts';
+import { endNotice, followsShortPage, requireOnlyPage, whyPartial } from './list-end.ts';
 import {
-  endNotice,
-  followsShortPage,
   hasMoved,
   mayBePastEnd,
   newRecords,
@@ -26,8 +25,6 @@ import {
   pageAfter,
   pageToCompare,
   pageValues,
-  requireOnlyPage,
-  whyPartial,
 } from './pagination.ts';
 import { countRecords, textOf } from './records.ts';
 import { type ParsedResponse, parseResponse } from './response.ts';

@@ -146,7 +146,7 @@ export const refreshGold = async (
  * Runs `work` under a lease, waiting if it is held. Several pipelines may refresh the same gold table at
  * once.
  */
-const whenFree = async <T>(lease: WithLease, work: Parameters<typeof withLease<T>>[1]): Promise<T> => {
+export const whenFree = async <T>(lease: WithLease, work: Parameters<typeof withLease<T>>[1]): Promise<T> => {
   const deadline = performance.now() + 4 * runLeaseTtlMs;
   for (;;) {
     try {

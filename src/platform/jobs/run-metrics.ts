@@ -29,6 +29,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
     },
     newestRuns("(state = 'failed')::int"),
   );
+  // Failures of a source that has only ever been tried at a terminal are left out.
   queriedGauge(
     deps,
     {
@@ -37,6 +38,9 @@ export const watchRuns = (deps: GaugeDeps): void => {
       labelNames: ['kind', 'source', 'state'],
     },
     `SELECT pipeline AS kind, source, state, count(*)::int AS value
-     FROM intervals WHERE state IN ('failed', 'hole') AND state <> 'done' GROUP BY 1, 2, 3`,
+     FROM intervals WHERE state IN ('failed', 'hole') AND state <> 'done'
+       AND NOT EXISTS (SELECT FROM runs r WHERE r.run_id = intervals.run_id AND r.interactive AND r.state = 'failed'
+         AND NOT EXISTS (SELECT FROM runs s WHERE (s.kind, s.subject) = (r.kind, r.subject) AND NOT s.interactive))
+     GROUP BY 1, 2, 3`,
   );
 };

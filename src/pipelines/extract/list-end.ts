@@ -1,0 +1,58 @@
+/** How far the end of a list can be trusted. */
+import type { Pagination } from '../definition/declaration.ts';
+import { flagsMore, type Page, possibleTotal, unfollowedLink, unreachedTotal } from './more-pages.ts';
+import {
+  cannotAdvance,
+  isRepeated,
+  mayBePastEnd,
+  type PageState,
+  PaginationLostError,
+  type PagingFacts,
+  requireNoLink,
+} from './pagination.ts';
+
+/** Whether the previous page was shorter than an earlier one, and had no sign of more. */
+export const followsShortPage = (pagination: Pagination, state: PageState): boolean => {
+  const { count = 0, largest = 0, hinted = false } = state.before ?? {};
+  return mayBePastEnd(pagination, state) && count < largest && !hinted;
+};
+
+/** Returns a notice if a list that was accepted as ending with this page may have more records. */
+export const endNotice = (
+  pagination: Pagination | undefined,
+  state: PageState,
+  page: Page,
+): string | undefined => {
+  if (!pagination) {
+    const total = possibleTotal(page, page.records.length);
+    return total && `${total}: declare the pagination, or { kind: 'none' } if one response is all`;
+  }
+  return state.page === 1 && isRepeated(pagination, state, page)
+    ? `page 2 repeats page 1, so only its ${state.offset} records were loaded: if there are more, check the name of the page parameter`
+    : undefined;
+};
+
+/**
+ * Checks that the response to an unpaginated request announces no further pages. @throws PaginationLostError
+ */
+export const requireOnlyPage = (page: Page, isFullList = false): void => {
+  if (flagsMore(page)) throw new PaginationLostError('the API says that it has more: declare its pagination');
+  requireNoLink(page);
+
+  // The total of a filtered request may be that of the unfiltered list.
+  const missing = isFullList && unreachedTotal(page, page.records.length);
+  if (missing)
+    throw new PaginationLostError(
+      `${missing}: declare the pagination, or { kind: 'none' } if one response is all`,
+    );
+};
+
+/**
+ * Returns the reason why a request's last response may not complete the list, if there is one. The records of
+ * such a list are loaded, but rows missing from it are not deleted from silver.
+ */
+export const whyPartial = (pagination: Pagination, page: Page, facts: PagingFacts): string | undefined => {
+  if (cannotAdvance(pagination, facts))
+    return `the request has no {${pagination.kind}}: add it, or declare pagination: { kind: 'none' } if one response is all`;
+  return pagination.kind === 'none' ? unfollowedLink(page) : undefined;
+};
