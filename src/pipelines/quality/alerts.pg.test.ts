@@ -32,7 +32,7 @@ it('reports failing checks on silver and gold with their severity, from when the
     ],
     checks: [{ kind: 'range', column: 'valor', max: 100 }],
   });
-  api.handler = (_, response) => json(response, [{ id: 1, valor: 500 }]);
+  api.handler = (_, response) => json(response, [{ id: 1, valor: 500, nota: 'a' }]);
   await api.run(first);
   expect(await failing(first)).toEqual(['warning: range valor']);
   expect(needsAttention(await pipelineStatus(api.fixture.deps, first, []))).toBe(true);
@@ -47,7 +47,8 @@ it('reports failing checks on silver and gold with their severity, from when the
   expect(await failing(second)).toEqual(['warning: range valor', 'critical: teto']);
   expect(await failing(base)).toEqual([]);
 
-  api.handler = (_, response) => json(response, [{ id: 1, valor: 50 }]);
+  api.fixture.setClock('2024-01-03T03:00:00Z');
+  api.handler = (_, response) => json(response, [{ id: 1, valor: 50, nota: 'a' }]);
   expect((await api.run(second)).windows).toMatchObject([{ report: { notices: [] } }]);
   expect(await failing(second)).toEqual([]);
 });
