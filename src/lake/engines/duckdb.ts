@@ -1,6 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { type BulkheadPolicy, bulkhead } from 'cockatiel';
+import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { type DuckOptions, openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { FileCache } from '../file-cache.ts';
@@ -11,7 +12,6 @@ import { exportProjection } from './duckdb-export.ts';
 import { parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
 import { type CopyTarget, type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
-import { withHint } from './error-hints.ts';
 import { runInChildProcess } from './isolation/run-in-process.ts';
 import { runPreparedQuery } from './isolation/run-query.ts';
 

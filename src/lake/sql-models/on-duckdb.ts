@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { parseStatement, toSql } from '../engines/duckdb-statement.ts';
 import { planViews, viewSql } from '../engines/duckdb-views.ts';
 import type { LakeEngine } from '../engines/engine.ts';
-import { withHint } from '../engines/error-hints.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { planFiles, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
 import { duckType, icebergType } from '../iceberg/schema/duckdb-types.ts';
