@@ -33,6 +33,7 @@ const credit = {
   limite_indeterminado_segundos: 3 * day,
   retencao_rascunho_dias: 30,
   retencao_evidencia_dias: 3_650,
+  hosts_assinatura: ['assinar.banco.example'],
   permite_callback: true,
   notifica_participantes: true,
   email_recusas: 'credito.recusas@banco.example',
@@ -41,7 +42,7 @@ const credit = {
 /**
  * The sandbox's bank departments (areas). All sample orders use `CRD01`. `CRD02` is similar, with a 30-day
  * signing deadline. `CAM01` is more restrictive. `CTA01` needs no amount or product. `TST01` times out
- * undetermined orders after two seconds. `ENC01` is inactive.
+ * undetermined orders after two seconds, and `TST02` expires unsigned ones after five. `ENC01` is inactive.
  */
 export const areas: readonly (Omit<typeof credit, 'produto' | 'email_recusas'> & {
   produto: string | null;
@@ -91,6 +92,14 @@ export const areas: readonly (Omit<typeof credit, 'produto' | 'email_recusas'> &
     nome_area: 'Homologação',
     centro_custo: '99001',
     limite_indeterminado_segundos: 2,
+  },
+  {
+    ...credit,
+    area_id: 'TST02',
+    sigla_area: 'TSP',
+    nome_area: 'Homologação de Prazos',
+    centro_custo: '99002',
+    prazo_assinatura_segundos: 5,
   },
   {
     ...credit,

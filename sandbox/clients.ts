@@ -4,6 +4,7 @@ import { areas } from './areas.ts';
 export const areaScopes = [
   'orders:read',
   'orders:write',
+  'orders:contacts',
   'quorum:decide',
   'reports:read',
   'reports:write',

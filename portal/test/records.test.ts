@@ -20,6 +20,7 @@ const texts = fc.oneof(
   fc.stringMatching(/^sha256:[0-9a-f]{64}$/),
   fc.stringMatching(/^(19|20)\d{2}-0[1-9]-[12][0-8]$/),
   fc.stringMatching(/^[a-z]{1,8}@banco\.example$/),
+  fc.stringMatching(/^https:\/\/[a-z]{1,8}\.example$/),
   fc.integer({ min: 1, max: 999 }).map(cpfNumber),
 );
 

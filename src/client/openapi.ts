@@ -46,71 +46,6 @@ export type OrderSummary = {
 
 export type OrderPage = { items: OrderSummary[]; next: string | null };
 
-export type CreatedOrder = {
-  orderKey: string;
-  areaId: string;
-  contractId: string | null;
-  status: 'draft' | 'processing' | 'completed' | 'failed';
-  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
-  failureReason:
-    | 'no_representatives'
-    | 'all_reserved'
-    | 'no_channel_access'
-    | 'no_grouping'
-    | 'forbidden'
-    | 'no_rule'
-    | 'signers_not_enough'
-    | 'person_unknown'
-    | 'person_deceased'
-    | 'person_incapable'
-    | 'undetermined'
-    | 'abandoned'
-    | 'cancelada'
-    | null;
-  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
-  platform: string;
-  signatureMethod: string;
-  power: string;
-  amountCents: number | null;
-  requester: { type: 'company'; document: string } | { type: 'person'; document: string };
-  guarantors: ({ type: 'company'; document: string } | { type: 'person'; document: string })[];
-  createdAt: string;
-  decideBy: string;
-  decidedAt: string | null;
-};
-
-export type NewOrder = {
-  areaId: string;
-  contractId?: string;
-  contract?: { sha256: string; length: number };
-  platform: string;
-  signatureMethod: string;
-  power: string;
-  amountCents?: number | null;
-  openAmount?: boolean;
-  requester: { type: 'company'; document: string } | { type: 'person'; document: string };
-  requestedBy?: string;
-  guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[];
-  representatives?: {
-    document: string;
-    name: string;
-    email?: string | null;
-    phone?: string | null;
-    party?: string;
-  }[];
-  signing?: {
-    party?: string;
-    groups: Record<string, unknown>[];
-    rules: Record<string, unknown>[];
-    version?: 2;
-    facts?: Record<string, unknown>[];
-    people?: { id: string; name?: string; company?: boolean; reservations?: Record<string, unknown>[] }[];
-  }[];
-  signers?: string[];
-  callbackUrl?: string;
-  metadata?: Record<string, unknown>;
-};
-
 export type OrderPresentation = {
   tone: 'good' | 'bad' | 'warn' | 'off' | 'run';
   label: string;
@@ -119,6 +54,46 @@ export type OrderPresentation = {
   signable: boolean;
   signersDeclared: boolean;
   lastValidDay: string | null;
+};
+
+export type Signing = {
+  state: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+  deadline: string | null;
+  endedAt: string | null;
+  withdrawal: { cause: 'requested' | 'not_signed' | 'quorum_lost'; reason: string | null } | null;
+  outdated: boolean;
+  hold: {
+    reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
+    since: string;
+    questions: { party: number; fact: string; text: string }[];
+  } | null;
+  contradictedAt: string | null;
+  sufficient: boolean;
+  signatures: {
+    person: string;
+    document: string;
+    signedAt: string;
+    name: string | null;
+    reference: string | null;
+    counts: boolean;
+    reason:
+      | 'not_a_representative'
+      | 'no_power'
+      | 'power_ended'
+      | 'limit_not_reserved'
+      | 'after_deadline'
+      | 'unconfirmed'
+      | null;
+  }[];
+  missing: { party: number; anyOf: string[][] }[];
+  otherDecisions: {
+    party: number;
+    decidedAt: string;
+    verdict: 'quorum' | 'no_quorum' | 'undetermined';
+    superseded: boolean;
+    certificate: string | null;
+    input: Record<string, unknown>;
+  }[];
 };
 
 export type ReservationReason = {
@@ -279,68 +254,6 @@ export type OrderParty = {
   certificate: string | null;
 };
 
-export type Simulation = {
-  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
-  failureReason:
-    | 'no_representatives'
-    | 'all_reserved'
-    | 'no_channel_access'
-    | 'no_grouping'
-    | 'forbidden'
-    | 'no_rule'
-    | 'signers_not_enough'
-    | 'person_unknown'
-    | 'person_deceased'
-    | 'person_incapable'
-    | 'undetermined'
-    | 'abandoned'
-    | 'cancelada'
-    | null;
-  presentation: OrderPresentation;
-  parties: OrderParty[];
-  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
-};
-
-export type Signing = {
-  state: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
-  deadline: string | null;
-  endedAt: string | null;
-  withdrawal: { cause: 'requested' | 'not_signed' | 'quorum_lost'; reason: string | null } | null;
-  outdated: boolean;
-  hold: {
-    reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
-    since: string;
-    questions: { party: number; fact: string; text: string }[];
-  } | null;
-  contradictedAt: string | null;
-  sufficient: boolean;
-  signatures: {
-    person: string;
-    document: string;
-    signedAt: string;
-    name: string | null;
-    reference: string | null;
-    counts: boolean;
-    reason:
-      | 'not_a_representative'
-      | 'no_power'
-      | 'power_ended'
-      | 'limit_not_reserved'
-      | 'after_deadline'
-      | 'unconfirmed'
-      | null;
-  }[];
-  missing: { party: number; anyOf: string[][] }[];
-  otherDecisions: {
-    party: number;
-    decidedAt: string;
-    verdict: 'quorum' | 'no_quorum' | 'undetermined';
-    superseded: boolean;
-    certificate: string | null;
-    input: Record<string, unknown>;
-  }[];
-};
-
 export type Order = {
   orderKey: string;
   areaId: string;
@@ -412,6 +325,105 @@ export type Order = {
     statusAt: string | null;
   }[];
   timeline: { type: string; at: string; by: string; name: string | null; detail: Record<string, unknown> }[];
+};
+
+export type CreatedOrder = {
+  orderKey: string;
+  areaId: string;
+  contractId: string | null;
+  status: 'draft' | 'processing' | 'completed' | 'failed';
+  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
+  platform: string;
+  signatureMethod: string;
+  power: string;
+  amountCents: number | null;
+  requester: { type: 'company'; document: string } | { type: 'person'; document: string };
+  guarantors: ({ type: 'company'; document: string } | { type: 'person'; document: string })[];
+  createdAt: string;
+  decideBy: string;
+  decidedAt: string | null;
+};
+
+export type NewOrder = {
+  areaId: string;
+  contractId?: string | null;
+  contract?: { sha256: string; length: number } | null;
+  platform: string;
+  signatureMethod: string;
+  power: string;
+  amountCents?: number | null;
+  openAmount?: boolean | null;
+  requester: { type: 'company'; document: string } | { type: 'person'; document: string };
+  requestedBy?: string | null;
+  guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[] | null;
+  representatives?:
+    | {
+        document: string;
+        name: string;
+        email?: string | null;
+        phone?: string | null;
+        party?: string | null;
+      }[]
+    | null;
+  signing?:
+    | {
+        party?: string | null;
+        groups: Record<string, unknown>[];
+        rules: Record<string, unknown>[];
+        version?: 2 | null;
+        facts?: Record<string, unknown>[] | null;
+        people?:
+          | {
+              id: string;
+              name?: string | null;
+              company?: boolean | null;
+              reservations?: Record<string, unknown>[] | null;
+            }[]
+          | null;
+      }[]
+    | null;
+  signers?: string[] | null;
+  callbackUrl?: string | null;
+  signingUrl?: string | null;
+  metadata?: Record<string, unknown> | null;
+};
+
+export type Simulation = {
+  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  presentation: OrderPresentation;
+  parties: OrderParty[];
+  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
 };
 
 export type ReviewQuestion =
@@ -739,10 +751,14 @@ export type AreaStandards = {
   callbackAllowed: boolean;
 };
 
+export type SignerContacts = {
+  items: { id: string; document: string; name: string | null; email: string | null; phone: string | null }[];
+};
+
 export type Withdrawal = { reason: string };
 
 export type SignatureReport = {
-  signatures: { document: string; signedAt: string; reference?: string; paper?: string }[];
+  signatures: { document: string; signedAt: string; reference?: string | null; paper?: string | null }[];
 };
 
 export type OrderCounts = {
@@ -1036,34 +1052,46 @@ export type CheckedOrders = {
 export type NewOrders = {
   orders: {
     areaId: string;
-    contractId?: string;
-    contract?: { sha256: string; length: number };
+    contractId?: string | null;
+    contract?: { sha256: string; length: number } | null;
     platform: string;
     signatureMethod: string;
     power: string;
     amountCents?: number | null;
-    openAmount?: boolean;
+    openAmount?: boolean | null;
     requester: { type: 'company'; document: string } | { type: 'person'; document: string };
-    requestedBy?: string;
-    guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[];
-    representatives?: {
-      document: string;
-      name: string;
-      email?: string | null;
-      phone?: string | null;
-      party?: string;
-    }[];
-    signing?: {
-      party?: string;
-      groups: Record<string, unknown>[];
-      rules: Record<string, unknown>[];
-      version?: 2;
-      facts?: Record<string, unknown>[];
-      people?: { id: string; name?: string; company?: boolean; reservations?: Record<string, unknown>[] }[];
-    }[];
-    signers?: string[];
-    callbackUrl?: string;
-    metadata?: Record<string, unknown>;
+    requestedBy?: string | null;
+    guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[] | null;
+    representatives?:
+      | {
+          document: string;
+          name: string;
+          email?: string | null;
+          phone?: string | null;
+          party?: string | null;
+        }[]
+      | null;
+    signing?:
+      | {
+          party?: string | null;
+          groups: Record<string, unknown>[];
+          rules: Record<string, unknown>[];
+          version?: 2 | null;
+          facts?: Record<string, unknown>[] | null;
+          people?:
+            | {
+                id: string;
+                name?: string | null;
+                company?: boolean | null;
+                reservations?: Record<string, unknown>[] | null;
+              }[]
+            | null;
+        }[]
+      | null;
+    signers?: string[] | null;
+    callbackUrl?: string | null;
+    signingUrl?: string | null;
+    metadata?: Record<string, unknown> | null;
   }[];
 };
 
@@ -2049,9 +2077,16 @@ export type MandateArea = {
   signingDeadlineDays?: number;
   draftRetentionDays?: number;
   evidenceRetentionDays?: number;
+  signingUrl?: string;
+  signingHosts?: string[];
   callbacks?: boolean;
   notify?: boolean;
   refusalEmail?: string;
+};
+
+export type CompanyPage = {
+  items: { cnpj: string; name: string; version: number; changedAt: string }[];
+  next: string | null;
 };
 
 export type WorkItem = {
@@ -3119,7 +3154,7 @@ export type Api = {
     };
     answer: OrderPage;
   };
-  'POST /v1/orders': { body: NewOrder; answer: CreatedOrder };
+  'POST /v1/orders': { query: { wait?: number }; body: NewOrder; answer: Order | CreatedOrder };
   'POST /v1/orders/simulate': { body: NewOrder; answer: Simulation };
   'GET /v1/orders/{orderKey}': { answer: Order };
   'POST /v1/orders/{orderKey}/cancel': { answer: Order };
@@ -3133,6 +3168,7 @@ export type Api = {
   'POST /v1/orders/{orderKey}/review': { body: Review; answer: Order };
   'GET /v1/areas': { answer: Areas };
   'GET /v1/areas/{areaId}/standards': { answer: AreaStandards };
+  'GET /v1/orders/{orderKey}/contacts': { answer: SignerContacts };
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
   'POST /v1/orders/{orderKey}/not-signed': { answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
@@ -3160,7 +3196,10 @@ export type Api = {
   'POST /v1/orders/batch/read': { body: OrderSheetRequest; answer: OrderSheet };
   'GET /v1/orders/{orderKey}/document': { answer: Response };
   'GET /v1/orders/{orderKey}/verification/{code}': { answer: DecisionConfirmation };
-  'GET /v1/messages': { query: { after?: string; limit?: number }; answer: MessagePage };
+  'GET /v1/messages': {
+    query: { after?: string; orderKey?: string; from?: string; to?: string; limit?: number };
+    answer: MessagePage;
+  };
   'GET /v1/alerts': {
     query: {
       state?: 'open' | 'resolved' | 'all';
@@ -3235,6 +3274,7 @@ export type Api = {
   };
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
+  'GET /v1/mandates/companies': { query: { cursor?: string; limit?: number }; answer: CompanyPage };
   'POST /v1/mandates/people/lookup': {
     body: { cpf: string };
     answer: { version: number; record: MandatePerson | null; documents: MandateDocument[] };

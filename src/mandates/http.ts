@@ -15,6 +15,7 @@ import type { InForceDeps } from './changes/in-force.ts';
 import { addChangeRoutes } from './changes/routes.ts';
 import { cnpj, day } from './model/fields.ts';
 import { sections } from './model/schema.ts';
+import { addCompanyListRoute } from './records/company-list.ts';
 import { addPersonRoutes } from './records/person-routes.ts';
 import { addReferenceRoutes } from './records/reference-routes.ts';
 import { addSheetRoute } from './sheet/routes.ts';
@@ -68,6 +69,7 @@ export const mandateRoutes =
   (app) => {
     addReading(app, deps);
     addDocuments(app, deps);
+    addCompanyListRoute(app, deps);
     addPersonRoutes(app, deps);
     addReferenceRoutes(app, deps);
     addStatementRoute(app, { ...deps, bank: deps.config.BANK_NAME });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { visibleAreas } from '../platform/http/auth.ts';
-import { checkedByRoute } from '../platform/http/errors.ts';
+import { bodyCheckedByRoute, checkedByRoute } from '../platform/http/errors.ts';
 import { idempotencyHeader } from '../platform/http/idempotency.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
@@ -17,8 +17,10 @@ import { cancelOrder, placeOrder } from './orders.ts';
 import { areaStandards, findAreas } from './request/areas.ts';
 import { readLargeBody } from './request/check-order.ts';
 import { areaKey, orderRequestSchema } from './request/request.ts';
+import { waitForDecision, waitQuery } from './request/wait.ts';
 import { reviewSchema } from './review/review.ts';
 import { reviewOrder } from './review/review-order.ts';
+import { addContactsRoute } from './signer-contacts/routes.ts';
 import { signingRoutes } from './signing/routes.ts';
 import { signingStateSchema } from './signing/schema.ts';
 import { simulateOrder } from './simulation.ts';
@@ -86,18 +88,19 @@ export const orderRoutes =
     app.post(
       '/v1/orders',
       {
-        validatorCompiler: checkedByRoute,
+        validatorCompiler: bodyCheckedByRoute,
         ...operation(
           'orders:write',
           {
             body: newOrder,
-            response: { 201: createdOrderSchema },
+            querystring: waitQuery,
+            response: { 200: orderSchema, 201: createdOrderSchema },
             operationId: 'createOrder',
             creates: true,
             problems: ['partner-unavailable'],
             summary: 'Create an order',
             description:
-              'Returns the draft; the decision follows asynchronously. A retry with the same `Idempotency-Key` and body within 24 hours returns the first response.',
+              'Returns 201 with the draft; the decision follows asynchronously. With `wait`, returns 200 with the whole order if it is decided, or needs a review, in that time. A retry with the same `Idempotency-Key` and body within 24 hours returns the same order.',
           },
           { parsesInThread: true },
         ),
@@ -109,11 +112,17 @@ export const orderRoutes =
           await readLargeBody(callerOf(request), request.body),
           idempotencyHeader(request.headers),
         );
-        request.orderKey = placed.location.split('/').at(-1);
+        request.orderKey = placed.location.slice('/v1/orders/'.length);
+        void reply.header('location', placed.location);
         if (placed.replayed) void reply.header('idempotent-replayed', 'true');
+
+        const { wait } = request.query;
+        const decided =
+          wait > 0 && (await waitForDecision(deps, readerOf(deps, request, reply), request.orderKey, wait));
+        if (decided) return decided;
+
         return reply
           .code(placed.status as 201)
-          .header('location', placed.location)
           .type('application/json')
           .serializer((text: string) => text)
           .send(placed.body as never);
@@ -227,6 +236,7 @@ export const orderRoutes =
           .send(await reviewOrder(deps, readerOf(deps, request), request.params.orderKey, request.body)),
     );
     addAreas(app, deps);
+    addContactsRoute(app, deps);
     void signingRoutes(deps)(app);
     void deskRoutes(deps)(app);
     void documentRoutes(deps)(app);

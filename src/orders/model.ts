@@ -65,6 +65,11 @@ export type OrderTerms = Pick<
   hasAmount?: true;
   /** The name of the act, for notifications. Absent in orders placed by releases up to 0.2. */
   powerName?: string;
+  /**
+   * The names of the platform and the signature method, and the area's `signingUrl`, for requests to sign.
+   * Absent in orders placed by releases up to 0.4.
+   */
+  howToSign?: { platform: string; method: string; areaUrl?: string | undefined };
   /** How long the order may await signatures; absent: it never expires. */
   signingLimitSeconds?: number;
 };

@@ -121,6 +121,7 @@ export type Representative = {
    * time, with `#` and a number appended to its CNPJ.
    */
   document: string;
+  /** Empty if the powers partner gives none. The people partner then supplies it. */
   name: string;
   /**
    * Set if the representative is a company. It signs through its own representatives, under the rules whose

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { signingHosts, signingUrl } from '../shared/signing-url.ts';
 import type { Channel } from './channel.ts';
 import type { Call, PartnerResult, PartyType } from './contract.ts';
 import { amount } from './money.ts';
@@ -48,6 +49,8 @@ export const areaSchema = z
       .nullish(),
     retencao_rascunho_dias: days,
     retencao_evidencia_dias: days,
+    url_assinatura: signingUrl.nullish(),
+    hosts_assinatura: signingHosts.nullish(),
     permite_callback: z.boolean(),
     notifica_participantes: z.boolean(),
     email_recusas: z.email().nullish(),
@@ -102,6 +105,10 @@ export const areaSchema = z
     draftRetentionDays: area.retencao_rascunho_dias,
     /** Legal retention period for the evidence of decided orders. */
     evidenceRetentionDays: area.retencao_evidencia_dias,
+    /** Where signers sign, unless the order says otherwise. */
+    ...(area.url_assinatura ? { signingUrl: area.url_assinatura } : {}),
+    /** Other hosts that an order's `signingUrl` may name. */
+    ...(area.hosts_assinatura ? { signingHosts: area.hosts_assinatura } : {}),
     callbackAllowed: area.permite_callback,
     notifyParticipants: area.notifica_participantes,
     /** E-mail address at which the bank department (area) is notified of refused orders, or null for none. */

@@ -50,6 +50,7 @@ const valuesOf = (parameters: AreaParameters): Values => {
     maxGuarantors: guarantors.max,
     decisionDeadlineDays: days(undeterminedLimitSeconds),
     signingDeadlineDays: days(signingLimitSeconds),
+    signingHosts: parameters.signingHosts?.toSorted() ?? [],
     callbacks: callbackAllowed,
     notify: notifyParticipants,
   };
@@ -78,6 +79,7 @@ const loosening: Readonly<Record<string, Loosens>> = {
   active: raised,
   platforms: extended,
   signatureMethods: extended,
+  signingHosts: extended,
   requesters: extended,
   powers: extended,
   declaredPowers: extended,

@@ -174,7 +174,10 @@ export const proposeChange = async (
   proposal: Proposal & { reason: string; document?: string | undefined },
 ): Promise<ChangeView> => {
   const records = await checkProposal(deps, principal, proposal);
-  if (records.length === 0) throw new Problem('conflict', 'The records are identical to the stored ones.');
+  if (records.length === 0)
+    throw new Problem('conflict', 'The records are identical to the stored ones.', {
+      members: { reason: 'unchanged' },
+    });
   const document = proposal.document?.slice('sha256:'.length) ?? null;
   if (document && !(await findDocument(deps.db, records, document)))
     throw invalid([

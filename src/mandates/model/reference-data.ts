@@ -105,6 +105,8 @@ export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
   ...(area.signingDeadlineDays ? { signingLimitSeconds: area.signingDeadlineDays * daySeconds } : {}),
   draftRetentionDays: area.draftRetentionDays ?? 30,
   evidenceRetentionDays: area.evidenceRetentionDays ?? 3_650,
+  ...(area.signingUrl && { signingUrl: area.signingUrl }),
+  ...(area.signingHosts && { signingHosts: area.signingHosts }),
   callbackAllowed: area.callbacks ?? true,
   notifyParticipants: area.notify ?? true,
   refusalEmail: area.refusalEmail ?? null,

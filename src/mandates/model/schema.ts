@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
 import {
   amount,
   cnpj,
@@ -217,6 +218,13 @@ const areaSchema = z
     signingDeadlineDays: days.optional(),
     draftRetentionDays: days.optional(),
     evidenceRetentionDays: days.optional(),
+    signingUrl: signingUrl
+      .optional()
+      .describe('Where signers sign. `{orderKey}` and `{contractId}` are filled in.'),
+    signingHosts: signingHosts
+      .min(1)
+      .optional()
+      .describe("Other hosts that an order's `signingUrl` may name."),
     callbacks: z.boolean().optional(),
     notify: z.boolean().optional(),
     refusalEmail: email.optional(),

@@ -210,3 +210,47 @@ describe('a review answer that is stored for reuse', () => {
     expect(await replacedBy('apr_lost')).toBe(0);
   });
 });
+
+describe('synchronising companies over HTTP', () => {
+  const numbers = [901, 902, 903];
+  beforeAll(async () => {
+    await desk.apply({ companies: numbers.map((number) => company(number)) });
+  });
+  const page = async (query: string, token = as) =>
+    (
+      await desk.call<{ items: { cnpj: string }[]; next: string | null }>(
+        'GET',
+        `/v1/mandates/companies?${query}`,
+        { as: token },
+      )
+    ).body;
+
+  it('lists every company once, page by page', async () => {
+    let { items, next } = await page('limit=2');
+    expect(items).toHaveLength(2);
+    while (next) {
+      const more = await page(`limit=2&cursor=${next}`);
+      [items, next] = [[...items, ...more.items], more.next];
+    }
+
+    const stored = numbers.map((number) => cnpjNumber(number)).sort();
+    expect(items.map(({ cnpj }) => cnpj).filter((cnpj) => stored.includes(cnpj))).toEqual(stored);
+  });
+
+  it("lists only a customer's own company", async () => {
+    const { token } = await mintToken({
+      issuer: desk.sandbox.issuer,
+      client: cnpjNumber(902),
+      scope: 'mandates:read',
+    });
+
+    expect(await page('', token)).toMatchObject({ items: [{ cnpj: cnpjNumber(902) }], next: null });
+  });
+
+  it('gives the reason for refusing unchanged records', async () => {
+    const body = { records: { companies: [company(901)] }, reason: 'Carga noturna.' };
+    const response = await desk.call('POST', '/v1/mandates/changes', { as, body });
+
+    expect(response.body).toMatchObject({ status: 409, reason: 'unchanged' });
+  });
+});

@@ -140,7 +140,7 @@ const participantOf = (
   return {
     id: idOf(document),
     document: withoutAlias(document),
-    name: name ?? (contact?.name || declared?.name) ?? null,
+    name: name || contact?.name || declared?.name || null,
     email: contact?.email ?? declared?.email ?? null,
     phone: contact?.phone ?? declared?.phone ?? null,
   };

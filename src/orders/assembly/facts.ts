@@ -143,7 +143,11 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   ]);
   const late = delay(contactGraceMs, null, { ref: false });
   const isStored = powers.some((found) => typeof found === 'object' && found?.grantors);
-  const waits = deps.waitsForContacts || (isStored && deps.partners.storesPeople);
+  const lacksNames = powers.some(
+    (found) =>
+      typeof found === 'object' && found?.representatives.some(({ name, company }) => !name && !company),
+  );
+  const waits = deps.waitsForContacts || lacksNames || (isStored && deps.partners.storesPeople);
   const [foundContacts, named] = await Promise.all([
     waits ? contacts : Promise.race([contacts, late]),
     Promise.race([names, late]),

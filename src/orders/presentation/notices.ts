@@ -1,5 +1,6 @@
 import type { Notification } from '../../partners/partners.ts';
 import type { Presentation } from '../../quorum/quorum.ts';
+import { fillSigningUrl } from '../../shared/signing-url.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { decidingParty, type OpenOrder } from '../model.ts';
 import type { StoredParty } from '../view/stored-parties.ts';
@@ -14,7 +15,7 @@ const maxCombinations = 20;
 type PresentedParty = Pick<StoredParty, 'role' | 'name' | 'verdict'> & { presentation: Presentation };
 
 /** The order data from which a notification is rendered. */
-export type NoticeSubject = Pick<OpenOrder, 'request' | 'terms'> & {
+export type NoticeSubject = Pick<OpenOrder, 'orderKey' | 'request' | 'terms'> & {
   parties: readonly PresentedParty[];
   deadline: Date | null;
 };
@@ -85,6 +86,20 @@ const bodyOf = (
   }
 };
 
+const instructionLines = ({ orderKey, request, terms: { howToSign } }: NoticeSubject): string[] => {
+  if (!howToSign) return [];
+
+  const url = request.signingUrl ?? howToSign.areaUrl;
+  return [
+    '',
+    `Onde assinar: ${howToSign.platform}`,
+    `Como assinar: ${howToSign.method}`,
+    url
+      ? `Confira o documento e assine em ${fillSigningUrl(url, { orderKey, contractId: request.contractId })}`
+      : 'Procure o documento nesse canal, confira-o e assine.',
+  ];
+};
+
 const subjects: Record<Notification['template'], string> = {
   signature_requested: 'Assinatura pendente',
   quorum_missing: 'Pendência de poderes',
@@ -109,9 +124,11 @@ export const noticeMessage = (
   const act = [terms.powerName, request.amountCents !== null && money.format(request.amountCents / 100)]
     .filter(Boolean)
     .join(', ');
+  const instructions = template === 'signature_requested' ? instructionLines(subject) : [];
+
   return {
     subject: oneLine([subjects[template], order].filter(Boolean).join(': ')),
-    text: [...[order, act].filter(Boolean), '', ...bodyOf(subject, template, to)]
+    text: [...[order, act].filter(Boolean), '', ...bodyOf(subject, template, to), ...instructions]
       .map(oneLine)
       .join('\n')
       .trim(),

@@ -89,11 +89,19 @@ export const checkOrder = async (
     terms: {
       ...termsOf(accepted, parameters.value, domains.value.platforms),
       ...powerTerms(accepted, parameters.value, domains.value),
-      powerName: domains.value.powers.find(({ key }) => key === accepted.power)?.name ?? accepted.power,
+      powerName: nameOf(domains.value.powers, accepted.power),
+      howToSign: {
+        platform: nameOf(domains.value.platforms, accepted.platform),
+        method: nameOf(domains.value.signatureMethods, accepted.signatureMethod),
+        areaUrl: parameters.value.signingUrl,
+      },
     },
     limitSeconds: parameters.value.undeterminedLimitSeconds,
   };
 };
+
+const nameOf = (entries: readonly { key: string; name: string }[], key: string): string =>
+  entries.find((entry) => entry.key === key)?.name ?? key;
 
 const powerTerms = (
   { power, guarantors }: OrderRequest,

@@ -1,8 +1,10 @@
 import { z } from 'zod';
+import { optional, withDefault } from '../../platform/http/optional.ts';
 import { type FieldViolation, maxViolations } from '../../platform/http/problem.ts';
 import { isCnpj, isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
+import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
@@ -40,34 +42,33 @@ const representative = z.strictObject({
     .string()
     .regex(/^\+?\d{10,15}$/, 'expected 10 to 15 digits, with an optional +')
     .nullish(),
-  party: cnpj.optional().describe('The company represented. Default: the requester.'),
+  party: optional(cnpj).describe('The company represented. Default: the requester.'),
 });
 
 // Rules and groups are only checked to be lists of objects here. The quorum engine's parser validates their
 // content.
 const signing = z.strictObject({
-  party: cnpj.optional().describe('The company that these rules belong to. Default: the requester.'),
+  party: optional(cnpj).describe('The company that these rules belong to. Default: the requester.'),
   groups: z.array(z.record(z.string(), z.unknown())).max(200),
   rules: z.array(z.record(z.string(), z.unknown())).min(1, 'expected at least one rule').max(200),
-  version: z
-    .literal(2)
-    .optional()
-    .describe('Quorum contract version. Using any version 2 field implies version 2.'),
-  facts: z.array(z.record(z.string(), z.unknown())).max(200).optional(),
-  people: z
-    .array(
-      z.strictObject({
-        id: z.string(),
-        name: text(200).optional(),
-        company: z.boolean().optional(),
-        reservations: z.array(z.record(z.string(), z.unknown())).max(100).optional(),
-      }),
-    )
-    .max(500)
-    .optional()
-    .describe(
-      'Reservations of representatives, by CPF, and names of companies that act as representatives, by CNPJ.',
-    ),
+  version: optional(z.literal(2)).describe(
+    'Quorum contract version. Using any version 2 field implies version 2.',
+  ),
+  facts: optional(z.array(z.record(z.string(), z.unknown())).max(200)),
+  people: optional(
+    z
+      .array(
+        z.strictObject({
+          id: z.string(),
+          name: optional(text(200)),
+          company: optional(z.boolean()),
+          reservations: optional(z.array(z.record(z.string(), z.unknown())).max(100)),
+        }),
+      )
+      .max(500),
+  ).describe(
+    'Reservations of representatives, by CPF, and names of companies that act as representatives, by CNPJ.',
+  ),
 });
 
 /** Identifies the unsigned file of an order's contract. */
@@ -85,41 +86,35 @@ export const contractSchema = z.strictObject({
  */
 export const orderRequestSchema = z.strictObject({
   areaId: key,
-  contractId: text(64).optional(),
-  contract: contractSchema
-    .optional()
-    .describe(
-      'The PDF to be signed. A signed document must be this file plus signatures. It cannot be changed.',
-    ),
+  contractId: optional(text(64)),
+  contract: optional(contractSchema).describe(
+    'The PDF to be signed. A signed document must be this file plus signatures. It cannot be changed.',
+  ),
   platform: key,
   signatureMethod: key,
   power: key,
   amountCents: z.int().min(0).nullable().default(null),
-  openAmount: z
-    .boolean()
-    .optional()
-    .describe('The act has a value that cannot be stated yet, so it exceeds every limit.'),
+  openAmount: optional(z.boolean()).describe(
+    'The act has a value that cannot be stated yet, so it exceeds every limit.',
+  ),
   requester: party,
-  requestedBy: cpf.optional().describe('CPF of the person making the request.'),
-  guarantors: z.array(party).max(100).default([]),
-  representatives: z.array(representative).max(500).optional(),
-  signing: z.array(signing).max(101).overwrite(withPlainDocuments).optional(),
-  signers: z
-    .array(cpf)
-    .min(1)
-    .max(500)
-    .optional()
-    .describe(
-      'CPFs of the intended signers, for all parties. Only they are asked to sign, and a party with no combination among them has no quorum. Default: everyone who is in a combination.',
-    ),
-  callbackUrl: z
-    .url({ protocol: /^https?$/ })
-    .max(2_000)
-    .optional(),
-  metadata: z
-    .record(z.string().max(64), z.unknown())
-    .refine((value) => JSON.stringify(value).length <= 16_384, { message: 'expected at most 16 KiB of JSON' })
-    .default({}),
+  requestedBy: optional(cpf).describe('CPF of the person making the request.'),
+  guarantors: withDefault(z.array(party).max(100), []),
+  representatives: optional(z.array(representative).max(500)),
+  signing: optional(z.array(signing).max(101).overwrite(withPlainDocuments)),
+  signers: optional(z.array(cpf).min(1).max(500)).describe(
+    'CPFs of the intended signers, for all parties. Only they are asked to sign, and a party with no combination among them has no quorum. Default: everyone who is in a combination.',
+  ),
+  callbackUrl: optional(z.url({ protocol: /^https?$/ }).max(2_000)),
+  signingUrl: optional(signingUrl).describe(
+    "Where the signers sign, on a host that the area lists. `{orderKey}` and `{contractId}` are filled in. Default: the area's.",
+  ),
+  metadata: withDefault(
+    z.record(z.string().max(64), z.unknown()).refine((value) => JSON.stringify(value).length <= 16_384, {
+      message: 'expected at most 16 KiB of JSON',
+    }),
+    {},
+  ),
 });
 
 export type OrderRequest = z.output<typeof orderRequestSchema>;

@@ -1,6 +1,7 @@
 import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
 import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
+import { signingHostsOf } from '../../shared/signing-url.ts';
 import type { PartialRequest, Party } from './request.ts';
 
 type Refuse = (pointer: string, message: string) => void;
@@ -21,9 +22,29 @@ export const checkStandards = (
   checkAmount(request, parameters, domains, refuse);
   checkParties(request, parameters, refuse);
   checkDeclared(request, parameters, refuse);
+  checkSigningUrl(request, parameters, refuse);
   if (request.callbackUrl !== undefined && !parameters.callbackAllowed)
     refuse('/callbackUrl', 'not allowed: callbacks are disabled for this area');
   return violations;
+};
+
+/** Signers trust a link in the bank's message, so an order cannot send them to a host of its own choice. */
+const checkSigningUrl = (
+  { signingUrl, contractId }: PartialRequest,
+  area: AreaParameters,
+  refuse: Refuse,
+): void => {
+  if ((signingUrl ?? area.signingUrl)?.includes('{contractId}') && contractId === undefined)
+    refuse('/contractId', 'required: the signing URL contains {contractId}');
+  if (signingUrl === undefined) return;
+
+  const hosts = signingHostsOf(area);
+  const { host } = new URL(signingUrl);
+  if (!hosts.includes(host))
+    refuse(
+      '/signingUrl',
+      `expected one of the area's signingHosts (${hosts.join(', ') || 'it lists none'}), found ${host}`,
+    );
 };
 
 const checkKeys = (

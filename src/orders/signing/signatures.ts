@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { sha256Parameter } from '../../mandates/mandates.ts';
+import { optional } from '../../platform/http/optional.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
@@ -30,13 +31,12 @@ export const signatureReportSchema = z.strictObject({
           .refine(isCpf, 'expected a CPF: 11 digits, valid check digits')
           .describe('The CPF of the signer.'),
         signedAt: z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' }),
-        reference: storableText(200)
-          .min(1)
-          .optional()
-          .describe("The signing platform's id for the signature."),
-        paper: sha256Parameter
-          .optional()
-          .describe('The `sha256` of an uploaded paper that shows the signature.'),
+        reference: optional(storableText(200).min(1)).describe(
+          "The signing platform's id for the signature.",
+        ),
+        paper: optional(sha256Parameter).describe(
+          'The `sha256` of an uploaded paper that shows the signature.',
+        ),
       }),
     )
     .min(1)

@@ -15,7 +15,9 @@ import type { ReferenceData } from '../reference-data.ts';
 /** A company's powers in the form of quorum contract version 2, with every person named by CPF. */
 export type AdapterPowers = Pick<CompanyPowers, 'groups' | 'rules'> &
   Partial<Pick<CompanyPowers, 'name' | 'unavailable' | 'groupNames' | 'facts'>> & {
-    representatives: (Omit<Representative, 'reservations'> & Partial<Pick<Representative, 'reservations'>>)[];
+    representatives: (Omit<Representative, 'name' | 'reservations'> & {
+      name?: string | null | undefined;
+    } & Partial<Pick<Representative, 'reservations'>>)[];
   };
 
 /**

@@ -2,9 +2,10 @@ import { z } from 'zod';
 import type { Fact, Reservation } from '../../quorum/contract.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
+import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
 import type { CompanyPowers } from '../contract.ts';
 import { withPersonIds } from '../person-ids.ts';
-import { assertConsistent } from '../powers/powers.ts';
+import { assertConsistent, representativeName } from '../powers/powers.ts';
 import type { Input, Operation, Output } from './adapter.ts';
 
 /** The validated result type of each operation. */
@@ -89,6 +90,8 @@ const area = z.strictObject({
     .optional(),
   draftRetentionDays: days,
   evidenceRetentionDays: days,
+  signingUrl: signingUrl.optional(),
+  signingHosts: signingHosts.optional(),
   callbackAllowed: z.boolean(),
   notifyParticipants: z.boolean(),
   refusalEmail: z.email().nullable(),
@@ -111,7 +114,7 @@ const powersShape = z.strictObject({
     z
       .strictObject({
         document: z.string(),
-        name: z.string(),
+        name: representativeName,
         company: z.literal(true).optional(),
         reservations: z.array(z.custom<Reservation>()).default([]),
       })

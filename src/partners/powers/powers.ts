@@ -19,12 +19,20 @@ import {
 const sources = { grupos: 'groups', regras: 'rules' } as const;
 const anyObject = z.record(z.string(), z.unknown());
 
+/** Reads a missing name, or a placeholder such as `-`, as empty. */
+export const representativeName = z
+  .string()
+  .nullish()
+  .transform((name) => (name && /[\p{L}\p{N}]/u.test(name) ? name : ''));
+
 const powersSchema = z.object({
   cnpj: z.string(),
   poder: z.string(),
   nome: companyName,
   representantes: z.array(
-    z.object({ ...named, nome: z.string(), ressalvas: z.array(anyObject) }).refine(isNamedOnce, namedOnce),
+    z
+      .object({ ...named, nome: representativeName, ressalvas: z.array(anyObject) })
+      .refine(isNamedOnce, namedOnce),
   ),
   grupos: z.array(groupSchema),
   regras: z.array(anyObject),

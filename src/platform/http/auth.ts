@@ -18,6 +18,7 @@ export const scopes = [
   'orders:read',
   'orders:write',
   'orders:review',
+  'orders:contacts',
   'mandates:read',
   'mandates:write',
   'mandates:approve',

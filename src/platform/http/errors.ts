@@ -37,6 +37,10 @@ export const checkBySchema = ({ schema }: { schema: unknown }) => {
 /** A no-op validator, for routes whose schema only documents the body and whose handler validates it. */
 export const checkedByRoute = () => (value: unknown) => ({ value });
 
+/** For routes whose handler validates the body, but not the query or the parameters. */
+export const bodyCheckedByRoute = (route: { schema: unknown; httpPart?: string }) =>
+  route.httpPart === 'body' ? checkedByRoute() : checkBySchema(route);
+
 /** Problems by Node's HTTP parser error code. Any other code means that the bytes are not valid HTTP. */
 const connectionProblems: Record<string, Problem> = {
   ERR_HTTP_REQUEST_TIMEOUT: new Problem('request-timeout', 'The complete request must arrive within 30 s.'),

@@ -135,7 +135,10 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
     if (routeOptions.config.serialPerClient || (isUnread && body.length > ordinaryBody))
       await waitInClientQueue(request, reply);
     if (!isUnread || (routeOptions.config.parsesInThread && body.length > threadBodyBytes)) return;
-    request.body = await yieldAfter(() => readJsonBody(body));
+
+    // Many clients send a JSON content type with every request, also to routes that take no body.
+    const isAbsent = body.length === 0 && routeOptions.schema !== undefined && !routeOptions.schema.body;
+    request.body = isAbsent ? undefined : await yieldAfter(() => readJsonBody(body));
   });
   // Responses are not validated: our own typed code builds them, so the check would not be worth its cost.
   app.setSerializerCompiler(() => (data) => JSON.stringify(data));

@@ -24,6 +24,7 @@ const words: Record<string, string> = {
   'order.signed': 'Completou as assinaturas da ordem',
   'order.withdraw': 'Retirou ordem',
   'order.expire': 'Encerrou ordem no fim do prazo para assinar',
+  'order.contacts': 'Consultou os contatos de quem assina',
   'order.remind': 'Avisou a empresa',
   'order.not_signed': 'Avisou que a ordem não foi assinada',
   'company.rules': 'Consultou as regras de uma empresa',

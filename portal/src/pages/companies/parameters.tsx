@@ -32,6 +32,8 @@ const parameterNames: Names = {
   evidenceRetentionDays: 'Dias de guarda das evidências',
   callbacks: 'Aceita endereço de retorno',
   notify: 'Avisa os participantes',
+  signingUrl: 'Endereço para assinar',
+  signingHosts: 'Domínios aceitos para assinar',
   refusalEmail: 'E-mail para recusas',
   requiresAccess: 'Exige acesso à conta',
   kind: 'Tipo',

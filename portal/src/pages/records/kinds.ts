@@ -10,6 +10,7 @@ export type FieldSpec = {
   readonly label: string;
   readonly type:
     | 'text'
+    | 'words'
     | 'cpf'
     | 'day'
     | 'amount'
@@ -100,6 +101,10 @@ const areaParts: KindSpec['parts'] = {
       unset: 'sim',
       hint: 'Só funciona se a instalação envia e-mail.',
     }),
+    field('text', 'signingUrl', 'Endereço para assinar', {
+      hint: 'Vai no aviso. Pode conter {orderKey} e {contractId}.',
+    }),
+    field('words', 'signingHosts', 'Domínios aceitos para assinar', { hint: 'Separados por vírgula.' }),
     field('flag', 'callbacks', 'Aceita endereço de retorno', { unset: 'sim' }),
     field('text', 'refusalEmail', 'E-mail para ordens sem quórum'),
   ],

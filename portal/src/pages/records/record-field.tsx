@@ -75,7 +75,7 @@ export const RecordField = ({ value, ...props }: Props) => {
     <TextField
       {...text}
       type={type === 'day' ? 'date' : 'text'}
-      inputMode={type === 'text' ? 'text' : 'numeric'}
+      inputMode={type === 'text' || type === 'words' ? 'text' : 'numeric'}
     />
   );
 };

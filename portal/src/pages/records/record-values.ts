@@ -11,6 +11,7 @@ export const fullCpf = (cpf: string): string => cpf.replace(/^(\d{3})(\d{3})(\d{
 
 const shown = ({ type }: FieldSpec, stored: unknown): Value => {
   if (stored === undefined) return '';
+  if (type === 'words') return [stored].flat().join(', ');
   if (Array.isArray(stored)) return type === 'cpfs' ? stored.map(fullCpf) : stored;
   if (type === 'amount') return amount(Number(String(stored).replace('.', '')));
   return type === 'cpf' ? fullCpf(String(stored)) : String(stored);
@@ -39,6 +40,7 @@ const saved = ({ type, required }: FieldSpec, value: Value): unknown => {
   if (typeof value !== 'string') return type === 'cpfs' ? value.map(plainDocument) : value;
   const text = value.trim();
   if (text === '') return required && type === 'cpf' ? '' : undefined;
+  if (type === 'words') return text.split(/[\s,]+/).filter(Boolean);
   if (type === 'flag') return text === 'true';
   if (type === 'amount') return reais(text);
   if (type === 'integer')
