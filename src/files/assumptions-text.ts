@@ -35,21 +35,20 @@ export const formatText = ({
     return `${encoding}, ${separators[separator] ?? `separator "${separator}"`}, ${header}`;
   if (sheet === undefined) return [format.toUpperCase(), encoding].filter(Boolean).join(', ');
   const others = sheets.filter(({ name }) => name !== sheet).map(({ name }) => `"${name}"`);
-  return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')})` : ''}, ${header}`;
+  return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')}; see --sheet)` : ''}, ${header}`;
 };
 
 /** Describes how one value in a file's totals row compares with the sum of the data rows. */
 export const totalText = (check: TotalCheck): string => {
-  const { line, column, stated, sum, agrees, isData, isUnexplained, rowBelow } = check;
-  if (rowBelow) return `line ${rowBelow} may be data or a summary: it is below the total on line ${line}`;
+  const { line, column, stated, sum, agrees, isData, rowBelow } = check;
+  if (rowBelow) return `line ${rowBelow} was read as data, although it is below the total on line ${line}`;
   if (agrees)
     return isData
-      ? `line ${line} may be data or a total: its ${stated} for "${column}" is the ${check.isMean ? 'mean' : 'sum'} of the other rows`
+      ? `line ${line} was read as data, although its ${stated} for "${column}" is the ${check.isMean ? 'mean' : 'sum'} of the rows above; see --skip-totals`
       : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
   const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
-  if (isData && isUnexplained) return `line ${line} may be data or a total: it ${sums}`;
   return isData
-    ? `line ${line} was read as data: it looks like a total and ${sums}`
+    ? `line ${line} was read as data: it looks like a total and ${sums}; see --skip-totals`
     : `the total on line ${line} DISAGREES: it ${sums}`;
 };
 

@@ -13,6 +13,7 @@ export { csv } from './formats/csv.ts';
 export { dataExtensions } from './formats/formats.ts';
 export { type Inspected, type InspectOptions, inspect } from './staging/inspect.ts';
 export { type DataFile, type LocalFile, type Scratch, spool, unpack } from './staging/local-files.ts';
+export { requireOneTable, splitMemberPath } from './staging/members.ts';
 export { stageAsParquet, stageAsUtf8 } from './staging/parquet-copy.ts';
 export { type StageRowsOptions, stageRows } from './staging/staged-rows.ts';
 export { commonType } from './staging/unify.ts';
@@ -38,4 +39,4 @@ export {
 export type { TotalCheck } from './tables/totals.ts';
 export { columnsOf, type TypedOptions } from './tables/typed-table.ts';
 export { valueReader } from './tables/values.ts';
-export { maxScale } from './tables/widening.ts';
+export { typeForScale } from './tables/widening.ts';

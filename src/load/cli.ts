@@ -33,7 +33,7 @@ export const register: RegisterCommands = (program, context) => {
   const load = program
     .command('load')
     .description(
-      'load CSV, XLSX, Parquet, JSON or fixed-width files, or a PostgreSQL table, into a lake table',
+      'load CSV, Excel, Parquet, JSON, OFX, CNAB or fixed-width files, or a PostgreSQL table, into a lake table',
     )
     .usage('<source...> --table <namespace.name> [options]')
     .argument(
@@ -46,7 +46,7 @@ export const register: RegisterCommands = (program, context) => {
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
     .option('--source-table <name>', 'the table to read from postgres://…')
     .option('--query <sql>', 'the query to read from postgres://…')
-    .option('--records <path>', 'the array of records in a JSON document, such as data.items')
+    .option('--list', 'list the files, zip members and sheets of the sources, and load nothing')
     .option(
       '--recipe <file>',
       "how to read the files, in place of the table's recipe; see lastro table recipe",

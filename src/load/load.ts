@@ -106,6 +106,9 @@ const summaryOf = (
     snapshotId: null,
     columns: schema?.columns ?? target.columns,
     addedColumns: target.columns.length === 0 ? [] : (schema?.added ?? []).map(({ name }) => name),
+    changedColumns: (schema?.columns ?? [])
+      .filter(({ type }, at) => target.columns[at]?.type !== type)
+      .map(({ name }) => name),
     files,
     alreadyLoaded: repeated,
     notices,

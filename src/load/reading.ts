@@ -1,18 +1,19 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
-import { type DataFile, type InspectOptions, openTable, type StageRowsOptions } from '../files/files.ts';
+import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { FileError } from '../platform/files/file-error.ts';
 import type { LoadedFile } from './journal.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';
 import { learnFrom, withTypes } from './recipe/learn.ts';
+import { followedNotices, optionsFor, withOptions } from './recipe/options.ts';
 import { type OriginColumn, originOf } from './recipe/origin.ts';
 import type { Recipe } from './recipe/recipe.ts';
 import type { LoadRequest } from './request.ts';
 import { filesOf, hashOf, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
-import { copyFromPostgres, type PostgresFile } from './sources/postgres.ts';
+import { copyFromPostgres } from './sources/postgres.ts';
 import type { Work } from './work.ts';
 import { type Part, partOf } from './writing/relations.ts';
 import { planSchema, type Schema, zoneIn } from './writing/schema.ts';
@@ -26,13 +27,6 @@ export type Selection = {
   readonly repeated: readonly { readonly name: string; readonly runId?: string }[];
   /** @throws ExpectedError if a file was written to since it was selected */
   readonly checkUnchanged: () => Promise<void>;
-};
-
-/** Returns the sheet suffix of a workbook's fingerprint, so that each sheet counts as a separate file. */
-const sheetOf = async (file: DataFile | PostgresFile, options: InspectOptions = {}): Promise<string> => {
-  if ('fields' in file || !file.format.hasSheets) return '';
-  await using table = await openTable(file, { sheet: options.sheet, headerLine: false });
-  return `/${table.assumptions().sheet}`;
 };
 
 /**
@@ -76,10 +70,12 @@ export const selectFiles = async ({
   notices,
   step,
 }: Work): Promise<Selection> => {
-  const { from } = request;
+  const { from, reader: stated = {} } = request;
   const scratch = {
     ...deps,
     folder: session.folder,
+    member: stated.member ?? target.recipe.member,
+    isRemembered: stated.member === undefined,
     signal,
     notice: (text: string) => void notices.push(text),
   };
@@ -88,17 +84,30 @@ export const selectFiles = async ({
   if ('url' in from) found.push(await copyFromPostgres(scratch, from));
   else for (const source of from) found.push(...(await filesOf(scratch, source)));
   const files: (SourceFile & { version: string })[] = [];
+  let { recipe } = target;
+  notices.push(...followedNotices(recipe, stated));
   for (const file of found) {
     step(`checking ${file.name}`, { done: files.length, total: found.length, unit: 'files' });
     const version = await versionOf(file.path);
     const origin = originOf(target.recipe, request, file.name, runId);
-    const content = (await hashOf(file.path, signal)) + (await sheetOf(file, request.reader));
+    const reader = 'fields' in file ? stated : await optionsFor(file, recipe, stated);
+    const sheet = 'format' in file && file.format.hasSheets ? reader.sheet : undefined;
+    recipe = withOptions(recipe, {}, sheet);
+
+    // Each sheet counts as a separate file.
+    const content = (await hashOf(file.path, signal)) + (sheet === undefined ? '' : `/${sheet}`);
     // A file that was loaded before the table had added columns (from file names or constants) has no suffix
     // in its fingerprint, and must still count as loaded.
     const isKnown = target.loaded.some(
       (one) => one.fingerprint === content && recordedName(one.name) === recordedName(file.name),
     );
-    files.push({ ...file, version, origin, fingerprint: isKnown ? content : content + valuesOf(origin) });
+    files.push({
+      ...file,
+      version,
+      origin,
+      reader,
+      fingerprint: isKnown ? content : content + valuesOf(origin),
+    });
   }
   const known = new Map<string, string | undefined>(
     comparable(request, target.loaded, files).map((file) => [file.fingerprint, file.runId]),
@@ -130,8 +139,10 @@ export const selectFiles = async ({
 const readingOptions = (
   { request, target, session, signal, step }: Work,
   recipe: Recipe,
-  name: string,
+  file: SourceFile,
+  action: string,
 ): StageRowsOptions => {
+  const name = `${action} ${file.name}`;
   step(name);
   // Tracking line numbers is slow, so do it only if SQL needs them: for added columns, or to report rows that
   // fail a key or type check.
@@ -140,7 +151,7 @@ const readingOptions = (
     Object.values(recipe.columns).some(({ from }) => from) ||
     target.columns.some(({ type }) => readableType(type) !== type);
   return {
-    ...followRecipe(recipe, request.reader ?? {}, target.keepsTypes),
+    ...followRecipe(recipe, file.reader, target.keepsTypes),
     signal,
     stage: { folder: session.folder, withLines },
     onRows: (done) => step(name, { done, unit: 'rows' }),
@@ -165,11 +176,17 @@ export const inspectFiles = async (work: Work, files: readonly SourceFile[]): Pr
   const contradictions = new Set<string>();
   let { recipe } = target;
   for (const file of files) {
-    const input = await describeInput(session, file, readingOptions(work, recipe, `inspecting ${file.name}`));
+    const input = await describeInput(session, file, readingOptions(work, recipe, file, 'inspecting'));
     if (input.columns.length === file.origin.length) throw new FileError('header', file, 'the file is empty');
     inputs.push({ input, recipe });
     recipe = learnFrom(recipe, input, request.reader ?? {}, contradictions);
   }
+
+  if (!request.evolve)
+    requireOneTable(
+      inputs.map(({ input }) => input),
+      '--evolve',
+    );
   const schema = planSchema(
     request,
     target,
@@ -201,7 +218,7 @@ export const readPart = (
   { input, recipe }: Reading['inputs'][number],
 ): Promise<Part> =>
   partOf(work, input, reading.schema, {
-    ...readingOptions(work, recipe, `reading ${input.file.name}`),
+    ...readingOptions(work, recipe, input.file, 'reading'),
     zoneOf: (name) => zoneOf(work, reading, name),
   });
 

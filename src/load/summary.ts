@@ -52,6 +52,8 @@ export type LoadSummary = {
   readonly snapshotId: string | null;
   readonly columns: readonly NamedColumn[];
   readonly addedColumns: readonly string[];
+  /** The columns that are new or have another type. */
+  readonly changedColumns: readonly string[];
   readonly files: readonly FileSummary[];
   /** Files that were not read because their content was loaded before, by `runId` or by this load. */
   readonly alreadyLoaded: readonly { readonly name: string; readonly runId?: string }[];

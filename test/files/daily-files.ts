@@ -44,7 +44,8 @@ const day = fc.record({
 type Day = typeof day extends fc.Arbitrary<infer Value> ? Value : never;
 
 const two = (number: number): string => String(number).padStart(2, '0');
-const header = ['Id', 'Agência', 'Juros', 'Cota', 'Quando', 'Valor pago'];
+// The titles do not suggest Portuguese, so an ambiguous date is asked about.
+const header = ['Id', 'Branch', 'Juros', 'Cota', 'Quando', 'Amount paid'];
 
 const valuesOf = ({ rows, plain }: Day, firstId: number) =>
   rows.map(({ branch, cents, quota, day, month, hour }, at) => ({
@@ -116,7 +117,7 @@ export const checkDailyFiles = async (t: Loading, numRuns: number, seed: number)
         paid,
       ]);
     const columns =
-      'id, agencia::VARCHAR a, juros::DOUBLE j, cota::DOUBLE c, quando::TIMESTAMP::VARCHAR q, valor_pago::DOUBLE p';
+      'id, branch::VARCHAR a, juros::DOUBLE j, cota::DOUBLE c, quando::TIMESTAMP::VARCHAR q, amount_paid::DOUBLE p';
     expect(await t.rows(`SELECT ${columns} FROM ${table} ORDER BY id`)).toEqual(expected);
   });
   await fc.assert(property, { numRuns, seed, endOnFailure: true });

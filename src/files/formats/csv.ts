@@ -39,16 +39,14 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
     );
   // The sample's last line may be incomplete.
   const lines = sample.slice(0, 65_536);
-  const dialect = detectDialect(
+  const detected = detectDialect(
     lines === sample ? sample : lines.replace(/(?<=[\r\n])[^\r\n]*$/, ''),
     options,
   );
-  if (options.separator === undefined && hasFixedWidths(lines, dialect.separator))
-    throw new FileError(
-      'unsupported-format',
-      source,
-      `found a fixed-width file; ${layoutAdvice}, or pass --separator none to read each line as one value`,
-    );
+  const isFixed = options.separator === undefined && hasFixedWidths(lines, detected.separator);
+  const dialect = isFixed ? { ...detected, separator: '', width: 1 } : detected;
+  const remarks = isFixed && { notes: [`this may be a fixed-width file; to split it, ${layoutAdvice}`] };
+
   const skipsFirst = separatorLine.test(sample);
   let decoder = openDecoder(source.name, options.encoding);
 
@@ -68,7 +66,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   const { write, end } = openCsvSplitter(source.name, dialect);
   const batches = read((text, isLast) => (isLast ? end(text) : write(text)));
   return {
-    facts: () => ({ format: 'csv', encoding: decoder.encoding, separator: dialect.separator }),
+    facts: () => ({ format: 'csv', encoding: decoder.encoding, separator: dialect.separator, ...remarks }),
     batches,
     scan: {
       dialect: { ...dialect, lineEnding: lines[lines.lastIndexOf('\n') - 1] === '\r' ? '\r\n' : '\n' },

@@ -154,15 +154,14 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
   if (records !== undefined && records !== '.') return openDocument(source, records, options);
   const isLines = head === '' || /^\{.*[^[,\s][ \t]*[\r\n]\s*\{/.test(head);
   const path = isLines || records === '.' ? undefined : await findRecords(source, options);
-  if (path !== undefined)
-    throw new FileError(
-      'ambiguous',
-      source,
-      `the document has an array of objects; pass --records ${path} for a row per element, or --records . for one row`,
-    );
-  return isLines || !/[\r\n]/.test(head)
-    ? openJsonLines(source, options)
-    : openDocument(source, undefined, options);
+  const opened =
+    isLines || !/[\r\n]/.test(head)
+      ? await openJsonLines(source, options)
+      : openDocument(source, undefined, options);
+  if (path === undefined) return opened;
+
+  const notes = [`the document is one row; pass --records ${path} for a row per element of that array`];
+  return { ...opened, facts: () => ({ ...opened.facts(), notes }) };
 };
 
 /**

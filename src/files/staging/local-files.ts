@@ -12,13 +12,18 @@ import { codeOf, messageOf } from '../../shared/errors.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { formatOf } from '../formats/formats.ts';
 import { workbookPartOf } from '../xlsx/workbook.ts';
+import { chooseMembers, type MemberChoice } from './members.ts';
 
 export type LocalFile = { readonly name: string; readonly path: string };
 
 /** A local file with its detected format; never a gzip or zip archive. */
-export type DataFile = LocalFile & { readonly format: FileFormat };
+export type DataFile = LocalFile & {
+  readonly format: FileFormat;
+  /** The name of the zip archive that had the file. */
+  readonly archive?: string;
+};
 
-export type Scratch = {
+export type Scratch = MemberChoice & {
   readonly folder: string;
   readonly signal?: AbortSignal;
   readonly notice?: (text: string) => void;
@@ -91,16 +96,25 @@ export const unpack = async (
   const limit = outerLimit ?? maxUnpacked((await stat(file.path)).size);
   if (!zip) return unpack(scratch, await spool(scratch, file.name, gunzip(file, limit)), depth + 1, limit);
 
-  const entries = zip.entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const chosen = new Set(
+    chooseMembers(
+      file.name,
+      zip.entries.map(({ name }) => name),
+      scratch,
+    ),
+  );
+  const entries = zip.entries
+    .filter(({ name }) => chosen.has(name))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   if (total > limit) throw tooLarge(file);
   const files: DataFile[] = [];
   for (const { name, size, chunks } of entries) {
     if (!notData.test(name)) {
       const share = (limit * size) / (total || 1);
-      files.push(
-        ...(await unpack(scratch, await spool(scratch, `${file.name}/${name}`, chunks()), depth + 1, share)),
-      );
+      const member = await spool(scratch, `${file.name}/${name}`, chunks());
+      for (const one of await unpack({ ...scratch, member: undefined }, member, depth + 1, share))
+        files.push({ ...one, archive: file.name });
     } else if (!name.includes('__MACOSX/'))
       scratch.notice?.(`${file.name}/${name}: not a data file, skipped`);
   }

@@ -11,12 +11,13 @@ import { checkedTexts, conventionText, formatText, skippedTexts } from '../assum
 import type { Column, ColumnType } from '../tables/columns.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
+import { requireOneTable, splitMemberPath } from './members.ts';
 import { stageRows } from './staged-rows.ts';
 import { commonType } from './unify.ts';
 
 const inputsOf = async (scratch: Scratch, written: string): Promise<DataFile[]> => {
   await mkdir(scratch.folder, { recursive: true });
-  const pattern = written.replace(/^~(?=\/)/, homedir());
+  const [pattern, choice] = await splitMemberPath(written.replace(/^~(?=\/)/, homedir()));
   const found = await stat(pattern).catch(() => undefined);
   const paths = found ? [pattern] : (await Array.fromAsync(glob(pattern))).sort();
   const inputs: DataFile[] = [];
@@ -26,7 +27,7 @@ const inputsOf = async (scratch: Scratch, written: string): Promise<DataFile[]> 
       found && !found.isFile()
         ? await spool(scratch, path, chunksOf({ name: path, path }))
         : { name: path, path };
-    inputs.push(...(await unpack(scratch, file)));
+    inputs.push(...(await unpack({ ...scratch, ...choice }, file)));
   }
   if (inputs.length === 0) throw new FileError('unreadable', { name: written }, 'no such file');
   return inputs;
@@ -117,9 +118,15 @@ export const stageAsParquet = async (
     strict: true,
     stage: { folder: scratch.folder },
   } as const;
-  const inputs = await inputsOf(scratch, pattern);
+  const inputs = await inputsOf({ ...scratch, member: given.member }, pattern);
   const files: Inspected[] = [];
   for (const input of inputs) files.push(await inspect(input, options));
+  if (given.member !== '*')
+    requireOneTable(
+      inputs.map((file, at) => ({ file, columns: files[at]?.columns ?? [] })),
+      "--member '*'",
+    );
+
   await connection.run('SET preserve_insertion_order = true');
 
   const copy = async (input: DataFile, file: Inspected, path: string): Promise<string[]> => {
@@ -141,6 +148,7 @@ export const stageAsParquet = async (
     const notes = columns.flatMap((column) =>
       conventionText(column) ? [`${nameOf(column)}: ${conventionText(column)}`] : [],
     );
+    if (union.size > keys.length) notes.push(`lacks ${union.size - keys.length} of the other files' columns`);
     return [
       `${input.name}: ${formatText(assumptions)}`,
       ...[...skippedTexts(assumptions), ...checkedTexts(assumptions), ...notes].map((note) => `  ${note}`),

@@ -1,10 +1,11 @@
 import { snakeCase, titleKey } from '../../platform/columns/names.ts';
 import { type ColumnType, isTemporal } from '../../platform/columns/rule.ts';
+import { hasWord, isPortuguese, namesMoney } from '../../platform/columns/vocabulary.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { type DateOrder, defaultCenturyStart } from '../../shared/written/date.ts';
 import type { DocumentKind } from '../../shared/written/document.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
-import { type Conventions, chooseConvention, contextsOf, minFit } from './conventions.ts';
+import { type Chosen, type Conventions, chooseConvention, contextsOf, minFit } from './conventions.ts';
 import type { Digits, Profile, ValueKind } from './profile.ts';
 import { widerType } from './widening.ts';
 
@@ -70,6 +71,8 @@ export type ColumnOptions = {
    * the type of a column of amounts or dates.
    */
   readonly purpose?: 'query' | 'store';
+  /** In a query, read money with a decimal point as a decimal too. */
+  readonly exactMoney?: boolean;
   /** The names that the caller gives the columns. Options may name a column by its title or by this name. */
   readonly aliases?: (titles: readonly string[]) => readonly string[];
 };
@@ -98,6 +101,7 @@ export type Column = {
   /** Set for a CPF or CNPJ column whose lost leading zeros are restored. */
   readonly document?: DocumentKind;
   readonly scientific?: boolean;
+  readonly hasFootnotes?: true;
   /** The first null marker, such as `NULL`, that was found in a column of numbers or dates. */
   readonly missing?: string;
   /** True if the caller declared the column as text, regardless of its values. */
@@ -124,27 +128,15 @@ export const optionFor = <Value extends string>(
   return Object.entries(option).find(([name]) => keys.includes(titleKey(name)))?.[1] ?? option['*'];
 };
 
-const hasWord = (title: string, words: RegExp): boolean =>
-  snakeCase(title)
-    .split('_')
-    .some((word) => words.test(word));
-const moneyWords =
-  /^(valor|vlr?|preco|saldo|montante|receita|despesa|salario|renda|capital|amount|price|balance|cost|salary)$/;
-const countWords = /^(id|cod|codigo|tipo|qtde?|quantidade|centavos|cents|ano|mes|count|type)$/;
-const dateWords = /^(data|dt|dia|date|vencimento|emissao|nascimento)$/;
-const codeWords = /^(cpf|cnpj|cep|telefone|celular)$/;
-const accountWords = /^(conta|cod|codigo|classificacao|rubrica|item|versao|cosif|account|code|version)$/;
-
 const numberType = (
   title: string,
   { flags }: Profile,
   digits: Digits,
   mark: DecimalMark,
-  purpose: string,
+  { purpose = 'store', exactMoney }: ColumnOptions,
 ): ColumnType => {
   const { whole, scale, minScale } = digits;
-  const isMoney =
-    flags.currency || (purpose === 'store' && hasWord(title, moneyWords) && !hasWord(title, countWords));
+  const isMoney = flags.currency || ((purpose === 'store' || (exactMoney && scale > 0)) && namesMoney(title));
   if (flags.exponent && (whole > 18 || flags.tiny)) return 'double';
   if (scale === 0 && !isMoney) return whole > 18 ? 'string' : 'long';
   const isFixed = minScale === scale && (scale === 2 || (mark === ',' && scale > 2));
@@ -164,19 +156,33 @@ const mainKind = ({ counts }: Profile): { kind: ValueKind; share: number } => {
 };
 
 /** Infers whether a column without a given type holds numbers, dates, booleans or text. */
-const inferKind = (title: string, profile: Profile, purpose: string): ValueKind => {
+const inferKind = (title: string, profile: Profile, purpose: string, hasCommas: boolean): ValueKind => {
   const { kind, share } = mainKind(profile);
   const { digits, flags } = profile;
-  const isCode = flags.code || (hasWord(title, codeWords) && !hasWord(title, /^(qtde?|total|tem|possui)$/));
+  const { '.': points, ',': commas } = profile.marks.counts;
+  const isCode = flags.code || (hasWord(title, 'document') && !hasWord(title, 'aggregate'));
+
   // Account codes are text: in a chart of accounts, 1.1 and 1.10 are different accounts. When loading into a
   // table, one decimal digit is enough to suspect this, since 1.10 may come in a later file.
-  const isOutline =
-    hasWord(title, accountWords) &&
-    !hasWord(title, moneyWords) &&
-    profile.marks.counts['.'] > 0 &&
-    (digits['.'].minScale < digits['.'].scale || (purpose === 'store' && digits['.'].scale === 1)) &&
-    !flags.currency;
+  const { minScale, scale } = digits['.'];
+  const hasLevels =
+    (hasWord(title, 'outline') && (minScale < scale || (purpose === 'store' && scale === 1))) ||
+    (hasCommas && commas === 0 && hasWord(title, 'code', 'numbered'));
+  const isMoney = flags.currency || (hasWord(title, 'money') && !hasWord(title, 'code'));
+  const isOutline = points > 0 && hasLevels && !isMoney;
   if (kind === 'number' && (isCode || isOutline)) return 'text';
+
+  // APIs write amounts as JSON strings to keep them exact.
+  const isQuoted = flags.quoted && !profile.first.word && !profile.first.date && !profile.first.boolean;
+  if (
+    isQuoted &&
+    !isCode &&
+    !isOutline &&
+    points > 0 !== commas > 0 &&
+    hasWord(title, 'money', 'measure', 'rate')
+  )
+    return 'number';
+
   if (share === 1) return kind;
   // Whole numbers with a few words among them are usually codes, such as house numbers with "S/N".
   const isMeasure = kind === 'date' || (kind === 'number' && digits['.'].scale + digits[','].scale > 0);
@@ -212,7 +218,7 @@ const numberNote = (
   if (first.respelled && type === 'double')
     return `${quoted(first.respelled.text)} on line ${first.respelled.line} equals an earlier value as a number; if they are codes, pass --type ${snakeCase(title)}=string`;
   if (first.percentage) return 'percentages read as fractions';
-  const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, dateWords);
+  const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, 'date');
   return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
 };
 
@@ -232,7 +238,7 @@ type Subject = {
   readonly kind: ValueKind;
 };
 
-type Contexts = ReturnType<typeof contextsOf>;
+type Contexts = ReturnType<typeof contextsOf> & { readonly isPortuguese: boolean };
 
 const joined = (...notes: (string | false | undefined)[]): string | undefined =>
   notes.filter(Boolean).join(', ') || undefined;
@@ -241,12 +247,12 @@ const nullNote = (example: Profile['first']['missing']): string | undefined =>
   example && `${quoted(example.text)} read as null (first on line ${example.line})`;
 
 const keptOrWidenedType = (
-  { widens, profile }: Subject,
+  { title, widens, profile }: Subject,
   given: ColumnType,
   { known }: ColumnOptions,
   mark?: DecimalMark,
 ): Pick<Column, 'type' | 'needs'> => {
-  const wider = widens ? widerType(given, profile, mark) : given;
+  const wider = widens ? widerType(title, given, profile, mark) : given;
   return wider !== given && known?.keepsTypes ? { type: given, needs: wider } : { type: wider };
 };
 
@@ -275,9 +281,17 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
   const { title, alias, given, known, profile } = subject;
   const { flags, first } = profile;
   const stated = optionFor(options.dateOrder, title, alias);
-  const { choice, proved } = stated
-    ? { choice: stated, proved: undefined }
-    : chooseConvention(subject, profile.orders, known.dateOrder, contexts.dateOrder);
+  const isLocal = contexts.isPortuguese || /^data(_|$)/.test(snakeCase(title));
+  const { choice, proved, isAssumed }: Chosen<DateOrder> = stated
+    ? { choice: stated }
+    : chooseConvention(
+        subject,
+        profile.orders,
+        known.dateOrder,
+        contexts.dateOrder,
+        isLocal ? 'dmy' : undefined,
+      );
+
   const statedZone = optionFor(options.timeZone, title, alias);
   const isInstant = flags.zone || (flags.time && (statedZone ?? known.timeZone) !== undefined);
   const own: ColumnType = isInstant ? 'timestamptz' : flags.time ? 'timestamp' : 'date';
@@ -293,6 +307,7 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
     centuryStart: flags.shortYear && (options.centuryStart ?? defaultCenturyStart),
     missing: first.missing?.text,
     note: joined(
+      isAssumed && 'as is usual in Portuguese; see --date-order',
       nullNote(first.missing),
       flags.nanoseconds && typed.type !== 'date' && 'cut to microseconds',
       note,
@@ -328,13 +343,22 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
   const isResaved =
     contexts.decimal.isResaved ||
     (flags.quoted === true && known.decimal === ',' && options.known?.separator !== undefined);
-  const { choice: decimal, proved } = stated
-    ? { choice: stated, proved: undefined }
-    : chooseConvention(subject, profile.marks, known.decimal, { ...contexts.decimal, isResaved });
+  // JSON has decimal points. Among a sheet's whole numbers, `511.219(1)` is a whole number too.
+  const usual = flags.quoted
+    ? '.'
+    : first.footnote && ([',', '.'] as const).find((one) => digits[one].scale === 0);
+  const {
+    choice: decimal,
+    proved,
+    isAssumed,
+  }: Chosen<DecimalMark> = stated
+    ? { choice: stated }
+    : chooseConvention(subject, profile.marks, known.decimal, { ...contexts.decimal, isResaved }, usual);
+
   const mark = decimal ?? '.';
   const typed = given
     ? keptOrWidenedType(subject, given, options, mark)
-    : { type: numberType(title, profile, digits[mark], mark, options.purpose ?? 'store') };
+    : { type: numberType(title, profile, digits[mark], mark, options) };
   if (!optionFor(options.types, title, alias)) requireSameScale(subject, given ? typed.type : 'double');
   const note = given && !flags.debitCredit ? undefined : numberNote(title, typed.type, profile);
   return {
@@ -345,7 +369,13 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
     percent: first.percentage ? true : first.bare && false,
     scientific: flags.tiny,
     missing: first.missing?.text,
-    note: nullNote(first.missing) ?? note,
+    hasFootnotes: first.footnote && true,
+    note: joined(
+      isAssumed && decimal === '.' && 'decimal point assumed; see --decimal',
+      first.footnote && `footnote marks removed, as in ${quoted(first.footnote.text)}`,
+      nullNote(first.missing),
+      note,
+    ),
   };
 };
 
@@ -367,12 +397,14 @@ export const decideColumns = (
 ): Column[] => {
   const titles = profiles.map((_, at) => file.titles[at] ?? '');
   const aliases = options.aliases?.(titles) ?? [];
+  const hasCommas = profiles.some(({ marks }) => marks.counts[','] > 0);
+
   const subjects = profiles.map((profile, at): Subject => {
     const [title = '', alias] = [titles[at], aliases[at]];
     const known = options.known?.column(alias ?? title) ?? {};
     const stated = optionFor(options.types, title, alias);
     const given = stated ?? known.type;
-    const kind = given ? kindOfType(given) : inferKind(title, profile, options.purpose ?? 'store');
+    const kind = given ? kindOfType(given) : inferKind(title, profile, options.purpose ?? 'store', hasCommas);
     return {
       name: file.name,
       title,
@@ -384,11 +416,14 @@ export const decideColumns = (
       widens: !stated && known.widens === true,
     };
   });
-  const contexts = contextsOf(subjects, {
+
+  const conventions = contextsOf(subjects, {
     separator: file.separator,
     knownSeparator: options.known?.separator,
     decimal: optionFor(options.decimal, '*'),
   });
+  const contexts = { ...conventions, isPortuguese: titles.some(isPortuguese) };
+
   return subjects.map((subject): Column => {
     const column = columnOf(subject, contexts, options);
     const error = options.errorsAsNull ? subject.profile.first.error : undefined;

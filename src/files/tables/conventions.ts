@@ -55,9 +55,11 @@ export type Context<Choice extends string> = {
   readonly advice: string;
 };
 
+export type Chosen<Choice> = { choice?: Choice; proved?: true; isAssumed?: true };
+
 /**
  * Chooses a column's decimal mark or date order, and reports whether the column's own values prove it.
- * Returns no choice if the values read the same either way.
+ * Returns no choice if the values read the same either way, and the `usual` one if there is no evidence at all.
  * @throws FileError if the choice stays ambiguous
  */
 export const chooseConvention = <Choice extends string>(
@@ -65,13 +67,17 @@ export const chooseConvention = <Choice extends string>(
   evidence: Evidence<Choice>,
   known: Choice | undefined,
   { choices, suggested, hasSwitched, isResaved, advice }: Context<Choice>,
-): { choice?: Choice; proved?: true } => {
+  usual?: Choice,
+): Chosen<Choice> => {
   const own = provedChoices([evidence], choices);
   const { ambiguous } = evidence.first;
   if (own.length === 1) return { choice: own[0], proved: true };
   if (own.length === 0) {
     if (!ambiguous) return {};
     if (known && !isResaved) return { choice: known };
+    if (usual && suggested.length === 0 && (known ?? usual) === usual)
+      return { choice: usual, isAssumed: true };
+
     const [choice] = suggested;
     if (suggested.length === 1 && (!known || choice === known || hasSwitched)) return { choice };
   }

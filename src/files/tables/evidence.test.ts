@@ -134,16 +134,14 @@ describe('layouts', () => {
   );
 
   it('the reader does not split fixed-width text at its decimal commas', async () => {
-    await expect(read('000123   ANA SILVA   10,50\n000124   BIA         20,00\n')).rejects.toThrow(
-      'found a fixed-width file',
-    );
+    const { rows, notes } = await read('000123   ANA   10,50\n000124   BIA   20,00\n', { headerLine: false });
+    expect(rows).toEqual(['000123   ANA   10,50', '000124   BIA   20,00']);
+    expect(notes).toContain('may be a fixed-width file');
   });
 
-  it('the reader requires a header option if a year in the first line could be a column name or a value', async () => {
+  it('the reader takes a year in the first line for a title, and names the alternative', async () => {
     const text = 'Município;UF;2025\nMaceió;AL;1000\nRecife;PE;2000\n';
-    await expect(read(text)).rejects.toThrow(
-      'pass --header-line 1 if this line has the titles, or --no-header',
-    );
+    expect((await read(text)).notes).toContain('--no-header');
     expect((await read(text, { headerLine: 1 })).rows).toHaveLength(2);
     expect((await read(text, { headerLine: false })).rows).toHaveLength(3);
   });
@@ -152,7 +150,6 @@ describe('layouts', () => {
     ['OFXHEADER:100\nDATA:OFXSGML\n\n<OFX>\n', 'an OFX statement'],
     ['<?xml version="1.0"?>\n<?OFX OFXHEADER="200"?>', 'an OFX statement'],
     [`${'02RETORNO01COBRANCA'.padEnd(400)}\n`, 'a CNAB 400 file'],
-    ['001ANA       0100\n002BEATRIZ   0200\n', 'a fixed-width file'],
     ['Obj\x01', 'an Avro file'],
     ['[{"a":1},{"a"', 'cut off'],
     ['[{"a":1}}', 'invalid JSON'],
@@ -167,6 +164,76 @@ describe('layouts', () => {
       items.map((item) => `${item.id}|${item.text}`),
     );
     await expect(read(text, { records: 'items' })).rejects.toThrow('no array at "items"');
+  });
+});
+
+describe('ordinary reports', () => {
+  it.each([
+    [
+      'Total as a category',
+      'Baixa;Contrato;Valor\nParcial;71;3,00\nTotal;72;45,00\nParcial;73;2,50\nTotal;74;80,00\nTotal;75;12,00',
+      5,
+    ],
+    [
+      'a total as an indicator',
+      'Indicador;Valor\nAgências;12\nCaixas;340\nTotal de clientes;18250\nTotal de contratos;7410',
+      4,
+    ],
+    ['a null group', 'segmento,saldo\nPrivate,400.00\nVarejo,1000.00\n,950.00', 3],
+    [
+      'a key written once',
+      'Cliente;Aporte\nIara;5,00\n;5,00\n;10,00\nNilo;2,00\nOlga;3,50\nPio;0,75\nRute;0,90',
+      7,
+    ],
+    ['a total of rates', 'Região;Inadimplência\nNorte;4,1%\nSul;2,3%\nTotal;3,1%', 2],
+    [
+      'a total with averages',
+      'Produto;Saldo;Taxa média;Prazo médio\nGiro;10,00;2,10;18\nCDC;30,00;1,50;60\nTotal;40,00;1,65;50',
+      2,
+    ],
+    ['only an average', 'Agência;Ticket médio\nCentro;100,00\nSul;600,00\nTotal Geral;217,50', 2],
+    ['a total on top', 'nome;valor\nTotal;30,00\na;10,00\nb;20,00', 2],
+    ['a total of one row', 'nome;valor\na;10,00\nTotal agência 1;10,00', 1],
+    ['an unlabelled total of one row', 'nome;valor\na;10,00\n;10,00', 1],
+    ['a row below the total', 'nome;valor\na;10,00\nb;20,00\nTotal;30,00\nMeta;50,00', 3],
+    ['notes', 'uf;n\nBA;1\nCE;2\nFonte: censo;\nNotas:;\n(1) Por decisão judicial;\nDados preliminares;', 2],
+  ])('a report with %s keeps exactly its data rows, without a disagreement', async (_, text, count) => {
+    const { rows, notes } = await read(text);
+    expect(rows).toHaveLength(count);
+    expect(notes).not.toContain('DISAGREES');
+  });
+
+  it.each([
+    ['safra;0;1;2\n2026-01;0;0,012;0,025\n2026-02;0;0,011;0,021', 'safra|0|1|2', '2026-01|0|0.012|0.025'],
+    ['UF;2026\nBahia;1410\nCeará;880', 'UF|2026', 'Bahia|1410'],
+    ['Ana;2026;7\nBia;2025;9', '||', 'Ana|2026|7'],
+    ['Tabela 1;;\nCód.;Vila;Ano\n;;2026\n;;Total\n91;A;950\n92;B;87', 'Cód.|Vila|Ano 2026 Total', '91|A|950'],
+    [
+      'UF;2025;;2026;\n;PF;PJ;PF;PJ\nBA;1;2;3;4\nCE;5;6;7;8',
+      'UF|2025 PF|2025 PJ|2026 PF|2026 PJ',
+      'BA|1|2|3|4',
+    ],
+    ['UF;Contas;;\n;Jan;Fev;Mar\nBA;1;2;3\nCE;5;6;7', 'UF|Jan|Fev|Mar', 'BA|1|2|3'],
+    ['Praça;Saldo;Taxa\nA;100,00;...\nB;100,00;1,02', 'Praça|Saldo|Taxa', 'A|100.00|'],
+    ['Código da Receita;Valor\n4600.10;20,50\n4600;30,50', 'Código da Receita|Valor', '4600.10|20.50'],
+    ['Data,Valor\n04/05/2026,-35.90', 'Data|Valor', '2026-05-04|-35.90'],
+    ['[{"data":"01/02/2026","valor":"0.4"}]', 'data|valor', '2026-02-01|0.40'],
+  ])('the file %j needs no option', async (text, header, row) => {
+    const table = await read(text);
+    expect([table.header, table.rows[0]]).toEqual([header, row]);
+  });
+
+  it('a JSON string has a decimal point, unless something suggests otherwise', async () => {
+    const { rows, notes } = await read('{"cotacao":"5.432"}', { types: 'decimal(18,4)' });
+    expect([rows, notes]).toEqual([['5.4320'], 'decimal point assumed; see --decimal']);
+  });
+
+  it('a sheet that starts in column B loses its source note and footnote marks', async () => {
+    const rows = [['UF', 'Contas'], ['BA', 10], ['CE', '511.219(1)'], [], ['Fonte: Banco Aurora']];
+    expect((await read(await workbookOf(rows.map((row) => [null, ...row])))).rows).toEqual([
+      'BA|10',
+      'CE|511219',
+    ]);
   });
 });
 

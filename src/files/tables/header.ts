@@ -1,5 +1,5 @@
 import { titleKey } from '../../platform/columns/names.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { isMissing } from '../../platform/columns/read.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';
 import { type Cell, cellText, isEmpty, mode, type Row } from './rows.ts';
@@ -39,10 +39,29 @@ export const isValue = (cell: Cell | undefined): boolean => {
   );
 };
 
+/** Whether a cell is a year, a month such as 202601, or a date. */
+export const isPeriod = (cell: Cell | undefined): boolean =>
+  /^(19|20)\d\d(0[1-9]|1[0-2])?$/.test(cellText(cell)) || readDate(cellText(cell)) !== undefined;
+
+const unitLabel = /^([([].{1,20}[)\]]|-+|R\$( mil)?|BRL|USD|EUR|%( a\.[amd]\.)?|un|k?[gm]|dias|meses|anos)$/i;
+
+export const isUnits = ({ cells }: Row): boolean =>
+  cells.every((cell) => isEmpty(cell) || unitLabel.test(cellText(cell)));
+
+/** Whether over four fifths of a column's values pass a test. */
+export const isMostly = (
+  rows: readonly Row[],
+  column: number,
+  test: (cell: Cell | undefined) => boolean,
+): boolean => {
+  const values = rows
+    .map(({ cells }) => cells[column])
+    .filter((cell) => !isEmpty(cell) && !isMissing(cellText(cell)));
+  return values.filter(test).length > 0.8 * values.length;
+};
+
 /** Tables with one column per period have years or dates as titles, above plain numbers. */
 const hasPeriodTitles = (row: Row, next: Row | undefined): boolean => {
-  const isPeriod = (cell: Cell | undefined): boolean =>
-    /^(19|20)\d\d$/.test(cellText(cell)) || readDate(cellText(cell)) !== undefined;
   const columns = row.cells.flatMap((cell, at) => (isValue(cell) ? [at] : []));
   const isTitle = (at: number): boolean =>
     isPeriod(row.cells[at]) && isValue(next?.cells[at]) && !isPeriod(next?.cells[at]);
@@ -88,39 +107,39 @@ const findKnown = (rows: readonly Row[], titles: readonly string[]): number => {
   return best === 0 ? -1 : scores.indexOf(best);
 };
 
-const isPeriodNumber = (text: string): boolean => /^(199\d|20\d\d)(0[1-9]|1[0-2])?$/.test(text);
-
-/**
- * Whether a row of names and whole numbers, such as `Produto;30;60;90`, is a header. @throws FileError if it
- * could be either a header or data
- */
-const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boolean => {
+/** Whether a row with numbers, such as `Produto;30;60;90` or `UF;2026`, is a header, since the rows below are unlike it. */
+const isHeaderOfNumbers = ([row, ...below]: readonly Row[]): boolean => {
   const body = below.slice(0, 100);
   const columns = row?.cells.flatMap((cell, at) => (isValue(cell) ? [at] : [])) ?? [];
+  if (!row || body.length === 0 || !columns[0]) return false;
+
+  if (
+    columns.every((at) => isPeriod(row.cells[at]) && !isMostly(body, at, isPeriod)) &&
+    columns.some((at) => isMostly(body, at, isValue))
+  )
+    return true;
+
   const textsOf = ({ cells }: Row): string[] => columns.map((at) => cellText(cells[at]));
-  if (!row || body.length === 0 || !columns[0] || filledCount(row) < extentOf(row)) return false;
-  const texts = textsOf(row);
-  if (!texts.every((text) => /^(0|[1-9]\d{0,5})$/.test(text))) return false;
-  const rises = (numbers: readonly string[]): boolean =>
-    numbers.length > 1 && numbers.every((text, at) => at === 0 || Number(text) > Number(numbers[at - 1]));
-  const isAbovePeriods = body.filter((one) => textsOf(one).every(isPeriodNumber)).length > 0.8 * body.length;
-  const isPeriods = texts.every(isPeriodNumber) && !isAbovePeriods;
-  // If all later rows write amounts with cents (100,00), a whole number (30) in the first row is probably a
-  // column name.
-  const isAboveAmounts =
-    body.every((one) => textsOf(one).every((text) => /^$|[.,]\d\d$/.test(text))) &&
-    body.some((one) => textsOf(one).some((text) => /[.,]00$/.test(text)));
-  if (rises(texts) && (isPeriods || isAboveAmounts)) return true;
-  const isSteps = (numbers: readonly string[]): boolean =>
-    numbers.length > 2 &&
-    rises(numbers) &&
-    numbers.every((text, at) => Number(text) % 30 === 0 || Number(text) === at + 1);
-  if (!isPeriods && !isAboveAmounts && !(isSteps(texts) && !body.every((one) => isSteps(textsOf(one)))))
-    return false;
-  throw new FileError(
-    'header',
-    { name, line: row.line },
-    `${quoted(texts[0] ?? '')} may be a column's title or a value; pass --header-line ${row.line} if this line has the titles, or --no-header`,
+  const rises = (one: Row): boolean =>
+    textsOf(one).every(
+      (text, at, all) => /^\d{1,6}$/.test(text) && (at === 0 || Number(text) > Number(all[at - 1])),
+    );
+  const isSteps = (one: Row): boolean =>
+    rises(one) &&
+    textsOf(one).every((text, at) => Number(text) % 3 === 0 || [at, at + 1].includes(Number(text)));
+  const isAboveFractions = columns.every((at) =>
+    isMostly(body, at, (cell) => /[.,]\d\d$|%/.test(cellText(cell))),
+  );
+  const hasWordAboveValues = row.cells.some(
+    (cell, at) =>
+      /^\p{L}{2}\D*$/u.test(cellText(cell)) &&
+      !isMissing(cellText(cell)) &&
+      body.every(({ cells }) => isValue(cells[at])),
+  );
+
+  if (columns.length < 2 || !rises(row)) return false;
+  return (
+    isAboveFractions || hasWordAboveValues || (columns.length > 2 && isSteps(row) && !body.every(isSteps))
   );
 };
 
@@ -129,14 +148,8 @@ const isHeaderOfNumbers = (name: string, [row, ...below]: readonly Row[]): boole
  * captions, if that row holds no data values.
  * `given` are column names from the caller. With them, a first row of text is data, unless it repeats those
  * names or stands above numbers or dates.
- * @throws FileError if a row with numbers could be either the header or data
  */
-export const findStart = (
-  name: string,
-  rows: readonly Row[],
-  given?: readonly string[],
-  known?: KnownHeader,
-): Start => {
+export const findStart = (rows: readonly Row[], given?: readonly string[], known?: KnownHeader): Start => {
   const found = known ? findKnown(rows, known.titles) : -1;
   if (found !== -1) return { titles: found, hasHeader: true };
   const names = given ?? (known?.isAbsent ? known.titles : undefined);
@@ -157,7 +170,7 @@ export const findStart = (
     return { titles: titles - 1, hasHeader: true };
   const first = titleKey(cellText(rows[titles]?.cells[0]));
   const mayHaveHeader = !names && (!known || known.titles.some((title) => titleKey(title) === first));
-  if (mayHaveHeader && isHeaderOfNumbers(name, rows.slice(titles))) return { titles, hasHeader: true };
+  if (mayHaveHeader && isHeaderOfNumbers(rows.slice(titles))) return { titles, hasHeader: true };
   const alone = rows.slice(0, titles).findIndex(({ cells }) => cells.length > 1 || isValue(cells[0]));
   return { titles: alone === -1 ? titles : alone, hasHeader: false };
 };

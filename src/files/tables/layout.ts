@@ -1,6 +1,7 @@
 import { FileError } from '../../platform/files/file-error.ts';
 import { extentOf, filledCount, findStart, type KnownHeader, type Start } from './header.ts';
 import { cellText, isEmpty, mode, type Row, tableLimits } from './rows.ts';
+import { stackedHeader } from './stacked-header.ts';
 
 export type LayoutOptions = {
   /** The line that has the column names, or `false` if there is none. Default: detected. */
@@ -13,7 +14,7 @@ export type LayoutOptions = {
   readonly hiddenRows?: boolean;
   /** Read total rows, footers and the row of units of measure as data instead of skipping them. */
   readonly keepTotals?: boolean;
-  /** Skip a first or last row that may be either a total or data. */
+  /** Skip the rows that would be reported as possible totals. */
   readonly skipTotals?: boolean;
   /** Treat missing cells at the end of a row as empty. Default: only if the file never writes empty last cells. */
   readonly shortRows?: boolean;
@@ -40,6 +41,8 @@ export type Layout = {
   readonly header: readonly string[];
   /** True if the first column is usually filled, so that an empty first cell suggests a total row. */
   readonly hasKeys: boolean;
+  /** True if the first row is the total of those below it. */
+  readonly opensWithTotal?: boolean;
   readonly headerLine: number | null;
   /** The first line that can be data. */
   readonly firstLine: number;
@@ -79,10 +82,13 @@ export const findLayout = (
   const { columns, headerLine } = options;
   const { titles, hasHeader } =
     headerLine === undefined
-      ? findStart(name, rows, columns, options.knownHeader)
+      ? findStart(rows, columns, options.knownHeader)
       : givenStart(name, rows, headerLine);
-  const head = hasHeader ? rows[titles] : undefined;
-  const body = rows.slice(titles + (head ? 1 : 0));
+  const stacked = headerLine === undefined ? stackedHeader(rows, titles, options.knownHeader) : undefined;
+  const head = stacked?.head ?? (hasHeader ? rows[titles] : undefined);
+  const last = stacked?.last ?? titles;
+  const body = rows.slice(last + (head ? 1 : 0));
+
   const usualLength = mode(body.map(({ cells }) => cells.length));
   const headLength = head?.cells.length ?? usualLength;
   // In a CSV file, a row longer than the header may be malformed. In a spreadsheet, cells keep their columns,
@@ -126,7 +132,7 @@ export const findLayout = (
     header: columns ?? found,
     hasKeys: hasKeysIn(body, offset),
     headerLine: head?.line ?? null,
-    firstLine: head ? head.line + 1 : (line ?? 1),
+    firstLine: head ? (rows[last] ?? head).line + 1 : (line ?? 1),
     offset,
     rawWidth: isSheet ? undefined : endsWithSeparator ? usualLength : headLength,
     shortRows: options.shortRows ?? (isSheet || dropsEmptyCells),

@@ -1,6 +1,7 @@
 import { snakeCase } from '../../platform/columns/names.ts';
 import { isMissing, readBoolean } from '../../platform/columns/read.ts';
 import { isInfinity } from '../../platform/columns/read-number.ts';
+import { hasWord } from '../../platform/columns/vocabulary.ts';
 import { type DateOrder, readDate } from '../../shared/written/date.ts';
 import { type DocumentKind, readDocument } from '../../shared/written/document.ts';
 import { type DecimalMark, isShortenedNumber, readNumber } from '../../shared/written/number.ts';
@@ -34,10 +35,14 @@ export type Profile = {
   /**
    * The first example of each kind of value. `local` is a date or time without an offset; `respelled` is a
    * number seen before in another spelling, such as `1.10` after `1.1`; `bare` is a written number, other
-   * than zero, without a unit; `percentage` is one with a percent sign.
+   * than zero, without a unit; `percentage` is one with a percent sign; `footnote` is one with a footnote
+   * mark; `word` is a JSON string that is no number.
    */
   readonly first: Partial<
-    Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare' | 'percentage', Example>
+    Record<
+      ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare' | 'percentage' | 'footnote' | 'word',
+      Example
+    >
   >;
   /** How each decimal number in the file's first lines was written (`1.1` or `1.10`), keyed by its value. */
   readonly spellings: Map<number, string>;
@@ -57,6 +62,7 @@ export type Profile = {
 type Flag =
   | 'code'
   | 'quoted'
+  | 'stored'
   | 'currency'
   | 'exponent'
   | 'tiny'
@@ -74,7 +80,7 @@ type Flag =
 export const documentOfTitle = (title: string): DocumentKind | undefined => {
   const words = snakeCase(title).split('_');
   const named = (['cpf', 'cnpj'] as const).filter((kind) => words.includes(kind));
-  const isOther = words.some((word) => /^(basico|base|raiz|ordem|dv|qtde?|total|tem|possui)$/.test(word));
+  const isOther = hasWord(title, 'documentPart', 'aggregate');
   return named.length === 1 && !isOther ? named[0] : undefined;
 };
 
@@ -186,16 +192,22 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
     const shown = places && !value.includes('.') ? `${value}.` : value;
     for (const digits of Object.values(profile.digits))
       addDigits(digits, places ? shown.padEnd(shown.indexOf('.') + 1 + places, '0') : value);
+    profile.flags.stored = true;
     if (/e/i.test(text)) profile.flags.exponent = true;
     count(profile, 'number', text, line);
   } else if (kind === 'boolean') count(profile, 'boolean', text, line);
   else if (!addDate(profile, text, line)) {
-    // A cell that the file types as a string never makes its column numeric. If other cells do, the string is
-    // parsed like a CSV cell.
+    // A string is counted as text. If its column turns out to be numeric, it is parsed like a CSV cell.
     if (addNotation(profile, text, line)) profile.flags.quoted = true;
+    else if (isMissing(text)) profile.first.missing ??= { line, text };
+    else profile.first.word ??= { line, text };
     count(profile, 'text', text, line);
   }
 };
+
+/** Removes the mark from a number such as `511.219(1)`, which a sheet can only store as text. */
+export const withoutFootnote = (text: string): string =>
+  text.replace(/(?<=\d) ?\((\d\d?|\*+)\)$|^\((\d|\*+)\) ?(?=\d)/, '');
 
 /** Updates a column's profile (the statistics from which its type is inferred) with one cell. */
 export const addValue = (profile: Profile, cell: Cell | undefined, line: number): void => {
@@ -207,6 +219,8 @@ export const addValue = (profile: Profile, cell: Cell | undefined, line: number)
   if (typeof cell !== 'string') addTyped(profile, cell, line);
   else if (/[\d０-９]/.test(text) && (addNumber(profile, text, line) || addDate(profile, text, line))) return;
   else if (isMissing(text)) profile.first.missing ??= { line, text };
+  else if (profile.flags.stored && addNumber(profile, withoutFootnote(text), line))
+    profile.first.footnote ??= { line, text };
   else if (isInfinity(text)) {
     Object.assign(profile.flags, { exponent: true, tiny: true });
     count(profile, 'number', text, line);

@@ -9,6 +9,8 @@ export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
   readonly encoding?: string;
   /** A name, or a position from 1. Default: the sheet that was open when the workbook was saved. */
   readonly sheet?: string;
+  /** The files to read from a zip archive: a name, a part of one, or a pattern. Default: all. */
+  readonly member?: string;
   /** Max uncompressed bytes of a workbook. Uploads set it to be stricter than the general limits. */
   readonly maxWorkbookBytes?: number;
   /**

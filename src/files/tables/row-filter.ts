@@ -1,19 +1,27 @@
-import { extentOf } from './header.ts';
+import { extentOf, isUnits } from './header.ts';
 import type { Layout, LayoutOptions, Skipped, SkipReason } from './layout.ts';
 import { cellText, isEmpty, isPlainLines, type PlainLines, type Row, type RowProblem } from './rows.ts';
 import { type LineSums, readingsOf } from './sums.ts';
-import { isSummary, labelOf, mayBeMean, openTotals, type TotalCheck } from './totals.ts';
+import {
+  isSummary,
+  labelOf,
+  labelText,
+  mayBeMean,
+  openTotals,
+  type TotalCheck,
+  type Verdict,
+} from './totals.ts';
 
 const footerLabel =
-  /^((fonte|source|notas?|notes?|obs)\s*[.:]|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
-const unitLabel = /^([([].{1,20}[)\]]|-+|R\$( mil)?|BRL|USD|EUR|%( a\.[amd]\.)?|un|k?[gm]|dias|meses|anos)$/i;
-const maxFooterRows = 50;
+  /^((fontes?|sources?|notas?|notes?|obs|observa[cç](ão|ões)|elabora[cç]ão|legenda)\s*[.:]|(\((\d\d?|\*+)\)|\*+) ?\p{L}+ \p{L}|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
+const maxFooterRows = 200;
 
 /** Whether a row looks like a footnote. It is treated as one only if no data row follows it. */
-const isFooter = (row: Row, previousLine: number, followsTotal: boolean): boolean => {
-  const [label] = row.cells;
-  if (typeof label !== 'string' || extentOf(row) > 1) return false;
-  const standsApart = followsTotal || (row.cells.length === 1 && row.line > previousLine + 1);
+const isFooter = ({ offset }: Layout, row: Row, previousLine: number, followsEnd: boolean): boolean => {
+  const label = row.cells[offset];
+  if (typeof label !== 'string' || extentOf(row) > offset + 1) return false;
+
+  const standsApart = followsEnd || (row.cells.length === offset + 1 && row.line > previousLine + 1);
   return footerLabel.test(label) || (standsApart && /\p{L} \p{L}/u.test(label));
 };
 
@@ -62,10 +70,7 @@ const skipReason = (
   if (rawWidth === undefined && cells.slice(offset, offset + header.length).every(isEmpty)) return 'stray';
   if (headerLine === null || header.length < 2) return undefined;
   if (titles.every((title, at) => title === cellText(cells[offset + at]))) return 'repeated-header';
-  const mayBeUnits = isFirst && !options.keepTotals;
-  return mayBeUnits && cells.every((cell) => isEmpty(cell) || unitLabel.test(cellText(cell)))
-    ? 'units'
-    : undefined;
+  return isFirst && !options.keepTotals && isUnits(row) ? 'units' : undefined;
 };
 
 const addSkipped = (skipped: Skipped[], reason: SkipReason, { line }: Row): void => {
@@ -87,7 +92,7 @@ export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[
   return [...layout.header.keys()].filter((column) => candidates.some((cells) => readingsOf(cells[column])));
 };
 
-type Held = { readonly row: Row; readonly reason: SkipReason; readonly checks: readonly TotalCheck[] };
+type Held = Partial<Verdict> & { readonly row: Row };
 
 /**
  * Separates a file's data rows from rows such as totals and footnotes. CSV lines that were not split into
@@ -100,11 +105,12 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
   const skipped: Skipped[] = [];
   const held: Held[] = [];
   let [previousLine, isFirst, followsTotal] = [layout.firstLine - 1, true, false];
-  let lastDoubt: readonly TotalCheck[] | undefined;
+  let lastDoubt: Held | undefined;
+  let totalLine = 0;
 
   const keep = (item: Row | PlainLines, kept: (Row | PlainLines)[]): void => {
-    for (const { row, checks } of held.length > 0 ? held.splice(0) : []) {
-      totals?.doubt(checks);
+    for (const { row, checks = [] } of held.length > 0 ? held.splice(0) : []) {
+      totals?.doubt(row, checks);
       keep(row, kept);
     }
     kept.push(item);
@@ -118,26 +124,29 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
   const sort = (record: Row, kept: (Row | PlainLines)[]): void => {
     const row = fitted(layout, record);
     const { kind, checks = [] } = totals?.judge(row) ?? {};
+    const isRepeated = kind === 'closing' && held.some((one) => labelText(one.row) === labelText(row));
+    const followsFooter =
+      held.length > 0 && !held.at(-1)?.kind && extentOf(row) === 1 && !readingsOf(row.cells[0]);
     const closes =
-      kind === 'closing' ||
+      (kind === 'closing' && !isRepeated) ||
+      kind === 'partial' ||
+      followsFooter ||
       (followsTotal && isSummary(row)) ||
-      (totals && isFooter(record, previousLine, followsTotal));
+      (totals && isFooter(layout, record, previousLine, followsTotal));
+
     if (kind === 'total') {
       addSkipped(skipped, 'total', row);
       totals?.confirm(checks);
     } else if (closes && held.length < maxFooterRows)
-      held.push({
-        row,
-        reason: kind === 'closing' ? 'total' : 'footer',
-        checks: kind === 'closing' ? checks : [],
-      });
+      held.push(kind === 'doubtful' ? { row } : { row, kind, checks });
     else {
       const open = lastDoubt && isSummary(row) ? lastDoubt : undefined;
       keep(row, kept);
-      lastDoubt = kind ? checks : open;
+      lastDoubt = kind ? { row, checks } : open;
       return;
     }
-    followsTotal ||= kind !== undefined;
+
+    if (kind === 'total' || kind === 'closing') [followsTotal, totalLine] = [true, row.line];
   };
 
   return {
@@ -146,7 +155,7 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
       for (const item of records as readonly (Row | PlainLines)[]) {
         if (isPlainLines(item)) keep(item, kept);
         else if (
-          item.line !== layout.headerLine &&
+          (item.line < (layout.headerLine ?? Infinity) || item.line >= layout.firstLine) &&
           (!item.cells.every(isEmpty) || (width === 1 && item.cells[0] === ''))
         ) {
           const reason = skipReason(layout, options, item, isFirst);
@@ -157,12 +166,20 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
       }
       return kept;
     },
-    end: (): void => {
-      totals?.doubt(lastDoubt ?? []);
-      for (const { row, reason, checks } of held.splice(0)) {
-        addSkipped(skipped, reason, row);
-        totals?.confirm(checks);
-      }
+    /** Returns the last data rows, which had to wait for what follows them. */
+    end: (): Row[] => {
+      if (lastDoubt) totals?.doubt(lastDoubt.row, lastDoubt.checks ?? []);
+
+      const kept: Row[] = [];
+      for (const { row, kind, checks = [] } of held.splice(0))
+        if (kind === 'partial' && row.line > totalLine) {
+          totals?.doubt(row, checks);
+          keep(row, kept);
+        } else {
+          addSkipped(skipped, kind ? 'total' : 'footer', row);
+          totals?.confirm(checks);
+        }
+      return kept;
     },
     /**
      * Returns the skipped rows, and the comparisons of the file's total rows with the column sums. The result

@@ -3,11 +3,12 @@ import type { Source } from '../../platform/files/source.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
 import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
+import { isValue } from './header.ts';
 import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
 import { columnsToSum, openRowFilter } from './row-filter.ts';
 import { isEmpty, isPlainLines, type PlainLines, type Row } from './rows.ts';
-import type { TotalCheck } from './totals.ts';
+import { labelOf, type TotalCheck } from './totals.ts';
 
 /** Each option overrides something that is otherwise detected. */
 export type TableOptions = RecordOptions & LayoutOptions;
@@ -67,7 +68,7 @@ export const openTable = async (
   const records = cleanup.use(await openRecords(source, options));
   const table = records.header
     ? namedTable(records, records.header)
-    : await findTable(source.name, records, options);
+    : await findTable(source, records, options);
   const owned = cleanup.move();
   return { ...table, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 };
@@ -108,11 +109,31 @@ const withMergedKeys = (
   return { ...layout, hasKeys: hasKeysIn(body, layout.offset) };
 };
 
+/** Whether the first row is labelled as a total and is the sum of the others. If so labelled, the file is read through. */
+const opensWithTotal = async (
+  source: Source,
+  layout: Layout,
+  sample: readonly Row[],
+  options: TableOptions,
+): Promise<boolean> => {
+  const [first, ...others] = sample.filter(({ line }) => line >= layout.firstLine);
+  if (!first || others.length < 2 || labelOf(first.cells.slice(layout.offset), layout) !== 'total')
+    return false;
+
+  await using records = await openRecords(source, options);
+  const filter = openRowFilter({ ...layout, opensWithTotal: true }, options);
+  for await (const rows of records.batches) filter.write(rows);
+  filter.end();
+
+  const { totals = [] } = filter.findings();
+  return totals.some(({ line, agrees, stated }) => line === first.line && agrees && Number(stated) !== 0);
+};
+
 /**
  * Locates the header and data rows in a CSV file or sheet that may also have captions above them and total
  * rows.
  */
-const findTable = async (name: string, records: Records, options: TableOptions): Promise<Contents> => {
+const findTable = async (source: Source, records: Records, options: TableOptions): Promise<Contents> => {
   const start: Row[][] = [];
   const sample: Row[] = [];
   const wanted = sampleRows + (options.headerLine || 0);
@@ -126,8 +147,13 @@ const findTable = async (name: string, records: Records, options: TableOptions):
       if (!row.cells.every(isEmpty) && (options.hiddenRows || !row.hidden)) sample.push(row);
     }
   }
-  const found = findLayout(name, sample, records.facts().format === 'xlsx', options);
-  const layout = options.repeatMerged === 'labels' ? withMergedKeys(found, sample, records.merged) : found;
+
+  const found = findLayout(source.name, sample, records.facts().sheet !== undefined, options);
+  const layout = {
+    ...(options.repeatMerged === 'labels' ? withMergedKeys(found, sample, records.merged) : found),
+    opensWithTotal: await opensWithTotal(source, found, sample, options),
+  };
+  const mayBeData = options.headerLine === undefined && !options.knownHeader && layout.titles.some(isValue);
   const labels =
     options.repeatMerged === 'labels' ? openLabelFiller(records.merged ?? [], layout) : undefined;
   let filter = openRowFilter(layout, options);
@@ -136,7 +162,7 @@ const findTable = async (name: string, records: Records, options: TableOptions):
     const dataOf = (rows: Row[]): Row[] => filter.write(labels ? rows.map(labels.fill) : rows);
     for (const rows of start.splice(0)) yield dataOf(rows);
     for await (const rows of records.batches) yield dataOf(rows);
-    filter.end();
+    yield filter.end();
   }
 
   async function* scanned(
@@ -163,7 +189,7 @@ const findTable = async (name: string, records: Records, options: TableOptions):
       }
       yield filter.write(items);
     }
-    filter.end();
+    yield filter.end();
   }
 
   const { scan } = records;
@@ -179,6 +205,7 @@ const findTable = async (name: string, records: Records, options: TableOptions):
     })),
     assumptions: () => ({
       ...records.facts(),
+      ...(mayBeData && { notes: ['the header has numbers; if that line is data, pass --no-header'] }),
       ...labels?.facts(),
       headerLine: layout.headerLine,
       ...filter.findings(),

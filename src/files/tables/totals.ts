@@ -1,15 +1,13 @@
-// Distinguishes total and subtotal rows from data by three kinds of evidence: a formula that adds the cells
-// above, a label, and arithmetic. Without a formula or label, a row is dropped only if its first cell, which
-// normally identifies the row, is empty.
+// A total adds up, and either has a total's label or is an unlabelled last row. A last row labelled just `Total` is
+// one too, unless data rows have that label. Everything else is data.
 
 import { isMissing } from '../../platform/columns/read.ts';
+import { hasWord } from '../../platform/columns/vocabulary.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { isValue } from './header.ts';
 import type { Layout } from './layout.ts';
 import { type Cell, cellText, isEmpty, type Row } from './rows.ts';
 import { openSums, readingsOf, type SumsAt } from './sums.ts';
-
-type Sums = ReturnType<typeof openSums>;
 
 /** The comparison of one number in a total row with the sum of its column in the rows above. */
 export type TotalCheck = {
@@ -20,10 +18,7 @@ export type TotalCheck = {
   readonly agrees: boolean;
   /** True if the row was read as data, because the evidence for a total is too weak. */
   readonly isData?: true;
-  /**
-   * True if nothing explains the result of this comparison of a possible total with its column's sum. Rows
-   * may be missing or counted twice, so loading the file stops.
-   */
+  /** True if an amount disagrees and nothing explains it. Rows may be missing, so a load stops. */
   readonly isUnexplained?: true;
   /** Set if data rows follow a total that seems to end the table: the line number of the last of them. */
   readonly rowBelow?: number;
@@ -34,7 +29,8 @@ export type TotalCheck = {
 const totalLabel =
   /^(totais|(valor |saldo )?total( gera?l| (d[aeo]s?|of)( [\p{L}\d/]+){1,3})?|grand total|totals|totalizador|soma(t[oó]ri[oa])?|sum)[\s.]*(:.*|\(.*\)|R\$|\d+ (registros?|linhas?|itens|rows?|records?))?$/iu;
 const totalWord = '(?:sub-?)?(?:tota(?:is|ls?|lizador)|soma(?:t[oó]ri[oa])?|sum)(?![a-z])';
-const leadingWord = new RegExp(`^${totalWord}`, 'i');
+/** `Total de clientes` may be an indicator, so such a row must add up. */
+const qualifiedLabel = /^[^:(]* (d[aeo]s?|of) |^(valor|saldo) /i;
 const possibleLabel = new RegExp(String.raw`^(?:[^\t,;|"\r\n]* )?${totalWord}`, 'i');
 const summaryWord =
   '(?:m[eé]di(?:a|ana|an)|m[ií]n(?:imo|imum)?|m[aá]x(?:imo|imum)?|average|avg|mean|count|contagem|quantidade|qtde?|desvio|saldo (?:final|atual)|(?:ticket|valor|prazo) m[eé]dio)(?![a-zà-ú])';
@@ -115,35 +111,16 @@ const isClose = (stated: string, sum: number): boolean =>
 const isRounded = ({ stated, sum }: TotalCheck, rows: number): boolean =>
   Math.abs(Number(stated) - Number(sum)) <= Math.sqrt(rows) * 10 ** -placesOf(stated);
 
-/**
- * Whether a number in a total row is a line count that includes the header, and perhaps the total row itself.
- */
-const isLineCount = ({ stated }: TotalCheck, rows: number): boolean =>
-  rows > 0 && [rows + 1, rows + 2].map(String).includes(stated);
-
 const isProof = ({ agrees, stated }: TotalCheck): boolean => agrees && Number(stated) !== 0;
 
-/**
- * Marks the numbers of a total row that differ from their column's sum as unexplained, unless there is
- * evidence that no row is missing: the total is a formula over the cells above, another column matches its
- * sum (the differing number may be an average), or rounding explains the difference.
- */
-const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
+/** Keeps a disagreement unexplained only if no formula, other column or rounding shows that the rows are complete. */
+const explained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
   row.sumsAbove ||
   checks.some((check) => Number(check.stated) !== 0 && (check.agrees || isRounded(check, rows)))
-    ? checks
-    : checks.map((check) =>
-        check.agrees || isLineCount(check, rows) ? check : { ...check, isUnexplained: true },
-      );
+    ? checks.map(asNotice)
+    : checks;
 
-/**
- * Whether a number is at least half the sum of its column in the rows above. In a row with an empty first
- * cell, that suggests an unlabelled total rather than data.
- */
-const isLarge = ({ stated, sum }: TotalCheck): boolean =>
-  Number(sum) !== 0 && 2 * Math.abs(Number(stated)) >= Math.abs(Number(sum));
-
-const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
+const asNotice = ({ isUnexplained: _, ...check }: TotalCheck): TotalCheck => check;
 
 /**
  * Compares each number of a possible total row with its column's sum. A total may cover only the rows since
@@ -161,7 +138,12 @@ const compare = (
   const labelAt = cells.findIndex((cell) => typeof cell === 'string' && possibleLabel.test(cell));
   return header.flatMap((title, column) => {
     const readings = readingsOf(cells[column]);
-    if (!readings || (column === 0 && labelAt === 1)) return [];
+    if (
+      !readings ||
+      (column === 0 && labelAt === 1) ||
+      (hasWord(title, 'code') && !hasWord(title, 'money', 'quantity'))
+    )
+      return [];
     const proved = markOf(column);
     const ways = [1, 0].flatMap((mark) => {
       const stated = readings[mark] ?? readings[1 - mark] ?? '';
@@ -173,169 +155,156 @@ const compare = (
     const distance = (way: (typeof ways)[number]): number => Math.abs(Number(way.stated) - way.sum);
     const { stated, sum } = ways.reduce((best, way) => (distance(way) < distance(best) ? way : best));
     const agrees = isClose(stated, sum);
-    // Ignore a number that is the row count rather than a sum.
-    if (!agrees && starts.some(({ rows }) => stated === String(now.rows - rows))) return [];
-    const name = title || `column_${column + 1}`;
-    return [{ line, column: name, stated, sum: sum.toFixed(placesOf(stated)), agrees }];
+    const check = {
+      line,
+      column: title || `column_${column + 1}`,
+      stated,
+      sum: sum.toFixed(placesOf(stated)),
+      agrees,
+    };
+    if (agrees) return [check];
+
+    const text = cellText(cells[column]);
+    const isRowCount = starts.some(({ rows }) => stated === String(now.rows - rows));
+    const isLineCount = now.rows > 0 && [now.rows + 1, now.rows + 2].map(String).includes(stated);
+    if (isRowCount || isLineCount || text.includes('%') || hasWord(title, 'rate')) return [];
+
+    const isAmount =
+      hasWord(title, 'money', 'measure') || (title + text).includes('R$') || /\.\d\d?$/.test(stated);
+    return [isAmount ? { ...check, isUnexplained: true as const } : check];
   });
 };
 
-/**
- * The number of earlier totals to remember. A total may cover all rows, or only those since one of these
- * totals.
- */
+/** The number of earlier totals to remember. A total covers all rows, or those since one of them. */
 const maxGroups = 100;
 const maxReported = 10;
-/** If more rows than this follow a total, they are treated as another section of the table. */
+/** If more rows than this follow a total, they are another section of the table. */
 const maxSummaryRows = 3;
 
 /**
- * The classification of a possible total row. `closing` is a total if no data follows it, and `doubtful` is
- * kept as data although it resembles a total.
+ * A `closing` row is a total if no data follows it, and a `partial` one if a total follows it. A `doubtful` row is
+ * data, and is reported if it is the last.
  */
 export type Verdict = {
-  readonly kind: 'total' | 'closing' | 'doubtful';
+  readonly kind: 'total' | 'closing' | 'partial' | 'doubtful';
   readonly checks: readonly TotalCheck[];
 };
 
-const report = (doubted: TotalCheck[], checks: readonly TotalCheck[]): void => {
-  for (const check of checks)
-    if (doubted.length < maxReported || (check.isUnexplained && !doubted.some((one) => one.isUnexplained)))
-      doubted.push(check);
-};
+export const labelText = ({ cells }: Row): string =>
+  cellText(cells.find((cell) => !isEmpty(cell))).toLowerCase();
 
 /**
- * Checks a first row that is labelled as a total against the rows below it. `sums` includes that row unless
- * it was skipped.
- */
-const openingChecks = (
-  layout: Layout,
-  sums: Sums,
-  opening: Row,
-  isSkipped: boolean,
-): readonly TotalCheck[] => {
-  const [now, own] = [sums.now(), openSums(layout.header.length)];
-  if (!isSkipped) own.addRow(opening.cells);
-  const checks = compare(layout, sums.markOf, opening, [own.now()], now);
-  if (isSkipped) return withUnexplained(checks, opening, now.rows);
-  return now.rows < 3 ? [] : checks.filter(isProof).map(asQuestion);
-};
-
-/**
- * Returns the verdict `doubtful` for a row that resembles a total but is kept as data. If it is probably a
- * total (`isLikely`) and is the last row, loading stops for the user to decide.
- */
-const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict => ({
-  kind: 'doubtful',
-  checks: isLikely ? checks.map(asQuestion) : checks,
-});
-
-/**
- * Classifies a row labelled as an average, such as `Média`, in a table without a total. Even if its number
- * equals the column's mean, the row may be ordinary data: `Média` also means "medium".
- */
-const meanVerdict = (layout: Layout, sums: Sums, row: Row, skipTotals: boolean): Verdict | undefined => {
-  const { rows, values } = sums.now();
-  if (rows < 2) return undefined;
-  const means = { rows, values: values.map((sum) => sum / rows) };
-  const checks = compare(layout, sums.markOf, row, [{ rows: 0, values: values.map(() => 0) }], means)
-    .filter(isProof)
-    .map((check): TotalCheck => ({ ...check, isMean: true }));
-  if (checks.length === 0) return undefined;
-  return skipTotals ? { kind: 'closing', checks: [] } : openVerdict(checks, true);
-};
-
-/**
- * Classifies the rows of one table as totals or data, in order. Every data row must be added to `sums`. With
- * `skipTotals`, an ambiguous row counts as a total instead of stopping the load.
+ * Classifies the rows of one table, in order. Every data row must be added to `sums`. With `skipTotals`, the rows
+ * that would be reported as possible totals are totals.
  */
 export const openTotals = (layout: Layout, skipTotals = false) => {
   const sums = openSums(layout.header.length);
   const start = sums.now();
   const groups: SumsAt[] = [];
+  const dataLabels = new Set<string>();
+  const reported: TotalCheck[] = [];
   let agreeing: readonly TotalCheck[] = [];
-  const doubted: TotalCheck[] = [];
-  /** The first row, if it is labelled as a total. It may be the sum of the rows below it. */
   let opening: Row | undefined;
-  /** The number of data rows above the latest total that matched the sum of all of them. */
-  let provedRows: number | undefined;
-  /** True if the last total is labelled as the grand total and matches the sum of all rows. */
-  let isClosed = false;
-  let hasKeylessData = false;
+  /** The latest total that is the sum of all rows above it. */
+  let grand: { rows: number; isLabelled: boolean } | undefined;
+
+  const against = (row: Row, starts: readonly SumsAt[], now = sums.now()): TotalCheck[] =>
+    row.problem ? [] : compare(layout, sums.markOf, row, starts, now);
+  const report = (checks: readonly TotalCheck[]): void => {
+    for (const check of checks)
+      if (
+        reported.length < maxReported ||
+        (check.isUnexplained && !reported.some((one) => one.isUnexplained))
+      )
+        reported.push(check);
+  };
+
+  const judgeMean = (row: Row): Verdict | undefined => {
+    const { rows, values } = sums.now();
+    const [check] =
+      rows < 2
+        ? []
+        : against(row, [start], { rows, values: values.map((sum) => sum / rows) }).filter(isProof);
+    return (
+      check &&
+      (skipTotals
+        ? { kind: 'closing', checks: [] }
+        : { kind: 'doubtful', checks: [{ ...check, isMean: true }] })
+    );
+  };
 
   const judge = (row: Row): Verdict | undefined => {
     const label = labelOf(row.cells, layout);
-    if (!label && !row.sumsAbove)
-      return mayBeMean(row) ? meanVerdict(layout, sums, row, skipTotals) : undefined;
+    if (!label && !row.sumsAbove) return mayBeMean(row) ? judgeMean(row) : undefined;
+
     const now = sums.now();
-    if (now.rows === 0 && label === 'total' && !row.problem) opening ??= row;
-    if (skipTotals && row === opening) return { kind: 'total', checks: [] };
-    const starts = [start, ...groups.filter(({ rows }) => rows < now.rows)];
-    const isComparable = !row.problem && (now.rows > 0 || label === 'total');
-    const checks = isComparable ? compare(layout, sums.markOf, row, starts, now) : [];
-    const addsUp = checks.some(isProof);
+    if (now.rows === 0 && label === 'total' && !opening && (skipTotals || layout.opensWithTotal)) {
+      opening = row;
+      return { kind: 'total', checks: [] };
+    }
+
+    const found = against(row, [start, ...groups.filter(({ rows }) => rows < now.rows)], now);
+    const checks = now.rows > 0 || label === 'total' ? explained(found, row, now.rows) : [];
+    const isCategory = dataLabels.has(labelText(row));
+    const addsUp = checks.some(
+      (check) =>
+        isProof(check) ||
+        (label === 'total' && /\.\d*[1-9]/.test(check.stated) && isRounded(check, now.rows)),
+    );
     const allAddUp = addsUp && checks.every(({ agrees }) => agrees);
-    // With only one data row above, matching its sum proves little: two rows may well have the same amount.
-    const isProved = now.rows > 1 && (label === 'possible' ? addsUp : allAddUp);
-    const isTotal =
-      label === 'subtotal' ||
-      (row.sumsAbove && (label !== undefined || addsUp || isEmpty(row.cells[0]))) ||
-      (label === 'total' ? addsUp : isProved);
-    const coversAll = isTotal && addsUp && compare(layout, sums.markOf, row, [start], now).some(isProof);
-    if (coversAll) provedRows = now.rows;
-    if (isTotal) isClosed = coversAll && label === 'total';
-    if (isTotal && groups.push(now) > maxGroups) groups.shift();
-    const isLikely =
-      label === 'keyless'
-        ? !hasKeylessData && checks.some(isLarge)
-        : allAddUp && leadingWord.test(cellText(row.cells[0]));
-    if (isTotal || label === 'total' || (isLikely && skipTotals))
-      return { kind: isTotal ? 'total' : 'closing', checks: withUnexplained(checks, row, now.rows) };
-    hasKeylessData ||= label === 'keyless';
-    return label === 'keyless' && !isLikely ? undefined : openVerdict(checks, isLikely);
+    const isTotal = {
+      subtotal: true,
+      total: isCategory ? allAddUp && now.rows > 1 : addsUp,
+      // Two rows may well have the same amount, so the sum of one row proves only a label that starts with `Total`.
+      possible: addsUp && (now.rows > 1 || /^total/.test(labelText(row))),
+      mixed: allAddUp && (now.rows > 1 || skipTotals),
+      keyless: allAddUp && skipTotals,
+    };
+
+    if (label ? isTotal[label] || row.sumsAbove : addsUp || isEmpty(row.cells[0])) {
+      if (against(row, [start], now).some(isProof)) grand = { rows: now.rows, isLabelled: label === 'total' };
+      if (groups.push(now) > maxGroups) groups.shift();
+      return { kind: 'total', checks };
+    }
+
+    if (isCategory) return undefined;
+    if (label === 'keyless' && allAddUp) return { kind: 'closing', checks };
+    if (label === 'keyless' && !checks.some(({ stated, sum }) => Number(stated) > Number(sum)))
+      return undefined;
+
+    const isPlain =
+      label === 'total' &&
+      (checks.length === 0 || grand?.rows === now.rows || !qualifiedLabel.test(labelText(row)));
+    const isSkipped = skipTotals && (label === 'total' || label === 'keyless');
+    return { kind: isPlain || isSkipped ? 'closing' : label === 'total' ? 'partial' : 'doubtful', checks };
   };
 
   return {
     sums,
-    /**
-     * Decides whether a row, with one cell per column, is or may be a total. Returns undefined for an
-     * ordinary data row.
-     */
+    /** Judges a row that has one cell per column. Returns undefined for ordinary data. */
     judge,
-    /** Records how a row that was skipped as a total compares with the column sums. */
+    /** Records the checks of a row that was skipped as a total. */
     confirm: (checks: readonly TotalCheck[]): void => {
       if (checks.some(({ agrees }) => agrees)) agreeing = checks.filter(({ agrees }) => agrees);
-      report(
-        doubted,
-        checks.filter(({ agrees }) => !agrees),
-      );
+      report(checks.filter(({ agrees }) => !agrees));
     },
-    /**
-     * Records how a row that was kept as data, although it resembles a total, compares with the column sums.
-     */
-    doubt: (checks: readonly TotalCheck[]): void =>
-      report(
-        doubted,
-        checks.flatMap(({ isUnexplained, ...check }): TotalCheck[] => {
-          if (check.isData) return [asQuestion(check)];
-          return check.agrees || check.line === opening?.line ? [] : [{ ...check, isData: true }];
-        }),
-      ),
-    /**
-     * Returns the comparisons with the column sums, for the last total that matched and for the first few
-     * doubtful totals. `lastLine` is the line of the last data row.
-     */
+    /** Records that a row which resembles a total was kept as data. */
+    doubt: (row: Row, checks: readonly TotalCheck[]): void => {
+      if (dataLabels.size < maxGroups && totalLabel.test(labelText(row))) dataLabels.add(labelText(row));
+      const check = checks.find((one) => Number(one.sum) !== 0 && (one.agrees || one.isUnexplained));
+      if (check) report([{ ...asNotice(check), isData: true }]);
+    },
+    /** The checks of the last total that agreed, and the first few others. `lastLine` is that of the last data row. */
     checks: (lastLine: number): TotalCheck[] => {
-      const rowsBelow = sums.now().rows - (provedRows ?? -Infinity);
-      // If a grand total matches the sum of all rows, totals that do not match are no error: they are assumed
-      // to cover a subset, such as only the credit entries.
-      const others = rowsBelow === 0 ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
-      const mayBeSummary = isClosed && rowsBelow > 0 && rowsBelow <= maxSummaryRows;
-      const last = agreeing.map(
-        (check, at): TotalCheck =>
-          mayBeSummary && at === 0 ? { ...check, rowBelow: lastLine, isUnexplained: true } : check,
-      );
-      return [...last, ...others, ...(opening ? openingChecks(layout, sums, opening, skipTotals) : [])];
+      const { rows } = sums.now();
+      const rowsBelow = rows - (grand?.rows ?? -Infinity);
+      const mayBeSummary = grand?.isLabelled && rowsBelow > 0 && rowsBelow <= maxSummaryRows;
+      return [
+        ...agreeing.map((check, at) => (mayBeSummary && at === 0 ? { ...check, rowBelow: lastLine } : check)),
+        // If the grand total agrees, other totals cover a subset, such as only the credit entries.
+        ...(rowsBelow === 0 ? reported.map(asNotice) : reported),
+        ...(opening ? explained(against(opening, [start]), opening, rows) : []),
+      ];
     },
   };
 };

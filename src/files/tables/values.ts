@@ -3,6 +3,7 @@ import { type ColumnRule, commonLeniencies } from '../../platform/columns/rule.t
 import { quoted } from '../../platform/files/file-error.ts';
 import { isShortenedNumber } from '../../shared/written/number.ts';
 import type { Column } from './columns.ts';
+import { withoutFootnote } from './profile.ts';
 import type { Cell, RowProblem } from './rows.ts';
 
 /**
@@ -62,7 +63,10 @@ export const valueReader = (column: Column): ((cell: Cell | undefined) => Value)
       return problem(
         `a spreadsheet shortened the number to ${text}; format the column as text and export it again, or pass --scientific`,
       );
-    const value = convert(text, typeof cell !== 'string' && cell.kind === 'number');
+    const value = convert(
+      column.hasFootnotes && type !== 'string' ? withoutFootnote(text) : text,
+      typeof cell !== 'string' && cell.kind === 'number',
+    );
     return value === undefined ? problem(`expected ${type}${convention}, found ${quoted(text)}`) : value;
   };
 };

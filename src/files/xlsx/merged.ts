@@ -1,4 +1,4 @@
-import { snakeCase } from '../../platform/columns/names.ts';
+import { hasWord } from '../../platform/columns/vocabulary.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import type { Layout } from '../tables/layout.ts';
 import { type Cell, cellText, type Row, tableLimits } from '../tables/rows.ts';
@@ -91,10 +91,6 @@ export async function* repeatMerged(
   for await (const rows of batches) yield rows.map(fill);
 }
 
-const labelWords =
-  /(^|_)(id|cod|codigo|no|nr|numero|agencia|conta|contrato|filial|grupo|cpf|cnpj|cep|ano|mes|code|year|month)(_|$)/;
-const amountWords = /(^|_)(valor|vlr?|saldo|total|limite|qtde?|quantidade|amount|balance)(_|$)/;
-
 /**
  * Copies the text of a merged cell into every table row that it spans. A number is copied only if it is an
  * identifier, such as an account number: a copied amount would be counted twice.
@@ -105,8 +101,8 @@ export const openLabelFiller = (ranges: readonly MergedRange[], { header, offset
     const title = header[left - offset] ?? '';
     const isCode =
       /^\d+$/.test(cellText(value)) &&
-      labelWords.test(snakeCase(title)) &&
-      !amountWords.test(snakeCase(title));
+      hasWord(title, 'code', 'numbered', 'document', 'period', 'ordinal') &&
+      !hasWord(title, 'money', 'measure', 'quantity', 'aggregate');
     const isLabel = isCode || readingsOf(value) === undefined;
     notes.add(
       isLabel

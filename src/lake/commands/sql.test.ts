@@ -140,9 +140,9 @@ describe('lastro sql over files', () => {
 
   it('suggests --date-order or --decimal for a column whose dates or numbers are ambiguous', async () => {
     const file = join(folder, 'x.tsv');
-    await writeFile(file, 'dia\tvalor\n01/02/2026\t25.000\n');
+    await writeFile(file, 'day\tamount\n01/02/2026\t25.000\n');
     await expect(sql(`FROM '${file}'`)).rejects.toThrow(
-      /line 2: "01\/02\/2026" in column "dia" .* --date-order dmy/,
+      /line 2: "01\/02\/2026" in column "day" .* --date-order dmy/,
     );
     await expect(sql(`FROM '${file}'`, '--date-order', 'mdy')).rejects.toThrow(/"25.000" .* --decimal comma/);
     expect(await rows(`FROM '${file}'`, '--decimal', 'comma')).toEqual([['2026-02-01', 25000]]);

@@ -161,7 +161,6 @@ describe('table alter', () => {
     await expect(alter('t.altered', '--type', 'pago=long')).rejects.toThrow(
       /pago cannot become long.*1.250,50/,
     );
-    await expect(alter('t.altered', '--type', 'dia=date')).rejects.toThrow('pass --date-order');
     await alter(
       't.altered',
       '--type',

@@ -10,6 +10,7 @@ import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from
 import { type PersonalFlags, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
 import { isPostgresUrl } from '../sources/postgres.ts';
+import { listCommand } from './list.ts';
 import { progressText, summaryText } from './summary-text.ts';
 
 export type LoadFlags = ReaderFlags &
@@ -31,6 +32,7 @@ export type LoadFlags = ReaderFlags &
     readonly table?: string;
     readonly sourceTable?: string;
     readonly query?: string;
+    readonly list?: boolean;
     readonly dryRun?: boolean;
     readonly json?: boolean;
   };
@@ -106,6 +108,8 @@ export const loadCommand = async (
   flags: LoadFlags,
 ): Promise<void> => {
   const from = sourceOf(sources, flags);
+  if (flags.list) return listCommand(context, sources, flags.json);
+
   const { table, replace, key, evolve, force, maxQuarantined, readers } = flags;
   if (table === undefined)
     throw new ExpectedError('expected --table NAMESPACE.NAME, such as --table credito.carteira');

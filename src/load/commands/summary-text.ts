@@ -21,15 +21,23 @@ const fileLines = ({ name, rows, quarantined, assumptions, rejects }: FileSummar
   ...(quarantined > rejects.length ? [`  … and ${counted(quarantined - rejects.length, 'more row')}`] : []),
 ];
 
-const columnsTable = ({ columns, files }: LoadSummary): string =>
-  table(
-    columns.map(({ name, type }) => {
-      const found = files.flatMap((file) => file.columns.filter((column) => column.name === name));
-      const title = found[0]?.title ?? '';
-      const notes = [...new Set(found.map(({ note }) => note).filter(Boolean))].slice(0, 3);
-      return { column: name, type, 'in the file': printable(title), '': printable(notes.join('; ')) };
-    }),
-  );
+/** Lists all columns in a dry run. Otherwise only those that changed, or whose values needed more than a convention. */
+const columnsTable = ({ columns, files, changedColumns, runId }: LoadSummary): string => {
+  const rows = columns.flatMap(({ name, type }) => {
+    const found = files.flatMap((file) => file.columns.filter((column) => column.name === name));
+    const notes = [...new Set(found.map(({ note }) => note).filter(Boolean))];
+    const isRoutine = notes.every((note) => /^(decimal comma|day first)(, years [\d to]+)?$/.test(note));
+    if (runId !== null && isRoutine && !changedColumns.includes(name)) return [];
+
+    return {
+      column: name,
+      type,
+      'in the file': printable(found[0]?.title ?? ''),
+      '': printable(notes.slice(0, 3).join('; ')),
+    };
+  });
+  return rows.length > 0 ? table(rows) : '';
+};
 
 const previewTable = ({ columns, preview = [] }: LoadSummary): string =>
   table(
@@ -56,8 +64,13 @@ const resultLines = (summary: LoadSummary): string[] => {
     return [
       `Dry run: would load ${counted(rows, 'row')} into ${name}${how}${quarantined > 0 ? ` and quarantine ${quarantined}` : ''}.`,
     ];
+
+  const hidden = files
+    .flatMap(({ assumptions }) => assumptions?.skipped ?? [])
+    .reduce((sum, { reason, count }) => sum + (reason === 'hidden' ? count : 0), 0);
   return [
     `Loaded ${counted(rows, 'row')} into ${name}${how} (${runId}).`,
+    ...(hidden > 0 ? [`Left out ${counted(hidden, 'hidden or filtered row')}; see --hidden-rows.`] : []),
     ...(quarantined > 0
       ? [
           `Quarantined ${counted(quarantined, 'row')}: lastro sql "FROM ${quarantineOf(name)}"`,

@@ -43,12 +43,6 @@ describe('totals at the end of a file', () => {
     expect((await t.load(await t.file('merged.xlsx', book), 'f.merged', '--dry-run')).rows).toBe(3);
   });
 
-  it('a load stops at an unrecognised row below the total, unless --ignore-totals is given', async () => {
-    const text = `${rows}Total;30,00\nMeta;50,00\n`;
-    await expect(rowsOf(text)).rejects.toThrow(/line 5 may be data or a summary.*--ignore-totals/);
-    expect(await rowsOf(text, '--ignore-totals')).toBe(3);
-  });
-
   it.each(['Total Geral.....', 'Total 2 registros'])(
     'a load fails if the total labelled "%s" disagrees with the rows',
     async (label) => {
@@ -56,21 +50,9 @@ describe('totals at the end of a file', () => {
     },
   );
 
-  it.each([
-    ['no label, below one row', 'nome;valor\nA;10,00\n;10,00\n', 1],
-    ['the first row', 'nome;valor\nTotal;30,00\nA;10,00\nB;20,00\n', 2],
-  ])(
-    'a load stops at an ambiguous total (%s) until --skip-totals or --keep-totals is given',
-    async (_, text, data) => {
-      await expect(rowsOf(text)).rejects.toThrow(/--skip-totals.*--keep-totals/);
-      expect(await rowsOf(text, '--skip-totals')).toBe(data);
-      expect(await rowsOf(text, '--keep-totals')).toBe(data + 1);
-    },
-  );
-
-  it('a load stops at an unlabelled total that disagrees with the rows, but loads an unlabelled row with a small amount as data', async () => {
+  it('an unlabelled last row that disagrees with the rows is data, unless --skip-totals is given', async () => {
     const text = `${rows};35,00\n`;
-    await expect(rowsOf(text)).rejects.toThrow(/states 35.00.*add up to 30.00/);
+    expect(await rowsOf(text)).toBe(3);
     await expect(rowsOf(text, '--skip-totals')).rejects.toThrow('DISAGREES');
     expect(await rowsOf(text, '--skip-totals', '--ignore-totals')).toBe(2);
     expect(await rowsOf(`${rows};5,00\n`)).toBe(3);
@@ -155,9 +137,9 @@ describe('later loads into an existing table', () => {
 describe('a mean without a total', () => {
   const rows = 'nome;valor\nA;10,00\nB;20,00\n';
 
-  it('a load stops at a row that equals the mean of the rows above, until --skip-totals or --keep-totals is given', async () => {
+  it('a row that equals the mean of the rows above is data, unless --skip-totals is given', async () => {
     const text = `${rows}Média;15,00\nMáximo;20,00\n`;
-    await expect(rowsOf(text)).rejects.toThrow(/line 4 .* the mean .*--skip-totals.*--keep-totals/);
+    expect(await rowsOf(text)).toBe(4);
     expect(await rowsOf(text, '--skip-totals')).toBe(2);
     expect(await rowsOf(text, '--keep-totals')).toBe(4);
     expect(await rowsOf(`${rows}Média;16,00\n`)).toBe(3);
@@ -223,10 +205,10 @@ describe('lastro table rollback', () => {
   });
 
   it('`table rollback` removes the format conventions that a later load added to the recipe', async () => {
-    const first = await put('f.taught', 'id,dia\n1,2026-03-01\n');
-    await put('f.taught', 'id,dia\n2,03/04/2026\n', '--date-order', 'mdy');
+    const first = await put('f.taught', 'id,day\n1,2026-03-01\n');
+    await put('f.taught', 'id,day\n2,03/04/2026\n', '--date-order', 'mdy');
     await back('f.taught', first);
-    await expect(put('f.taught', 'id,dia\n3,05/04/2026\n')).rejects.toThrow('--date-order');
+    await expect(put('f.taught', 'id,day\n3,05/04/2026\n')).rejects.toThrow('--date-order');
   });
 
   it('`table rollback` refuses to undo the rename of a personal column', async () => {

@@ -103,8 +103,6 @@ export const followRecipe = (recipe: Recipe, stated: InspectOptions, keepsTypes:
   return {
     ...stated,
     centuryStart: stated.centuryStart ?? recipe.centuryStart,
-    errorsAsNull: stated.errorsAsNull ?? recipe.errorsAsNull,
-    records: stated.records ?? recipe.records,
     layout: recipe.layout,
     aliases: namerOf(recipe, stated),
     known: { column: knownColumns(recipe, keepsTypes), separator: recipe.separator, keepsTypes },

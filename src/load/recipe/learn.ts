@@ -7,6 +7,7 @@ import { titleKey } from '../../platform/columns/names.ts';
 import type { Input } from '../sources/input.ts';
 import type { Schema } from '../writing/schema.ts';
 import { nameIn } from './follow.ts';
+import { withOptions } from './options.ts';
 import { columnIn, orderedRecipe, type Recipe, type RecipeColumn } from './recipe.ts';
 
 type Conventions = Pick<RecipeColumn, 'decimal' | 'dateOrder' | 'timeZone'>;
@@ -83,7 +84,7 @@ export const learnFrom = (
   notices: Set<string>,
 ): Recipe => {
   const text = 'text' in input ? input.text : undefined;
-  const { separator, headerLine } = text?.assumptions ?? {};
+  const { separator, headerLine, sheet, sheets = [] } = text?.assumptions ?? {};
   const isHeadless = text?.titles !== undefined && headerLine === null;
   const forAll = statedConventions(stated, '*');
   const findings = input.columns.map(({ name: own, title, origin }, at) => {
@@ -113,13 +114,10 @@ export const learnFrom = (
     { ...completed(withTitle(recipe, name, written), usable(found)), percent },
   ]);
   const next: Recipe = {
-    ...completed(recipe, usable(forAll)),
+    ...withOptions(completed(recipe, usable(forAll)), stated, sheets.length > 1 ? sheet : undefined),
     header:
       recipe.header ??
       (isHeadless && Object.values(recipe.columns).every(({ from }) => from) ? false : undefined),
-    centuryStart: recipe.centuryStart ?? stated.centuryStart,
-    errorsAsNull: recipe.errorsAsNull ?? stated.errorsAsNull,
-    records: recipe.records ?? stated.records,
     columns: { ...recipe.columns, ...Object.fromEntries(columns) },
   };
   return isFirst && hasConventions(next) ? { ...next, separator } : next;

@@ -195,7 +195,11 @@ describe('advice in load messages', () => {
       'ptax.json',
       '{"@odata.context":"x","value":[{"compra":5.43},{"compra":5.44}]}',
     );
-    await expect(t.load(file, 'r.ptax')).rejects.toThrow('pass --records value');
+    const { rows, files } = await t.load(file, 'r.ptax', '--dry-run');
+    expect([rows, files[0]?.assumptions?.notes]).toEqual([
+      1,
+      [expect.stringContaining('pass --records value')],
+    ]);
     await t.load(file, 'r.ptax', '--records', 'value');
     await t.load(await t.file('next.json', '{\n "value": [\n  {"compra": 5.45}\n ]\n}'), 'r.ptax');
     expect(await t.rows('SELECT count(*), sum(compra) FROM r.ptax')).toEqual([[3, '16.32']]);
@@ -210,8 +214,7 @@ describe('JSON strings in a column of numbers', () => {
   const json = async (table: string, record: object, ...args: string[]): Promise<LoadSummary> =>
     t.load(await t.file(`${count++}.ndjson`, `${JSON.stringify(record)}\n`), table, ...args);
 
-  it('a quoted JSON number requires --decimal only if its decimal mark is ambiguous', async () => {
-    await expect(json('r.quoted', { v: '1.250' }, '--type', 'v=double')).rejects.toThrow('pass --decimal');
+  it('a quoted JSON number requires --decimal if it is ambiguous and earlier files had decimal commas', async () => {
     await put('r.quoted', 'id;v\n1;0,50\n');
     await expect(json('r.quoted', { id: 2, v: '1.250' })).rejects.toThrow('pass --decimal');
     await json('r.quoted', { id: 2, v: '1.250' }, '--decimal', 'comma');
@@ -251,16 +254,9 @@ describe('doubtful total rows', () => {
     expect((await put('r.total_kept', text, '--keep-totals')).rows).toBe(3);
   });
 
-  it.each([
-    ['nome;valor\nTotal;50,00\n', 'DISAGREES'],
-    ['nome;valor\nTotal;30,00\na;10,00\nb;20,00\n', 'line 2 may be data or a total'],
-    ['nome;valor\na;10,00\nTotal agência 1;10,00\n', 'line 3 may be data or a total'],
-  ])(
-    'a load stops if a "Total" row disagrees with the other rows or could be data, in the file %j',
-    async (text, problem) => {
-      await expect(put('r.doubt', text, '--dry-run')).rejects.toThrow(problem);
-    },
-  );
+  it('a load stops at a total without rows', async () => {
+    await expect(put('r.doubt', 'nome;valor\nTotal;50,00\n', '--dry-run')).rejects.toThrow('DISAGREES');
+  });
 
   it.each([
     ['an average', 'nome;valor;taxa\na;10,00;1,5\nb;20,00;2,5\nTotal;30,00;2,1\n', 2],

@@ -8,7 +8,7 @@ import {
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
-import { columnType, isTimeZone } from '../../platform/files/reader-options.ts';
+import { columnType, isTimeZone, rememberedOptions } from '../../platform/files/reader-options.ts';
 import { readYamlSetting } from '../../platform/yaml-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 
@@ -54,18 +54,17 @@ const recipeSchema = z.strictObject({
   separator: z.string().max(1).optional(),
   header: z.literal(false).optional(),
   ...conventions,
-  centuryStart: z.int().min(1000).max(9900).optional(),
-  errorsAsNull: z.boolean().optional(),
-  records: z.string().optional(),
+  ...rememberedOptions.shape,
+  /** The stated `--separator`. */
+  delimiter: z.string().max(1).optional(),
+  /** The sheet that was open in the first workbook. Unlike `sheet`, a later workbook may lack it. */
+  usualSheet: z.string().optional(),
   fileName: z.string().optional(),
   columns: z.record(z.string().regex(/^[\p{L}\p{N}_]+$/u), columnSchema).default({}),
   layout: fixedLayoutSchema.optional(),
 });
 
-/**
- * Settings for reading a table's files. They come only from unambiguous values or explicit options, never
- * from guesses.
- */
+/** The plan for reading a table's files. It never holds the override of a check, such as `--ignore-totals`. */
 export type Recipe = z.output<typeof recipeSchema>;
 export type RecipeColumn = z.output<typeof columnSchema>;
 

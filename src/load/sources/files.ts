@@ -7,6 +7,7 @@ import {
   dataExtensions,
   type LocalFile,
   type Scratch,
+  splitMemberPath,
   spool,
   unpack,
 } from '../../files/files.ts';
@@ -92,12 +93,14 @@ export const filesOf = async (deps: SourceDeps, source: string): Promise<DataFil
     throw new ExpectedError(
       `expected a file, s3:// or postgres://, found ${source.split('//')[0]}//; download the file first`,
     );
+
+  const [path, choice] = source.startsWith('s3://') ? [source, {}] : await splitMemberPath(source);
   const found =
     source === '-' && deps.stdin
       ? [await spool(deps, 'standard input', deps.stdin)]
-      : await (source.startsWith('s3://') ? s3Files : localFiles)(deps, source);
+      : await (source.startsWith('s3://') ? s3Files : localFiles)(deps, path);
   const files: DataFile[] = [];
-  for (const file of found) files.push(...(await unpack(deps, file)));
+  for (const file of found) files.push(...(await unpack({ ...deps, ...choice }, file)));
   if (files.length === 0) throw new ExpectedError(`${source}: no data file found`);
   return files;
 };

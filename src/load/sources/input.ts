@@ -11,6 +11,8 @@ export type SourceFile = (DataFile | PostgresFile) & {
   /** Identifies the content: files that produce the same rows have the same fingerprint. */
   readonly fingerprint: string;
   readonly origin: readonly OriginColumn[];
+  /** The stated options, with those of the recipe that apply to this file. */
+  readonly reader: InspectOptions;
 };
 
 export type InputColumn = FileColumn & {

@@ -5,8 +5,8 @@ import {
   commonType,
   documentOfTitle,
   type InspectOptions,
-  maxScale,
   optionFor,
+  typeForScale,
 } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { decimalDigits } from '../../platform/columns/rule.ts';
@@ -49,12 +49,12 @@ const widerFor = async (
   if (wider !== 'timestamptz' && !(await hasAny(session, typed, loses))) return held;
   const exact = decimalDigits(held);
   if (wider !== 'double' || !exact) return wider;
-  const fraction = String.raw`regexp_extract(c${at}::VARCHAR, '^-?\d+\.(\d{1,${maxScale}})$', 1)`;
+  const fraction = String.raw`regexp_extract(c${at}::VARCHAR, '^-?\d+\.(\d+)$', 1)`;
   const [found] = await allRows(
     session.connection,
     `SELECT max(strlen(${fraction}))::INTEGER AS scale FROM ${typed.relation} WHERE ${loses}`,
   );
-  return `decimal(38,${Math.max(exact.scale, Number(found?.['scale']))})`;
+  return typeForScale(typed.columns[at]?.title ?? '', Math.max(exact.scale, Number(found?.['scale'])));
 };
 
 /**

@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { TypedOptions } from '../../files/files.ts';
 import { FileError } from '../../platform/files/file-error.ts';
+import type { RememberedOptions } from '../../platform/files/reader-options.ts';
 import { unreadable } from '../../platform/files/source.ts';
 import { PaginationLostError } from '../extract/pagination.ts';
 import { readColumns, recordsOf } from './csv-records.ts';
@@ -9,18 +10,11 @@ import type { CustomSource, Silver, SourcePage } from './declaration.ts';
 
 export type CsvFileOptions = Pick<
   TypedOptions,
-  | 'encoding'
-  | 'quote'
-  | 'sheet'
+  | Exclude<keyof RememberedOptions, 'member' | 'records' | 'centuryStart'>
   | 'headerLine'
   | 'columns'
   | 'dateOrder'
   | 'decimal'
-  | 'hiddenRows'
-  | 'keepTotals'
-  | 'shortRows'
-  | 'scientific'
-  | 'errorsAsNull'
 > & {
   /** Name of the environment variable that holds the file's path. */
   readonly pathFrom: string;

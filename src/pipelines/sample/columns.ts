@@ -1,5 +1,6 @@
 import { isRecord, plainNumber, valueText } from '../../platform/columns/json.ts';
 import { columnName, distinctNames } from '../../platform/columns/names.ts';
+import { hasWord } from '../../platform/columns/vocabulary.ts';
 import { reservedColumns, type SilverColumn } from '../definition/declaration.ts';
 
 /** A field of the sample's records, with the text of its value in each record. */
@@ -30,7 +31,6 @@ const fieldsOf = (
     return nested.length > 0 ? nested : [{ path: path.join('.'), values }];
   });
 
-const moneyName = /(^|_)(valor|value|price|preco|saldo|balance|fee|taxa|rate|tarifa)(_|$)/;
 const timeName = /(^|_)(created|updated|timestamp|date|time|at|em)$/;
 
 const decimalFor = (texts: readonly string[]): SilverColumn => {
@@ -48,8 +48,12 @@ const numberColumn = (name: string, texts: readonly string[]): SilverColumn => {
   const all = (pattern: RegExp): boolean => texts.every((text) => pattern.test(text));
   if (timeName.test(name) && all(/^[12]\d{9}$/)) return { type: 'timestamptz', format: 'epoch' };
   if (timeName.test(name) && all(/^[12]\d{12}$/)) return { type: 'timestamptz', format: 'epoch_ms' };
-  if (all(/^-?\d{1,18}$/) && !moneyName.test(name)) return { type: 'long' };
-  return all(/^-?\d{1,38}$/) && !moneyName.test(name) ? { type: 'decimal(38,0)' } : decimalFor(texts);
+
+  // Unlike a loaded table, silver does not widen, so fees and rates need room for fractions from the start.
+  if (hasWord(name, 'money', 'measure', 'rate') && !hasWord(name, 'code', 'quantity'))
+    return decimalFor(texts);
+  if (all(/^-?\d{1,18}$/)) return { type: 'long' };
+  return all(/^-?\d{1,38}$/) ? { type: 'decimal(38,0)' } : decimalFor(texts);
 };
 
 const time = '\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(:\\d\\d(\\.\\d{1,6}0*)?)?';

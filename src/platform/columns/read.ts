@@ -3,7 +3,7 @@ import { dateReader } from './read-date.ts';
 import { numberReader } from './read-number.ts';
 import { type ColumnRule, isTemporal, type ReadValue } from './rule.ts';
 
-export const missingWords = /^(nan|null|none|n\/a|na|n\/d|nd|#n\/[ad]|\\n|(r\$\s*)?[-–—])$/i;
+export const missingWords = /^(nan|null|none|n\/a|na|n\/d|nd|#n\/[ad]|\\n|(r\$\s*)?[-–—]|[-.…*?]{1,5})$/i;
 const booleanWords = /^(?:(true|verdadeiro)|false|falso)$/i;
 
 /** Whether a text means "no value" in a column of numbers or dates. In a column of text it is kept. */

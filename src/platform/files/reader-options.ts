@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { z } from 'zod';
 import type { DateOrder } from '../../shared/written/date.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
 import { integerOption } from '../cli/numbers.ts';
@@ -6,23 +7,62 @@ import type { ColumnType } from '../columns/rule.ts';
 
 type PerColumn<Value> = Readonly<Record<string, Value>>;
 
+const flag = (help: string) => z.boolean().optional().describe(help);
+const named = (argument: string, help: string) => z.string().optional().meta({ argument, description: help });
+
+/** The options that mean the same as a flag, as a key of a recipe and in `csvFile`. A table remembers them. */
+export const rememberedOptions = z.object({
+  encoding: named('name', 'such as utf-8, utf-16 or windows-1252'),
+  quote: z
+    .enum(['"', "'", 'none'])
+    .optional()
+    .meta({ argument: 'character', description: 'the quote character, or none' }),
+  sheet: named('name', 'name or position (default: the sheet that was open)'),
+  member: named('name', 'the files to read from a zip archive: a name, a part of one, or a pattern'),
+  records: named('path', 'the array of records in a JSON document, such as data.items'),
+  centuryStart: z
+    .int()
+    .min(1000)
+    .max(9900)
+    .optional()
+    .meta({ argument: 'year', description: 'the earliest year that two digits stand for (default: 1950)' }),
+  hiddenRows: flag('read rows that the sheet hides or filters out'),
+  keepTotals: flag('read total, footer and unit rows as data'),
+  skipTotals: flag('also skip the rows that only may be totals'),
+  shortRows: flag('treat missing cells at the end of a row as empty'),
+  errorsAsNull: flag('read failed formulas, such as #DIV/0!, as null'),
+  scientific: flag('accept numbers such as 2.02612E+11'),
+});
+
+export type RememberedOptions = z.output<typeof rememberedOptions>;
+
+export const rememberedKeys = rememberedOptions.keyof().options;
+
+export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+
+const optionOf = (key: keyof RememberedOptions): Option => {
+  const schema = rememberedOptions.shape[key];
+  const { argument, description } = schema.meta() ?? {};
+  const option = new Option(argument ? `${flagOf(key)} <${argument}>` : flagOf(key), description);
+
+  const value = schema.unwrap();
+  if (value instanceof z.ZodEnum) return option.choices(value.options);
+  if ('minValue' in value)
+    return option.argParser(integerOption(Number(value.minValue), Number(value.maxValue)));
+  return key === 'skipTotals' ? option.conflicts('keepTotals') : option;
+};
+
 /** What `addReaderOptions` adds to a command's options. */
-export type ReaderFlags = Partial<
-  Record<'encoding' | 'separator' | 'sheet' | 'records', string> &
-    Record<
-      'header' | 'hiddenRows' | 'keepTotals' | 'skipTotals' | 'shortRows' | 'scientific' | 'errorsAsNull',
-      boolean
-    > & {
-      quote: '"' | "'" | 'none';
-      headerLine: number;
-      columns: readonly string[];
-      type: PerColumn<ColumnType>;
-      decimal: PerColumn<DecimalMark>;
-      dateOrder: PerColumn<DateOrder>;
-      timeZone: PerColumn<string>;
-      centuryStart: number;
-    }
->;
+export type ReaderFlags = RememberedOptions & {
+  readonly separator?: string;
+  readonly header?: boolean;
+  readonly headerLine?: number;
+  readonly columns?: readonly string[];
+  readonly type?: PerColumn<ColumnType>;
+  readonly decimal?: PerColumn<DecimalMark>;
+  readonly dateOrder?: PerColumn<DateOrder>;
+  readonly timeZone?: PerColumn<string>;
+};
 
 const oneOf =
   <Value>(values: Readonly<Record<string, Value>>) =>
@@ -96,10 +136,8 @@ const timeZone = (text: string): string => {
 export const allReaderOptions = (): Option[] => {
   const decimal = oneOf<DecimalMark>({ comma: ',', point: '.', ',': ',', '.': '.' });
   return [
-    new Option('--encoding <name>', 'such as utf-8, utf-16 or windows-1252'),
+    ...rememberedKeys.map(optionOf),
     new Option('--separator <character>', 'one character, or tab, space or none').argParser(separator),
-    new Option('--quote <character>', 'the quote character, or none').choices(['"', "'", 'none']),
-    new Option('--sheet <name>', 'name or position (default: the sheet that was open)'),
     new Option('--header-line <n>', 'the line that has the column names').argParser(integerOption()),
     new Option('--no-header', 'the first line is data').conflicts('headerLine'),
     new Option('--columns <names>', 'column names, separated by commas').argParser((text) =>
@@ -119,50 +157,28 @@ export const allReaderOptions = (): Option[] => {
       '--time-zone <[column=]zone>',
       'the zone of times without an offset, such as America/Sao_Paulo; repeatable',
     ).argParser(perColumn(timeZone)),
-    new Option(
-      '--century-start <year>',
-      'the earliest year that two digits stand for (default: 1950)',
-    ).argParser(integerOption(1000, 9900)),
-    new Option('--hidden-rows', 'read rows that the sheet hides or filters out'),
-    new Option('--keep-totals', 'read total, footer and unit rows as data'),
-    new Option('--skip-totals', 'skip a first or last row that may be a total').conflicts('keepTotals'),
-    new Option('--short-rows', 'treat missing cells at the end of a row as empty'),
-    new Option('--errors-as-null', 'read failed formulas, such as #DIV/0!, as null'),
-    new Option('--scientific', 'accept numbers such as 2.02612E+11'),
   ];
 };
 
 /** Adds the reader's options, except the flags in `without`. */
 export const addReaderOptions = (command: Command, without: readonly string[] = []): Command => {
   for (const option of allReaderOptions().filter(({ long = '' }) => !without.includes(long)))
-    command.addOption(option.helpGroup('Reading CSV and XLSX files (default: detected):'));
+    command.addOption(option.helpGroup('Reading files (default: detected):'));
   return command;
 };
 
 /** Extracts the file reader's options from a command's parsed flags. */
 export const readerOptions = (flags: ReaderFlags) => {
-  const { encoding, separator, quote, sheet, columns, decimal, dateOrder, centuryStart } = flags;
-  const { hiddenRows, keepTotals, skipTotals, shortRows, scientific, timeZone, errorsAsNull, records } =
-    flags;
+  const { separator, columns, decimal, dateOrder, timeZone } = flags;
   const headerLine = flags.header === false ? (false as const) : flags.headerLine;
   return {
-    encoding,
+    ...rememberedOptions.parse(flags),
     separator,
-    quote,
-    sheet,
     headerLine,
     columns,
     types: flags.type,
     decimal,
     dateOrder,
-    centuryStart,
-    hiddenRows,
-    keepTotals,
-    skipTotals,
-    shortRows,
-    scientific,
     timeZone,
-    errorsAsNull,
-    records,
   };
 };

@@ -1,0 +1,91 @@
+// The options that a recipe remembers, and when a later file overrules them.
+
+import { type DataFile, type InspectOptions, openTable } from '../../files/files.ts';
+import { titleKey } from '../../platform/columns/names.ts';
+import { hasWord } from '../../platform/columns/vocabulary.ts';
+import { flagOf, rememberedKeys } from '../../platform/files/reader-options.ts';
+import { blocksOf, headOf } from '../../platform/files/source.ts';
+import { codeOf } from '../../shared/errors.ts';
+import type { Recipe } from './recipe.ts';
+
+const isUnicode = async (file: DataFile): Promise<boolean> => {
+  if (/^(fffe|feff)/.test((await headOf(file)).toString('hex', 0, 2))) return true;
+
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  try {
+    for await (const block of blocksOf(file)) decoder.decode(block, { stream: true });
+    return true;
+  } catch (error) {
+    if (codeOf(error) === 'ERR_ENCODING_INVALID_ENCODED_DATA') return false;
+    throw error;
+  }
+};
+
+/** The name of the sheet to read. The recipe's is required only if it was stated and there is a choice. */
+const sheetOf = async (file: DataFile, recipe: Recipe, stated: string | undefined) => {
+  await using table = await openTable(file, { sheet: stated, headerLine: false });
+  const { sheet, sheets = [] } = table.assumptions();
+  const visible = sheets.filter(({ hidden }) => !hidden);
+  if (stated !== undefined || sheets.length === 1) return sheet;
+
+  if (recipe.sheet !== undefined) {
+    await using named = await openTable(file, { sheet: recipe.sheet, headerLine: false });
+    return named.assumptions().sheet;
+  }
+  return visible.find(({ name }) => titleKey(name) === titleKey(recipe.usualSheet ?? ''))?.name ?? sheet;
+};
+
+/** Returns the options for one file: the stated ones, and those of the recipe that the file does not contradict. */
+export const optionsFor = async (
+  file: DataFile,
+  recipe: Recipe,
+  stated: InspectOptions,
+): Promise<InspectOptions> => {
+  if (file.format.relation) return stated;
+
+  const options = { ...stated };
+  for (const key of rememberedKeys) Object.assign(options, { [key]: stated[key] ?? recipe[key] });
+  if (stated.skipTotals) options.keepTotals = undefined;
+  if (file.format.hasSheets) return { ...options, sheet: await sheetOf(file, recipe, stated.sheet) };
+
+  if (recipe.encoding && (/^utf/i.test(recipe.encoding) || (await isUnicode(file))))
+    options.encoding = stated.encoding;
+
+  if (stated.separator === undefined && recipe.delimiter !== undefined) {
+    await using table = await openTable(file, { ...options, separator: recipe.delimiter });
+    if (recipe.delimiter === '' || table.header.length > 1) options.separator = recipe.delimiter;
+  }
+  return options;
+};
+
+/** Adds the stated options to a recipe that lacks them. A sheet named after a month serves only one load. */
+export const withOptions = (
+  recipe: Recipe,
+  stated: InspectOptions,
+  chosenSheet: string | undefined,
+): Recipe => {
+  const isMonthly = (name: string): boolean =>
+    hasWord(name.replace(/\d/g, ' '), 'month') || /^[\d\s._-]{4,}$/.test(name);
+  const given = { ...stated, sheet: isMonthly(stated.sheet ?? '') ? undefined : stated.sheet };
+  const isUsual =
+    chosenSheet && stated.sheet === undefined && !isMonthly(chosenSheet) && !/\d/.test(chosenSheet);
+
+  return {
+    ...recipe,
+    ...Object.fromEntries(rememberedKeys.map((key) => [key, recipe[key] ?? given[key]])),
+    ...((stated.keepTotals || stated.skipTotals) && {
+      keepTotals: stated.keepTotals,
+      skipTotals: stated.skipTotals,
+    }),
+    delimiter: recipe.delimiter ?? stated.separator,
+    usualSheet: recipe.usualSheet ?? (isUsual ? chosenSheet : undefined),
+  };
+};
+
+/** Names the options that a load takes from the recipe. */
+export const followedNotices = (recipe: Recipe, stated: InspectOptions): string[] => {
+  const flags = rememberedKeys
+    .filter((key) => recipe[key] && stated[key] === undefined)
+    .map((key) => (recipe[key] === true ? flagOf(key) : `${flagOf(key)} ${recipe[key]}`));
+  return flags.length > 0 ? [`the table's recipe has ${flags.join(' ')}; see lastro table recipe`] : [];
+};
