@@ -33,6 +33,26 @@ export const portfolioCsv = async (
   return { path, rows };
 };
 
+const spellings = {
+  padded: `rpad(cliente, 40, ' ') AS cliente`,
+  currency: `'R$ ' || replace(valor, '.', ',') AS valor`,
+  odd: `if(id = '100000', '31/02/2026', emissao) AS emissao`,
+};
+
+/** Rewrites a `portfolioCsv` file with padded names, amounts with `R$`, or one impossible date. */
+export const respelledCsv = async (
+  clean: { path: string; rows: number },
+  kind: keyof typeof spellings,
+): Promise<{ path: string; rows: number }> => {
+  const path = clean.path.replace(/\.csv$/, `-${kind}.csv`);
+  if (await stat(path).catch(() => undefined)) return { ...clean, path };
+
+  await using session = await openDuckDb({ threads: 1 });
+  await session.connection.run(`COPY (SELECT * REPLACE (${spellings[kind]}) FROM read_csv(${quoteText(clean.path)}, all_varchar = true))
+    TO ${quoteText(path)} (FORMAT csv, HEADER, DELIMITER ';', USE_TMP_FILE true)`);
+  return { ...clean, path };
+};
+
 const oddEvery = 10_000;
 
 /**

@@ -7,16 +7,16 @@ import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { pythonPrograms } from '../../test/services/python.ts';
 import { machine } from '../machine.ts';
 import { type Measured, measure, median } from '../processes.ts';
-import { bankCsv, portfolioCsv } from './load-data.ts';
+import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';
 
-// npm run bench:load [-- --sizes 100,1000 --runs 1 --parts clean,bank,key,upsert,dlt]
+// npm run bench:load [-- --sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
 // Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
 // only for the last.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '100,1000' },
     runs: { type: 'string', default: '1' },
-    parts: { type: 'string', default: 'clean,bank,key,upsert,dlt' },
+    parts: { type: 'string', default: 'ordinary,clean,bank,key,upsert,dlt' },
   },
 });
 const parts = values.parts.split(',');
@@ -92,6 +92,40 @@ const dlt = async (path: string, rows: number): Promise<Measured> => {
   return measured;
 };
 
+type Input = { path: string; rows: number };
+
+const copy = ({ path }: Input): Promise<Measured> =>
+  measure(process.execPath, [
+    join(import.meta.dirname, 'load-duckdb.ts'),
+    path,
+    join(scratch.path, 'copy.parquet'),
+  ]);
+
+/** Compares CPU time with DuckDB's COPY of the clean rows. Each command's time on a tiny file is taken as its start-up. */
+const ordinary = async (clean: Input, tiny: Input, duckdb: Measured): Promise<void> => {
+  const baseline = duckdb.cpuSeconds - (await repeat(() => copy(tiny))).cpuSeconds;
+  const load = ({ path, rows }: Input) => lastro(path, rows);
+  const cases: [string, typeof load, Input][] = [
+    ['load, clean', load, clean],
+    ['load, padded names', load, await respelledCsv(clean, 'padded')],
+    ['load, R$', load, await respelledCsv(clean, 'currency')],
+    [
+      'sum, one odd value',
+      ({ path }) => run('sql', `SELECT sum(valor) FROM '${path}'`),
+      await respelledCsv(clean, 'odd'),
+    ],
+    ['LIMIT 5', ({ path }) => run('sql', `FROM '${path}' LIMIT 5`), clean],
+  ];
+
+  for (const [name, command, input] of cases) {
+    const [startUp, whole] = [await repeat(() => command(tiny)), await repeat(() => command(input))];
+    const ratio = (whole.cpuSeconds - startUp.cpuSeconds) / baseline;
+    console.log(
+      `${name.padEnd(40)} ${ratio.toFixed(2)}x COPY's CPU without start-up, ${whole.peakMb.toFixed(0)} MB`,
+    );
+  }
+};
+
 try {
   console.log(`${machine()}; load average ${loadavg()[0]?.toFixed(1)}`);
   // The first load also creates the database's schema.
@@ -101,15 +135,11 @@ try {
   const sizes = values.sizes.split(',').map(Number);
   for (const [at, size] of sizes.entries()) {
     const clean = await portfolioCsv(dataFolder, size);
-    const copy = [
-      join(import.meta.dirname, 'load-duckdb.ts'),
-      clean.path,
-      join(scratch.path, 'copy.parquet'),
-    ];
-    const duckdb = await repeat(() => measure(process.execPath, copy));
+    const duckdb = await repeat(() => copy(clean));
     show(`DuckDB COPY, ${size} MB`, duckdb);
     const compare = async (name: string, { path, rows }: typeof clean, ...options: string[]): Promise<void> =>
       show(`lastro load, ${size} MB${name}`, await repeat(() => lastro(path, rows, ...options)), duckdb);
+    if (parts.includes('ordinary')) await ordinary(clean, tiny, duckdb);
     if (parts.includes('clean')) await compare('', clean);
     if (parts.includes('bank')) await compare(', bank export', await bankCsv(clean));
     if (parts.includes('key')) await compare(', bank export, --key', await bankCsv(clean), '--key', 'id');

@@ -33,13 +33,14 @@ layout:
         valor_pago: { at: 78-92, decimals: 2 }
         valor_liquido: { at: 93-107, decimals: 2 }
         credito_em: { at: 146-153, date: ddMMyyyy }
+    segment_y:
+      when: { 8: '3', 14: 'Y' }
+      role: skip
     batch_trailer:
       when: { 8: '5' }
       role: trailer
       checks:
         - { at: 18-23, count: all, since: batch_header }
-        # Remove this check if your bank states its whole portfolio here, or zeros.
-        - { at: 30-46, sum: valor, since: batch_header }
     file_trailer:
       when: { 8: '9' }
       role: trailer

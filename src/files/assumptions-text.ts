@@ -3,7 +3,7 @@ import { titleKey } from '../platform/columns/names.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
 import type { SkipReason } from './tables/layout.ts';
 import type { Assumptions } from './tables/table.ts';
-import type { TotalCheck } from './tables/totals.ts';
+import { isHalf, type TotalCheck } from './tables/totals.ts';
 
 const separators: Readonly<Record<string, string>> = {
   '\t': 'separator tab',
@@ -35,7 +35,7 @@ export const formatText = ({
     return `${encoding}, ${separators[separator] ?? `separator "${separator}"`}, ${header}`;
   if (sheet === undefined) return [format.toUpperCase(), encoding].filter(Boolean).join(', ');
   const others = sheets.filter(({ name }) => name !== sheet).map(({ name }) => `"${name}"`);
-  return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')}; see --sheet)` : ''}, ${header}`;
+  return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')})` : ''}, ${header}`;
 };
 
 /** Describes how one value in a file's totals row compares with the sum of the data rows. */
@@ -46,7 +46,7 @@ export const totalText = (check: TotalCheck): string => {
     return isData
       ? `line ${line} was read as data, although its ${stated} for "${column}" is the ${check.isMean ? 'mean' : 'sum'} of the rows above; see --skip-totals`
       : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
-  const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
+  const sums = `states ${stated} for "${column}", but the rows add up to ${sum}${isHalf(check) ? ', twice as much: they include subtotals or are repeated' : ''}`;
   return isData
     ? `line ${line} was read as data: it looks like a total and ${sums}; see --skip-totals`
     : `the total on line ${line} DISAGREES: it ${sums}`;
@@ -56,9 +56,10 @@ export const totalText = (check: TotalCheck): string => {
  * Returns one message line for each totals row of a file that was compared with the data rows, and for each
  * note from the file's parser.
  */
-export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
+export const checkedTexts = ({ totals = [], notes = [], sheets = [] }: Assumptions): string[] => [
   ...totals.map(totalText),
   ...notes,
+  ...(sheets.length > 1 ? ['--sheet NAME reads another sheet'] : []),
 ];
 
 /**

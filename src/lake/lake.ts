@@ -99,6 +99,7 @@ export {
 } from './iceberg/tables.ts';
 export { daysOf, type Literal, microsOf, parseValue } from './iceberg/values.ts';
 export { openSession } from './limits.ts';
+export { savedResultOwner } from './lineage/lineage.ts';
 export { traceColumns } from './lineage/model-lineage.ts';
 export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
 export { checkTable, checkTables } from './maintenance/check-table.ts';

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
+import { readersOption } from '../platform/cli/readers-option.ts';
 import { addReaderOptions, allReaderOptions } from '../platform/files/reader-options.ts';
 import type { LoadFlags } from './commands/load.ts';
 import { loadQuarantine } from './commands/quarantine-kind.ts';
@@ -21,12 +22,6 @@ const assignment = (text: string, before: Record<string, string> = {}): Record<s
 };
 
 const list = (text: string): string[] => text.split(',').map((name) => name.trim());
-
-const readers = (text: string): LoadFlags['readers'] => {
-  if (text === 'lake' || text === 'admin') return text;
-  if (/^areas:[\w.-]+(,[\w.-]+)*$/.test(text)) return { areas: list(text.slice('areas:'.length)) };
-  throw new InvalidArgumentError('expected lake, admin or areas:ID,ID.');
-};
 
 /** `lastro load`: loads files or PostgreSQL data into a lake table. */
 export const register: RegisterCommands = (program, context) => {
@@ -68,11 +63,7 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option('--ignore-totals', 'load the rows of a file whose total disagrees with them')
     .option('--force', 'load files that were loaded before, and let --replace empty the table')
-    .option(
-      '--readers <who>',
-      'who may query the table over the API: admin (default), lake or areas:ID,ID',
-      readers,
-    )
+    .option(...readersOption)
     .option(
       '--personal <columns>',
       'personal columns, each as NAME[:masked|hidden|clear][:delete|anonymise]; the last part marks the CPF by which `lastro erase` may change rows',

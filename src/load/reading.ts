@@ -152,6 +152,7 @@ const readingOptions = (
     target.columns.some(({ type }) => readableType(type) !== type);
   return {
     ...followRecipe(recipe, file.reader, target.keepsTypes),
+    ignoreTotals: request.ignoreTotals,
     signal,
     stage: { folder: session.folder, withLines },
     onRows: (done) => step(name, { done, unit: 'rows' }),

@@ -63,7 +63,14 @@ export const register: RegisterCommands = (program, context) => {
     .action(async (file, options) =>
       (await import('./commands/apply.ts')).importCommand(context, file, options),
     );
-  addReaderOptions(importing, ['--type', '--scientific', '--time-zone', '--errors-as-null']);
+  addReaderOptions(importing, [
+    '--type',
+    '--scientific',
+    '--time-zone',
+    '--errors-as-null',
+    '--member',
+    '--records',
+  ]);
   mandates
     .command('show')
     .description('show who can sign for a company, and what expires in the next 90 days')

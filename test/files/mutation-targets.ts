@@ -1,9 +1,12 @@
+import { readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { encodingOf } from '../../sandbox/sqlserver/encode.ts';
 import { resultSetBytes } from '../../sandbox/sqlserver/server.ts';
 import { createDocumentCutter } from '../../src/consolidate/parsing/documents.ts';
 import { ndjson } from '../../src/files/formats/ndjson.ts';
+import { ofx } from '../../src/files/formats/ofx.ts';
+import { xls } from '../../src/files/formats/xls.ts';
 import { openTable, type Table } from '../../src/files/tables/table.ts';
 import { profileTable, rowReader } from '../../src/files/tables/typed-table.ts';
 import { readAvro, writeAvro } from '../../src/lake/iceberg/manifests/avro.ts';
@@ -126,6 +129,21 @@ export const targets: Readonly<Record<string, Target>> = {
         ),
       );
     },
+    rejects: isFileError,
+  },
+  xls: {
+    samples: async () => [await readFile(new URL('../fixtures/files/sql/carteira.xls', import.meta.url))],
+    parse: (bytes) =>
+      readTyped(() => openTable({ name: 'input', bytes, format: xls }, { repeatMerged: 'labels' })),
+    rejects: isFileError,
+  },
+  ofx: {
+    samples: async () => [
+      Buffer.from(
+        '<OFX><STMTRS><ACCTID>1<STMTTRN><DTPOSTED>20260305<TRNAMT>-1,50<MEMO>&#231;&amp;</STMTTRN></OFX>',
+      ),
+    ],
+    parse: (bytes) => readTyped(() => openTable({ name: 'input', bytes, format: ofx })),
     rejects: isFileError,
   },
   ndjson: {

@@ -2,9 +2,9 @@ import { cleanText } from '../../platform/columns/read.ts';
 import { openDecoder } from '../../platform/files/encoding.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
 import { chunksOf, type Source } from '../../platform/files/source.ts';
-import type { Records } from '../tables/records.ts';
+import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
-import { boundsOf, type FixedField, type FixedLayout, fieldsOf } from './layout.ts';
+import { boundsOf, type FixedField, type FixedLayout, fieldsOf, typeOfField } from './layout.ts';
 import { type Fail, type Line, openSequence } from './sequence.ts';
 
 const integerOf = (text: string): bigint | undefined => (/^[-+]?\d+$/.test(text) ? BigInt(text) : undefined);
@@ -23,7 +23,8 @@ const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined 
     return value === undefined ? undefined : { kind: 'number', text: withDecimals(value, decimals) };
   }
   if (date === undefined) return { kind: 'text', text: cleanText(text) };
-  if (/^0+$/.test(text)) return null;
+  // Banks write nines or eights for a bill that is due on sight.
+  if (/^(0+|8+|9+)$/.test(text)) return null;
   if (text.length !== date.length || !/^\d+$/.test(text)) return undefined;
   const part = (letter: string): string => text.slice(date.indexOf(letter), date.lastIndexOf(letter) + 1);
   // Writing the month by name makes the order of day and month unambiguous, and lets the column's date parser
@@ -33,7 +34,7 @@ const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined 
 };
 
 /** Keeps the counts and sums that the layout's checks name, and compares them when a record states them. */
-const openChecks = (layout: FixedLayout, fail: Fail) => {
+const openChecks = (layout: FixedLayout, fail: Fail, ignoreTotals = false) => {
   const fields = fieldsOf(layout);
   const tallies = Object.entries(layout.records).flatMap(([owner, { checks }]) =>
     checks.map((check) => ({ ...check, owner, value: 0n })),
@@ -51,12 +52,11 @@ const openChecks = (layout: FixedLayout, fail: Fail) => {
       const stated = integerOf(written);
       const what = sum === undefined ? 'count of records' : `sum of ${sum}`;
       const shown = (value: bigint): string => withDecimals(value, fields.get(sum ?? '')?.decimals ?? 0);
-      if (stated !== tally.value)
-        fail(
-          line,
-          `the ${what} at ${tally.at} is ${stated === undefined ? quoted(written) : shown(stated)}, but the records give ${shown(tally.value)}; get the file again, or correct the layout`,
-        );
-      passed.add(`the ${what} in ${owner} agrees with the records`);
+      const problem = `the ${what} at ${tally.at} is ${stated === undefined ? quoted(written) : shown(stated)}, but the records give ${shown(tally.value)}`;
+
+      if (stated === tally.value) passed.add(`the ${what} in ${owner} agrees with the records`);
+      else if (ignoreTotals) passed.add(`the ${what} in ${owner} DISAGREES with the records`);
+      else fail(line, `${problem}; get the file again, correct the layout, or load it with --ignore-totals`);
     }
   };
   return { add, notes: (): string[] => [...passed] };
@@ -118,7 +118,7 @@ const openRows = (header: readonly string[], fail: Fail) => {
 export const openFixedWidth = (
   source: Source,
   layout: FixedLayout,
-  encoding: string | undefined,
+  { encoding, ignoreTotals }: RecordOptions,
 ): Records => {
   const fail: Fail = (line, problem) => {
     throw new FileError('damaged', { name: source.name, line }, problem);
@@ -130,7 +130,7 @@ export const openFixedWidth = (
     type,
     when: Object.entries(type.when),
   }));
-  const [checks, rows] = [openChecks(layout, fail), openRows(header, fail)];
+  const [checks, rows] = [openChecks(layout, fail, ignoreTotals), openRows(header, fail)];
   const sequence = openSequence(layout, fail);
   let line = 0;
   let last: string | undefined;
@@ -197,6 +197,7 @@ export const openFixedWidth = (
   const batches = read();
   return {
     header,
+    types: [...fieldsOf(layout).values()].map(typeOfField),
     batches,
     facts: () => ({ format: 'fixed-width', encoding: decoder.encoding, notes: checks.notes() }),
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),

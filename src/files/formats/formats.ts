@@ -2,23 +2,21 @@ import { FileError } from '../../platform/files/file-error.ts';
 import { headOf, type Source } from '../../platform/files/source.ts';
 import { layoutAdvice } from '../fixed-width/layout.ts';
 import { openFixedWidth } from '../fixed-width/records.ts';
+import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
+import { cnab } from './cnab.ts';
 import { csv } from './csv.ts';
 import type { FileFormat } from './format.ts';
 import { json } from './json.ts';
 import { ndjson } from './ndjson.ts';
+import { ofx } from './ofx.ts';
 import { parquet } from './parquet.ts';
+import { xls } from './xls.ts';
 import { xlsx } from './xlsx.ts';
 
 const refused = (start: RegExp, label: string): FileFormat => ({
   label,
   matches: (file) => start.test(file.start),
-});
-
-const fixedWidth = (start: RegExp, label: string): FileFormat => ({
-  ...refused(start, label),
-  advice: layoutAdvice,
-  takesLayout: true,
 });
 
 /** The known formats in detection order: the first match wins. Any other file is read as CSV. */
@@ -27,17 +25,16 @@ const formats: readonly FileFormat[] = [
   xlsx,
   json,
   ndjson,
-  refused(/^\xd0\xcf.\xe0/, 'an old .xls workbook or one with a password'),
+  xls,
+  ofx,
+  cnab,
   refused(/^%PDF-/, 'a PDF document'),
   refused(/^\p{Cc}\x8b/u, 'a compressed file'),
   refused(/^Obj\p{Cc}/u, 'an Avro file'),
   refused(/^SQLite format 3/, 'an SQLite database'),
-  refused(/^(\xef\xbb\xbf)?\s*(OFXHEADER:|<OFX>|<\?xml[^>]*>\s*<\?OFX)/i, 'an OFX statement'),
   refused(/^(\{1:F\d\d|:20:.*\r?\n:2[15]:)/, 'a SWIFT message'),
   refused(/^!(Type:|Account\r?\n)/, 'a QIF statement'),
-  fixedWidth(/^\d{3}00000 {8}[ \d]{2}\d/, 'a CNAB 240 file'),
-  fixedWidth(/^0[12](REMESSA|RETORNO)/, 'a CNAB 400 file'),
-  fixedWidth(/^00COTAHIST/, 'a B3 COTAHIST file'),
+  { ...refused(/^00COTAHIST/, 'a B3 COTAHIST file'), advice: layoutAdvice, takesLayout: true },
   refused(
     /^(\xef\xbb\xbf)?\s*<(\?xml|!doctype|html|table|[a-z][\w:.-]*( xmlns|>\s*<))/i,
     'an HTML or XML document',
@@ -48,24 +45,40 @@ const formats: readonly FileFormat[] = [
 /** The extensions of the formats that can be read. */
 export const dataExtensions: readonly string[] = formats.flatMap(({ extensions = [] }) => extensions);
 
+/** The extensions that a folder's files are loaded for only if it has no others: exports often lie beside their CSV copy. */
+export const secondaryExtensions: readonly string[] = [xls, ofx, cnab].flatMap(
+  ({ extensions = [] }) => extensions,
+);
+
 /** The format of a file that begins with these bytes. */
 export const formatOf = (name: string, head: Buffer, among = formats): FileFormat => {
   const file = { name, start: head.toString('latin1', 0, 200) };
   return among.find(({ matches }) => matches(file)) ?? csv;
 };
 
-const gridOrRefused = formats.filter(({ open, isGrid }) => isGrid || !open);
+const gridOrRefused = formats.filter((format) => format !== json && format !== ndjson);
 
 /**
  * Opens a file in its `format`. If none is given, the content must be CSV or a workbook. @throws FileError
  */
 export const openRecords = async (
   source: Source & { readonly format?: FileFormat },
-  options: RecordOptions,
+  options: RecordOptions & LayoutOptions,
 ): Promise<Records> => {
   const format = source.format ?? formatOf(source.name, await headOf(source), gridOrRefused);
-  const { open, label, advice = 'save it as .csv or .xlsx' } = format;
-  if (options.layout && format.takesLayout) return openFixedWidth(source, options.layout, options.encoding);
-  if (open) return open(source, options);
+  if (options.layout && format.takesLayout) return openFixedWidth(source, options.layout, options);
+
+  const wantsLines =
+    options.separator !== undefined ||
+    options.headerLine === false ||
+    options.columns?.length === 1 ||
+    options.knownHeader?.columns?.length === 1;
+  const {
+    open,
+    isGrid,
+    label,
+    advice = 'save it as .csv or .xlsx',
+  } = format.takesLayout && wantsLines ? csv : format;
+  if (open && (source.format || isGrid)) return open(source, options);
   throw new FileError('unsupported-format', source, `expected CSV or XLSX, found ${label}; ${advice}`);
 };

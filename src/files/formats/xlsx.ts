@@ -5,8 +5,29 @@ import { isZip, openZip } from '../../platform/files/zip.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { readMergedRanges, repeatMerged } from '../xlsx/merged.ts';
 import { sheetRecords } from '../xlsx/records.ts';
-import { readWorkbook } from '../xlsx/workbook.ts';
+import { readWorkbook, type Sheet } from '../xlsx/workbook.ts';
 import type { FileFormat } from './format.ts';
+
+/** Finds a sheet by name or position. The default is the one that was open. @throws FileError */
+export const chooseSheet = <One extends Omit<Sheet, 'part'>>(
+  source: Source,
+  sheets: readonly One[],
+  wanted: string | undefined,
+): One => {
+  const visible = sheets.filter(({ hidden }) => !hidden);
+  const sheet =
+    wanted === undefined
+      ? (visible.find(({ active }) => active) ?? visible[0])
+      : (sheets.find(({ name }) => name === wanted) ??
+        sheets.find(({ name }) => titleKey(name) === titleKey(wanted)) ??
+        sheets[Number(wanted) - 1]);
+  if (!sheet) {
+    const names = sheets.map(({ name }) => JSON.stringify(name)).join(', ') || 'none';
+    const missing = wanted === undefined ? 'no visible sheet' : `no sheet ${JSON.stringify(wanted)}`;
+    throw new FileError('no-sheet', source, `${missing}; the sheets for --sheet are: ${names}`);
+  }
+  return sheet;
+};
 
 const openSheet = async (source: Source, options: RecordOptions): Promise<Records> => {
   await using cleanup = new AsyncDisposableStack();
@@ -20,18 +41,8 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
     );
   const workbook = await readWorkbook(source.name, zip);
   const { sheets } = workbook;
-  const visible = sheets.filter(({ hidden }) => !hidden);
-  const sheet =
-    wanted === undefined
-      ? (visible.find(({ active }) => active) ?? visible[0])
-      : (sheets.find(({ name }) => name === wanted) ??
-        sheets.find(({ name }) => titleKey(name) === titleKey(wanted)) ??
-        sheets[Number(wanted) - 1]);
-  if (!sheet) {
-    const names = sheets.map(({ name }) => JSON.stringify(name)).join(', ') || 'none';
-    const missing = wanted === undefined ? 'no visible sheet' : `no sheet ${JSON.stringify(wanted)}`;
-    throw new FileError('no-sheet', source, `${missing}; the sheets for --sheet are: ${names}`);
-  }
+  const sheet = chooseSheet(source, sheets, wanted);
+
   const merged = options.repeatMerged ? await readMergedRanges(source.name, sheet) : [];
   const stored = sheetRecords(source.name, workbook, sheet);
   const batches = merged.length > 0 && options.repeatMerged === true ? repeatMerged(stored, merged) : stored;

@@ -23,7 +23,10 @@ export const digitsOfType = ({ type }: Column): Digits => {
   return { whole: type === 'int' ? 9 : 18, scale: 0, minScale: 0 };
 };
 
-const numberPattern = ({ decimal }: Column, { whole, scale, minScale }: Digits): string | undefined => {
+const numberPattern = (
+  { decimal, currency }: Column,
+  { whole, scale, minScale }: Digits,
+): string | undefined => {
   if (whole < 1 || minScale > scale) return undefined;
   const mark = decimal === ',' ? ',' : String.raw`\.`;
   const digits = String.raw`[1-9]\d{0,${whole - 1}}`;
@@ -37,8 +40,10 @@ const numberPattern = ({ decimal }: Column, { whole, scale, minScale }: Digits):
   }
   const fraction =
     scale === 0 ? '' : String.raw`(?:${mark}\d{${Math.max(1, minScale)},${scale}})${minScale > 0 ? '' : '?'}`;
+  const unit = currency ? String.raw`(?:R\$[ \xa0]{0,20}|-R\$[ \xa0]?(?=[1-9]))?` : '';
+
   // Exclude negative zero, because a float would keep its sign.
-  return `(?:-(?=[1-9]|0${mark}0*[1-9]))?(?:${wholes.join('|')})${fraction}`;
+  return `${unit}(?:-(?=[1-9]|0${mark}0*[1-9]))?(?:${wholes.join('|')})${fraction}`;
 };
 
 /** Pairs of a day pattern and the months that have those days in every year, which excludes 29 February. */
@@ -147,12 +152,18 @@ export const canonicalColumn = (column: Column): StagedColumn => {
 export const stagedColumn = (column: Column, hasDecimalCommas = false): StagedColumn => {
   const missing = plainMissing(column);
   const converted = conversion(column);
-  if (missing === undefined && (!converted || (hasDecimalCommas && hasFractions(column))))
+  const hasUnit = column.currency && column.type !== 'string';
+  if (missing === undefined && !hasUnit && (!converted || (hasDecimalCommas && hasFractions(column))))
     return { type: sqlType(column.type), value: (cell) => cell, write: converted?.write };
   const { value = (cell: string) => `${cell}::${sqlType(column.type)}`, write } = converted ?? {};
   return {
     type: 'VARCHAR',
-    value: missing === undefined ? value : (cell) => value(`nullif(${cell}, ${quoteText(missing)})`),
+    value: (cell) => {
+      const present = missing === undefined ? cell : `nullif(${cell}, ${quoteText(missing)})`;
+      return value(
+        hasUnit ? `replace(replace(replace(${present}, 'R$', ''), ' ', ''), chr(160), '')` : present,
+      );
+    },
     write,
   };
 };

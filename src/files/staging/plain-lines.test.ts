@@ -25,6 +25,20 @@ const fileOf = async (content: string | Buffer): Promise<DataFile> => {
 
 const odd = [
   ...[
+    'R$ 1,50',
+    '-R$ 1,50',
+    'R$ -1,50',
+    '-R$ -1,50',
+    'R$\u00a00,50',
+    'R$ -',
+    ' 12  ',
+    ' "a ; b" ',
+    '"a" "b"',
+    '  ',
+    ' Total ',
+    '...',
+  ],
+  ...[
     '',
     '""',
     ' x',
@@ -159,6 +173,11 @@ const layouts: Record<string, { header: string; row: string[]; ending: string; o
     row: ['Ana', '25/03/2026 10:00', '2026-03-05 10:00:00'],
     ending: '\n',
     options: { timeZone: 'America/Sao_Paulo', types: { iso: 'timestamptz' } },
+  },
+  'padding and R$': {
+    header: 'nome;valor;obs',
+    row: ['Ana  Lima   ', ' R$ 1.250,50 ', 'x '],
+    ending: '\r\n',
   },
   tabs: { header: 'nome\tvalor\tobs', row: ['Ana', '10,50', 'x'], ending: '\n' },
 };

@@ -65,8 +65,9 @@ const kindOf = ({ type }: Column): string =>
  * Whether a column's inferred type or format could be wrong, because type inference skipped lines that
  * matched an earlier guess (`assumed`).
  */
-const isInDoubt = (assumed: Column, final: Column, profile: Profile): boolean => {
-  if (assumed.empty) return false;
+const isInDoubt = (assumed: Column, final: Column, profile: Profile, { purpose }: TypedOptions): boolean => {
+  // In a query, one value that does not fit settles that the column is text.
+  if (assumed.empty || (purpose === 'query' && final.type === 'string')) return false;
   if (final.type === 'string')
     return !final.declared && measures(profile) > (assumed.type === 'string' ? total(profile) / 10 : 0);
   const hasChanged = (['decimal', 'dateOrder'] as const).some(
@@ -119,7 +120,7 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
       final.every((column, at) =>
         assumed
           .values()
-          .every((columns) => !isInDoubt(columns[at] as Column, column, profiles[at] as Profile)),
+          .every((columns) => !isInDoubt(columns[at] as Column, column, profiles[at] as Profile, options)),
       ),
   };
 };
@@ -149,10 +150,15 @@ export const scanProfile = async (
     if (staging && !(columns && isSameReading(staging.columns, columns))) staging = undefined;
     await staging?.stage.write(first?.flat() ?? batch);
     first = undefined;
-    // The staging file's writer recognises only the null markers (such as `NULL`) that were known when it was
+    // The staging file's writer recognises only the null markers and currency signs that were known when it was
     // opened.
     const known = staging?.columns;
-    if (known) columns = columns?.map((column, at) => ({ ...column, missing: known[at]?.missing }));
+    if (known)
+      columns = columns?.map((column, at) => ({
+        ...column,
+        missing: known[at]?.missing,
+        currency: known[at]?.currency,
+      }));
     pattern = columns && profiler.assume(columns);
   }
   const columns = profiler.decide();

@@ -101,6 +101,8 @@ export type Column = {
   /** Set for a CPF or CNPJ column whose lost leading zeros are restored. */
   readonly document?: DocumentKind;
   readonly scientific?: boolean;
+  /** True if some values have `R$`. */
+  readonly currency?: true;
   readonly hasFootnotes?: true;
   /** The first null marker, such as `NULL`, that was found in a column of numbers or dates. */
   readonly missing?: string;
@@ -369,6 +371,7 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
     percent: first.percentage ? true : first.bare && false,
     scientific: flags.tiny,
     missing: first.missing?.text,
+    currency: flags.currency,
     hasFootnotes: first.footnote && true,
     note: joined(
       isAssumed && decimal === '.' && 'decimal point assumed; see --decimal',
@@ -391,7 +394,12 @@ const columnOf = (subject: Subject, contexts: Contexts, options: ColumnOptions):
  * @throws FileError naming a value, its line and the option to pass, if a column is ambiguous
  */
 export const decideColumns = (
-  file: { readonly name: string; readonly separator?: string; readonly titles: readonly string[] },
+  file: {
+    readonly name: string;
+    readonly separator?: string;
+    readonly titles: readonly string[];
+    readonly types?: readonly ColumnType[];
+  },
   profiles: readonly Profile[],
   options: ColumnOptions = {},
 ): Column[] => {
@@ -403,7 +411,7 @@ export const decideColumns = (
     const [title = '', alias] = [titles[at], aliases[at]];
     const known = options.known?.column(alias ?? title) ?? {};
     const stated = optionFor(options.types, title, alias);
-    const given = stated ?? known.type;
+    const given = stated ?? known.type ?? file.types?.[at];
     const kind = given ? kindOfType(given) : inferKind(title, profile, options.purpose ?? 'store', hasCommas);
     return {
       name: file.name,
@@ -413,7 +421,7 @@ export const decideColumns = (
       known,
       given,
       kind,
-      widens: !stated && known.widens === true,
+      widens: !stated && (known.widens === true || !known.type),
     };
   });
 

@@ -163,12 +163,35 @@ const openQuoteJudge = (dialect: CsvDialect) => {
  */
 type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
 
-const plainRun = (text: string, start: number, line: number, pattern: RegExp): PlainLines | undefined => {
-  // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
-  if (text.length - start > tableLimits.rowLength) return undefined;
+/** Consecutive plain lines, and the offset after them. */
+type Run = { readonly count: number; readonly text: string; readonly end: number };
+
+const plainRun = (text: string, start: number, pattern: RegExp): Run | undefined => {
   let [end, count] = [start, 0];
   for (pattern.lastIndex = start; pattern.test(text); count++) end = pattern.lastIndex;
-  return count === 0 ? undefined : { line, count, text: text.slice(start, end) };
+  return count === 0 ? undefined : { count, text: text.slice(start, end), end };
+};
+
+/** Returns a function that finds the lines which are plain once the spaces around their cells are removed. */
+const paddedRuns = (separator: string) => {
+  const edge = `[${separator}\\r\\n]`;
+  const padding = ` (?:(?<=^ |${edge} ) *|(?<!  ) *(?=${edge}))`;
+  const [bare, besideQuotes] = [new RegExp(padding, 'g'), new RegExp(`("[^"]*")|${padding}`, 'g')];
+
+  return (text: string, start: number, pattern: RegExp): Run | undefined => {
+    const lines: string[] = [];
+    let end = start;
+    for (let next = text.indexOf('\n', end) + 1; next > 0; next = text.indexOf('\n', end) + 1) {
+      const line = text.slice(end, next);
+      const trimmed = line.includes('"') ? line.replace(besideQuotes, '$1') : line.replace(bare, '');
+      pattern.lastIndex = 0;
+      if (trimmed.length === line.length || !pattern.test(trimmed)) break;
+
+      lines.push(trimmed);
+      end = next;
+    }
+    return lines.length === 0 ? undefined : { count: lines.length, text: lines.join(''), end };
+  };
 };
 
 /** Splits text into records, chunk by chunk. Lines end with LF, CRLF or CR; unquoted cells are trimmed. */
@@ -230,12 +253,19 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
 
   const scan = (chunk: string, isLast: boolean, plain?: PlainPattern): (Row | PlainLines)[] => {
     const items: (Row | PlainLines)[] = [];
-    const skip = (text: string, at: number): number => {
-      const run = plain && line >= plain.fromLine ? plainRun(text, at, line, plain.pattern) : undefined;
-      if (!run) return at;
-      items.push(run);
-      line += run.count;
-      return at + run.text.length;
+    const paddedRun = paddedRuns(separator);
+    const skip = (text: string, start: number): number => {
+      // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
+      if (!plain || line < plain.fromLine || text.length - start > tableLimits.rowLength) return start;
+
+      for (let at = start; ; ) {
+        const run = plainRun(text, at, plain.pattern) ?? paddedRun(text, at, plain.pattern);
+        if (!run) return at;
+
+        items.push({ line, count: run.count, text: run.text });
+        line += run.count;
+        at = run.end;
+      }
     };
     split(chunk, isLast, (row) => items.push(row), skip);
     return items;

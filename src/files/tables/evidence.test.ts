@@ -147,8 +147,8 @@ describe('layouts', () => {
   });
 
   it.each([
-    ['OFXHEADER:100\nDATA:OFXSGML\n\n<OFX>\n', 'an OFX statement'],
-    ['<?xml version="1.0"?>\n<?OFX OFXHEADER="200"?>', 'an OFX statement'],
+    ['OFXHEADER:100\nDATA:OFXSGML\n\n<OFX>\n', 'the OFX file is cut off'],
+    ['<?xml version="1.0"?>\n<?OFX OFXHEADER="200"?>', 'the OFX file is cut off'],
     [`${'02RETORNO01COBRANCA'.padEnd(400)}\n`, 'a CNAB 400 file'],
     ['Obj\x01', 'an Avro file'],
     ['[{"a":1},{"a"', 'cut off'],
@@ -192,6 +192,7 @@ describe('ordinary reports', () => {
       2,
     ],
     ['only an average', 'Agência;Ticket médio\nCentro;100,00\nSul;600,00\nTotal Geral;217,50', 2],
+    ['unlabelled subtotals', 'nome;valor\na;1,00\nb;2,00\n;3,00\nc;4,00\nd;5,00\n;9,00\nTotal;12,00', 4],
     ['a total on top', 'nome;valor\nTotal;30,00\na;10,00\nb;20,00', 2],
     ['a total of one row', 'nome;valor\na;10,00\nTotal agência 1;10,00', 1],
     ['an unlabelled total of one row', 'nome;valor\na;10,00\n;10,00', 1],

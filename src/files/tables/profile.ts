@@ -207,7 +207,7 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
 
 /** Removes the mark from a number such as `511.219(1)`, which a sheet can only store as text. */
 export const withoutFootnote = (text: string): string =>
-  text.replace(/(?<=\d) ?\((\d\d?|\*+)\)$|^\((\d|\*+)\) ?(?=\d)/, '');
+  text.replace(/(?<=\d) ?(\((\d\d?|\*+)\)|\*{1,3})$|^\((\d|\*+)\) ?(?=\d)/, '');
 
 /** Updates a column's profile (the statistics from which its type is inferred) with one cell. */
 export const addValue = (profile: Profile, cell: Cell | undefined, line: number): void => {

@@ -1,3 +1,4 @@
+import type { ColumnType } from '../../platform/columns/rule.ts';
 import type { FixedLayout } from '../fixed-width/layout.ts';
 import type { MergedRange } from '../xlsx/merged.ts';
 import type { CsvDialect } from './csv-records.ts';
@@ -22,6 +23,8 @@ export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
   readonly records?: string;
   /** The positions of the fields, if the file has fixed widths. */
   readonly layout?: FixedLayout;
+  /** Only report a fixed-width file's trailer that disagrees with its records. */
+  readonly ignoreTotals?: boolean;
   /** The header of earlier files of the same table. */
   readonly knownHeader?: KnownHeader;
 };
@@ -51,6 +54,8 @@ export type Records = AsyncDisposable & {
    * read.
    */
   readonly header?: readonly string[];
+  /** The columns' types, for formats that define them. */
+  readonly types?: readonly ColumnType[];
   readonly scan?: Scan;
 };
 

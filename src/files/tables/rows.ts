@@ -47,6 +47,8 @@ export const tableLimits = {
   sheetBytes: 4 * 1024 ** 3,
   /** Max uncompressed bytes of a workbook's shared strings, which are held in memory. */
   sharedStringBytes: 256 * 1024 ** 2,
+  /** Max bytes of an .xls workbook, which is held in memory. */
+  xlsBytes: 128 * 1024 ** 2,
 } as const;
 
 /** A cell's text, or an empty string for an empty cell. */

@@ -95,8 +95,7 @@ export const openSums = (width: number) => {
       for (let column = 0; column < width; column++) addCell(column, cells[column]);
     },
     /**
-     * Adds the given `columns` of unsplit CSV lines to the sums. In such lines, numbers have only digits and
-     * punctuation, and no quoted field has a line break.
+     * Adds the given `columns` of unsplit CSV lines to the sums. In such lines, no quoted field has a line break.
      */
     addLines: ({ count, text }: PlainLines, { separator, columns }: LineSums): void => {
       rows += count;
@@ -114,7 +113,7 @@ export const openSums = (width: number) => {
           const isQuoted = text.charCodeAt(at) === quote;
           const from = isQuoted ? at + 1 : at;
           const to = cellEnd(text, from, isQuoted ? quote : boundary);
-          if (to > from) addDigits(column, text, from, to);
+          if (to > from && !addDigits(column, text, from, to)) addCell(column, text.slice(from, to));
         }
         at = text.indexOf('\n', at) + 1;
       }

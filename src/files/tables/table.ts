@@ -29,6 +29,7 @@ export type Assumptions = FileFacts & {
 export type Table = AsyncDisposable & {
   /** Column titles as written; empty for an unnamed column. */
   readonly header: readonly string[];
+  readonly types?: Records['types'];
   /** The detected layout. Set only for a CSV file or sheet. */
   readonly layout?: Layout;
   /** The data rows, which can be iterated once. A row without a `problem` has exactly one cell per column. */
@@ -75,8 +76,9 @@ export const openTable = async (
 
 type Contents = Omit<Table, typeof Symbol.asyncDispose>;
 
-const namedTable = ({ batches, facts }: Records, header: readonly string[]): Contents => ({
+const namedTable = ({ batches, facts, types }: Records, header: readonly string[]): Contents => ({
   header,
+  types,
   batches,
   assumptions: () => ({ ...facts(), headerLine: null, skipped: [] }),
 });

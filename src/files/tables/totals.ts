@@ -116,9 +116,14 @@ const isProof = ({ agrees, stated }: TotalCheck): boolean => agrees && Number(st
 /** Keeps a disagreement unexplained only if no formula, other column or rounding shows that the rows are complete. */
 const explained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
   row.sumsAbove ||
-  checks.some((check) => Number(check.stated) !== 0 && (check.agrees || isRounded(check, rows)))
+  checks.some(
+    (check) => Number(check.stated) !== 0 && (check.agrees || isRounded(check, rows) || isHalf(check)),
+  )
     ? checks.map(asNotice)
     : checks;
+
+/** A report that lists regions among their states has every amount twice, and lacks no row. */
+export const isHalf = ({ stated, sum }: TotalCheck): boolean => isClose(sum, 2 * Number(stated));
 
 const asNotice = ({ isUnexplained: _, ...check }: TotalCheck): TotalCheck => check;
 
@@ -204,6 +209,7 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
   const dataLabels = new Set<string>();
   const reported: TotalCheck[] = [];
   let agreeing: readonly TotalCheck[] = [];
+  let hasKeylessData = false;
   let opening: Row | undefined;
   /** The latest total that is the sum of all rows above it. */
   let grand: { rows: number; isLabelled: boolean } | undefined;
@@ -258,7 +264,8 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
       // Two rows may well have the same amount, so the sum of one row proves only a label that starts with `Total`.
       possible: addsUp && (now.rows > 1 || /^total/.test(labelText(row))),
       mixed: allAddUp && (now.rows > 1 || skipTotals),
-      keyless: allAddUp && skipTotals,
+      // The last row of a group, unless other rows show that data may lack a key.
+      keyless: allAddUp && (skipTotals || (now.rows > 1 && !hasKeylessData)),
     };
 
     if (label ? isTotal[label] || row.sumsAbove : addsUp || isEmpty(row.cells[0])) {
@@ -267,6 +274,7 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
       return { kind: 'total', checks };
     }
 
+    hasKeylessData ||= label === 'keyless';
     if (isCategory) return undefined;
     if (label === 'keyless' && allAddUp) return { kind: 'closing', checks };
     if (label === 'keyless' && !checks.some(({ stated, sum }) => Number(stated) > Number(sum)))

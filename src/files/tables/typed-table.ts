@@ -37,7 +37,11 @@ export const columnsOf = (
   options: ColumnOptions,
 ): Column[] => {
   const { separator } = table.assumptions();
-  return decideColumns({ name, separator, titles: distinctNames(table.header) }, profiles, options);
+  return decideColumns(
+    { name, separator, types: table.types, titles: distinctNames(table.header) },
+    profiles,
+    options,
+  );
 };
 
 /** Converts rows to the columns' types. A row with a cell that does not fit gets that cell's problem. */

@@ -7,7 +7,7 @@ import { copyBatches } from '../engines/export-file.ts';
 
 export type ExportDeps = { readonly engine: LakeEngine; readonly workFolder: () => Promise<string> };
 
-type Exported = { readonly rows: number; readonly bytes: number; readonly truncated: boolean };
+export type Exported = { readonly rows: number; readonly bytes: number; readonly truncated: boolean };
 
 /** Writes the result of a query to a file: all rows, or the first `maxRows`. */
 export const exportQuery = async (
@@ -36,13 +36,13 @@ export const exportQuery = async (
 const exportFirstParquetRows = async (
   { engine, workFolder }: ExportDeps,
   sql: string,
-  { file }: CopyTarget,
+  { file, hasExactSums }: CopyTarget,
   { maxRows, ...options }: QueryOptions & { readonly maxRows: number },
 ): Promise<Exported> => {
   await using cleanup = new AsyncDisposableStack();
   const folder = cleanup.use(await mkdtempDisposable(join(await workFolder(), 'sql-')));
   const whole = join(folder.path, 'whole.parquet');
-  const { rows } = await engine.copyTo(sql, { file: whole, format: 'parquet' }, options);
+  const { rows } = await engine.copyTo(sql, { file: whole, format: 'parquet', hasExactSums }, options);
   const { connection } = cleanup.use(await openDuckDb({ temporaryParent: folder.path }));
   if (options.signal) cleanup.defer(interruptOn(options.signal, connection));
   await connection.run('SET preserve_insertion_order = true');

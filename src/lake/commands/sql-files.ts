@@ -1,7 +1,7 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { TypedOptions } from '../../files/files.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
-import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import { openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import {
   constantOf,
   isNode,
@@ -28,9 +28,11 @@ type Mention = {
   readonly source: string;
   readonly pattern: string;
   readonly encoding?: Mention;
+  readonly hasAlias?: boolean;
 };
 
-const tableFile = /\.(csv|tsv|txt|xlsx)(\.gz)?$|\.zip$/i;
+const tableFile = /\.(csv|tsv|txt|xls[xm]?|ofx|ret)(\.gz)?$|\.zip($|\/)/i;
+const jsonFile = /\.(json|jsonl|ndjson)(\.gz)?$/i;
 const literal = `(?:'(?:[^']|'')*'|"(?:[^"]|"")*")`;
 const plainCall = String.raw`read_csv(?:_auto)?\s*\(\s*${literal}\s*\)`;
 
@@ -65,14 +67,27 @@ const findMentions = (sql: Buffer, tree: Node): Mention[] => {
   visit(tree, (node) => {
     const call = node.type === 'TABLE_FUNCTION' && isNode(node.function) ? node.function : undefined;
     const found =
-      node.type === 'BASE_TABLE' && node.schema_name === '' && tableFile.test(text(node.table_name))
+      node.type === 'BASE_TABLE' &&
+      node.schema_name === '' &&
+      [tableFile, jsonFile].some((name) => name.test(text(node.table_name)))
         ? mention(node, literal, node.table_name)
         : call && /^read_csv(_auto)?$/.test(lower(call.function_name)) && Array.isArray(call.children)
           ? ofCall(node, call.children)
           : undefined;
-    if (found && !mentions.some(({ at }) => at === found.at)) mentions.push(found);
+    if (found && !mentions.some(({ at }) => at === found.at))
+      mentions.push({ ...found, hasAlias: text(node.alias) !== '' });
   });
   return mentions;
+};
+
+/** DuckDB names a table after its file. A subquery in its place needs that name if the query uses it. */
+const aliasOf = (tree: Node, pattern: string): string => {
+  const name = lower(basename(pattern).split('.')[0]);
+  let isUsed = false;
+  visit(tree, ({ column_names: parts, relation_name: relation }) => {
+    isUsed ||= lower(Array.isArray(parts) ? parts[0] : relation) === name;
+  });
+  return isUsed && name ? ` AS ${quoteName(name)}` : '';
 };
 
 type Rewritten = AsyncDisposable & { readonly sql: string; readonly restore: (error: unknown) => unknown };
@@ -85,25 +100,34 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
   await using cleanup = new AsyncDisposableStack();
   const edits: { at: number; source: string; replacement: string }[] = [];
   let bytes = Buffer.from(sql);
-  if (/\.(csv|tsv|txt|xlsx|zip)|read_csv/i.test(sql)) {
-    const { stageAsParquet, stageAsUtf8 } = await import('../../files/files.ts');
+  if (/\.(csv|tsv|txt|xls|ofx|ret|zip|json|ndjson)|read_csv/i.test(sql)) {
+    const { noteJsonRecords, stageForQuery, stageAsUtf8 } = await import('../../files/files.ts');
     const session = cleanup.use(await openDuckDb({ temporaryParent: await reading.workFolder() }));
     cleanup.defer(interruptOn(signal, session.connection));
     const { tree } = await parseStatement(session.connection, sql, { localFiles: true });
     const staged = new Map<string, string>();
-    for (const { pattern, encoding, ...place } of findMentions(bytes, tree)) {
+    for (const { pattern, encoding, hasAlias, ...place } of findMentions(bytes, tree)) {
       const scratch = {
         folder: join(session.folder, `file-${edits.length}`),
         signal,
         notice: reading.notice,
       };
-      if (encoding) edits.push({ ...encoding, replacement: `'utf-8'` });
-      const options = { ...reading.reader, withFilename: /\bfilename\b/i.test(sql) };
-      const path = encoding
-        ? await stageAsUtf8(scratch, pattern, encoding.pattern)
-        : (staged.get(pattern) ?? (await stageAsParquet(session, scratch, pattern, options)));
-      if (!encoding) staged.set(pattern, path);
-      edits.push({ ...place, replacement: quoteText(path) });
+      if (encoding) {
+        const copy = await stageAsUtf8(scratch, pattern, encoding.pattern);
+        edits.push({ ...encoding, replacement: `'utf-8'` }, { ...place, replacement: quoteText(copy) });
+      } else if (jsonFile.test(pattern) && !tableFile.test(pattern) && reading.reader.records === undefined) {
+        await noteJsonRecords(scratch, pattern);
+      } else {
+        // A subquery cannot follow TABLE, and does not survive the rewriting of a query with AT.
+        const options = {
+          ...reading.reader,
+          withFilename: /\bfilename\b/i.test(sql),
+          needsPath: /\btable\b|\bat\s*\(/i.test(sql),
+        };
+        const relation = staged.get(pattern) ?? (await stageForQuery(session, scratch, pattern, options));
+        staged.set(pattern, relation);
+        edits.push({ ...place, replacement: relation + (hasAlias ? '' : aliasOf(tree, pattern)) });
+      }
     }
   }
   for (const { at, source, replacement } of edits.toSorted((a, b) => b.at - a.at))
@@ -145,7 +169,7 @@ export const withFileReader = (engine: LakeEngine, reading: FileReading): LakeEn
     async *query(sql, options = {}) {
       await using query = await open(sql, options);
       try {
-        yield* engine.query(query.sql, { ...options, signal: query.signal });
+        yield* engine.query(query.sql, { ...options, signal: query.signal, keepsOrder: query.sql !== sql });
       } catch (error) {
         throw query.restore(error);
       }
@@ -153,7 +177,11 @@ export const withFileReader = (engine: LakeEngine, reading: FileReading): LakeEn
     copyTo: async (sql, target, options = {}) => {
       await using query = await open(sql, options);
       try {
-        return await engine.copyTo(query.sql, target, { ...options, signal: query.signal });
+        return await engine.copyTo(query.sql, target, {
+          ...options,
+          signal: query.signal,
+          keepsOrder: query.sql !== sql,
+        });
       } catch (error) {
         throw query.restore(error);
       }

@@ -5,6 +5,7 @@ import { type Command, Option } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { integerOption, positiveOption } from '../../platform/cli/numbers.ts';
+import { readersOption } from '../../platform/cli/readers-option.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import { produceOutputFile } from '../../platform/files/output-file.ts';
@@ -12,6 +13,7 @@ import { addReaderOptions, type ReaderFlags, readerOptions } from '../../platfor
 import { readTextStream } from '../../platform/files/text-file.ts';
 import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
 import type { Guard } from '../engines/guard.ts';
+import type { Readers } from '../iceberg/governance.ts';
 import { guardForTerminal } from '../policies/personal-reads.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { openCommandLake } from './dependencies.ts';
@@ -24,6 +26,10 @@ type Options = ReaderFlags & {
   json?: boolean;
   csv?: boolean;
   output?: string;
+  excel?: boolean;
+  into?: string;
+  replace?: boolean;
+  readers?: Readers;
   timeout?: number;
   maxRows?: number;
 };
@@ -37,7 +43,16 @@ export const addSqlCommand = (program: Command, context: CliContext): void => {
     .addOption(new Option('--format <format>', 'output format').choices(['table', 'json', 'csv', 'parquet']))
     .option('--json', 'print a JSON array of objects')
     .option('--csv', 'print CSV (RFC 4180) with a header')
-    .option('--output <file>', 'write a .parquet, .csv or .ndjson file (fastest for large results)')
+    .option('--output <file>', 'write an .xlsx, .parquet, .csv or .ndjson file')
+    .option('--excel', 'write CSV for a Brazilian Excel: semicolons, decimal commas and day-first dates')
+    .addOption(
+      new Option(
+        '--into <namespace.name>',
+        "save the result as a table, with its sources' masks and row filters",
+      ).conflicts(['format', 'json', 'csv', 'output', 'excel', 'maxRows']),
+    )
+    .option('--replace', 'with --into: replace an earlier result')
+    .option(...readersOption)
     .addOption(
       new Option(
         '--engine <engine>',
@@ -65,6 +80,8 @@ Examples:
   lastro sql --engine trino "SELECT * FROM gold.envelopes FOR VERSION AS OF 5217643380914"
   lastro sql --sheet Dezembro "SELECT sum(valor) FROM 'carteira.xlsx'"
   lastro sql --output ordens.parquet "SELECT * FROM ordens.ordens_arquivadas"
+  lastro sql --output carteira.xlsx "FROM credito.carteira"
+  lastro sql --into credito.por_uf "SELECT uf, sum(valor) AS valor FROM credito.carteira GROUP BY uf"
   lastro sql --format parquet "SELECT * FROM gold.envelopes" > envelopes.parquet
   lastro sql < query.sql
   lastro sql`,
@@ -72,22 +89,40 @@ Examples:
     .action((query: string | undefined, options: Options) => runSql(context, query, options));
 };
 
-const runSql = async (
-  context: CliContext,
-  query: string | undefined,
-  { json, csv, ...options }: Options,
-): Promise<void> => {
-  if ([json, csv, options.format !== undefined, options.output !== undefined].filter(Boolean).length > 1) {
+type Target = { readonly file: string; readonly format: CopyTarget['format'] | 'xlsx' | 'excel-csv' };
+
+/** Returns the format for standard output, or the file to write. @throws ExpectedError if the options conflict */
+const outputOf = ({ json, csv, excel, output, ...options }: Options) => {
+  if ([json, csv, options.format !== undefined, output !== undefined].filter(Boolean).length > 1)
     throw new ExpectedError('expected one of --format, --json, --csv and --output');
-  }
+  if ((options.replace || options.readers) && options.into === undefined)
+    throw new ExpectedError('--replace and --readers need --into');
+
   const format = json ? 'json' : csv ? 'csv' : (options.format ?? 'table');
-  const target = options.output === undefined ? undefined : toTarget(options.output);
+  const target = output === undefined ? undefined : toTarget(output, excel);
+  const isForPeople = ['table', 'xlsx', 'excel-csv'].includes(target?.format ?? format);
+  if (excel && !isForPeople && format !== 'csv')
+    throw new ExpectedError('--excel writes CSV; use it alone, or with --output FILE.csv');
+
+  // Programs keep getting a file's amounts as doubles, since a decimal is a string in JSON.
+  return { format, target, exactMoney: isForPeople || excel };
+};
+
+const runSql = async (context: CliContext, query: string | undefined, options: Options): Promise<void> => {
+  const { format, target, exactMoney } = outputOf(options);
+  const { into, excel } = options;
   const { signal, stdin, stdout, stderr } = context;
   const isInteractive = query === undefined && 'isTTY' in stdin && stdin.isTTY;
-  if (isInteractive && target)
+  if (isInteractive && (target || into || excel))
     throw new ExpectedError(
-      '--output: expected a query as an argument or on standard input; the shell writes no files',
+      `${into ? '--into' : '--output'}: expected a query as an argument or on standard input; the shell writes no files`,
     );
+  if (target?.format === 'csv' && (options.separator || options.decimal || options.encoding))
+    await write(
+      stderr,
+      '--separator, --decimal and --encoding apply to the files read; for the output, see --excel\n',
+    );
+
   await using commandLake = openCommandLake(context);
   try {
     const config = context.config();
@@ -95,7 +130,7 @@ const runSql = async (
     const opened = await commandLake.engine(engineName);
     const reading = {
       workFolder: () => workFolder(config.LASTRO_HOME),
-      reader: readerOptions(options),
+      reader: { ...readerOptions(options), exactMoney },
       notice: (text: string) => void stderr.write(`${text}\n`),
     };
     const engine =
@@ -115,21 +150,33 @@ const runSql = async (
     const sql = query === undefined || query === '-' ? await readTextStream(stdin, 'standard input') : query;
     const exporting = { engine, workFolder: reading.workFolder };
     const exportLimits = { ...limits, maxRows: options.maxRows };
-    if (target) {
-      const { exportQuery } = await loadExport();
+
+    if (into !== undefined) {
+      const { guard } = limits;
+      if (!guard)
+        throw new ExpectedError("--into needs --engine duckdb, which can trace the result's sources");
+
+      const { saveResult } = await import('./results/save.ts');
+      const deps = {
+        ...exporting,
+        lake: await commandLake.lake(),
+        pool: await context.postgres(),
+        policies: await configuredPolicies(config),
+      };
+      await write(
+        stdout,
+        `${(await saveResult(deps, { ...options, sql, into }, { ...limits, guard })).join('\n')}\n`,
+      );
+    } else if (target) {
       const { rows, bytes, truncated } = await produceOutputFile(target.file, (file) =>
-        exportQuery(exporting, sql, { file, format: target.format }, exportLimits),
+        exportTo(exporting, sql, { ...target, file }, exportLimits),
       );
       await write(
         stderr,
         `${rows} rows, ${bytes} bytes written to ${options.output}${truncation(truncated)}\n`,
       );
-    } else if (format === 'parquet') {
-      if ('isTTY' in stdout && stdout.isTTY)
-        throw new ExpectedError(
-          '--format parquet cannot write to a terminal; redirect standard output or use --output',
-        );
-      await copyParquet(context, exporting, sql, exportLimits);
+    } else if (format === 'parquet' || excel) {
+      await printFile(context, exporting, sql, excel ? 'excel-csv' : 'parquet', exportLimits);
     } else {
       const maxRows = options.maxRows ?? (format === 'table' ? 1_000 : undefined);
       const batches = engine.query(sql, { ...limits, maxRows });
@@ -141,8 +188,11 @@ const runSql = async (
   }
 };
 
-// Loaded on demand, because it loads DuckDB.
-const loadExport = () => import('./sql-export.ts');
+// The writers are loaded on demand, because they load DuckDB.
+const exportTo = async (deps: ExportDeps, sql: string, { file, format }: Target, limits: QueryOptions) =>
+  format === 'xlsx' || format === 'excel-csv'
+    ? (await import('./results/excel.ts')).exportForExcel(deps, sql, { file, format }, limits)
+    : (await import('./sql-export.ts')).exportQuery(deps, sql, { file, format }, limits);
 
 const truncation = (truncated: boolean): string => (truncated ? ', truncated; use --max-rows for more' : '');
 
@@ -157,28 +207,34 @@ const terminalGuard = async (context: CliContext): Promise<Guard> => {
   };
 };
 
-/** Parquet has its index at the end, so the file is written whole and then copied to standard output. */
-const copyParquet = async (
+/** Writes a format that cannot be streamed to a file, and copies that to standard output. */
+const printFile = async (
   context: CliContext,
   deps: ExportDeps,
   sql: string,
+  format: Target['format'],
   limits: QueryOptions,
 ): Promise<void> => {
+  if (format === 'parquet' && 'isTTY' in context.stdout && context.stdout.isTTY)
+    throw new ExpectedError(
+      '--format parquet cannot write to a terminal; redirect standard output or use --output',
+    );
+
   await using folder = await mkdtempDisposable(join(await deps.workFolder(), 'sql-'));
-  const file = join(folder.path, 'answer.parquet');
-  const { exportQuery } = await loadExport();
-  const { rows, truncated } = await exportQuery(deps, sql, { file, format: 'parquet' }, limits);
+  const file = join(folder.path, 'result');
+  const { rows, truncated } = await exportTo(deps, sql, { file, format }, limits);
+
   for await (const chunk of createReadStream(file)) await write(context.stdout, chunk as Buffer);
   if (truncated) await write(context.stderr, rowCount(rows, truncated));
 };
 
-const toTarget = (file: string): CopyTarget => {
-  const format = (['parquet', 'csv', 'ndjson'] as const).find((each) =>
+const toTarget = (file: string, excel = false): Target => {
+  const format = (['parquet', 'csv', 'ndjson', 'xlsx'] as const).find((each) =>
     file.toLowerCase().endsWith(`.${each}`),
   );
   if (!format)
     throw new ExpectedError(
-      `--output: expected a file that ends in .parquet, .csv or .ndjson, found ${JSON.stringify(file)}`,
+      `--output: expected a file that ends in .parquet, .csv, .ndjson or .xlsx, found ${JSON.stringify(file)}`,
     );
-  return { file: resolve(file), format };
+  return { file: resolve(file), format: excel && format === 'csv' ? 'excel-csv' : format };
 };

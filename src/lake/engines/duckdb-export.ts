@@ -21,12 +21,16 @@ export const exportProjection = async (
   connection: DuckDBConnection,
   relation: string,
   format: CopyTarget['format'],
+  hasExactSums = false,
 ): Promise<string> => {
   const all = `SELECT * FROM ${quoteName(relation)}`;
-  if (format === 'parquet') return all;
+  if (format === 'parquet' && !hasExactSums) return all;
   const empty = await connection.run(`${all} LIMIT 0`);
   const columns = empty.columnNames().map((name, n) => {
     const type = empty.columnType(n);
+    if (format === 'parquet')
+      return `${quoteName(name)}${type.typeId === DuckDBTypeId.HUGEINT ? '::BIGINT' : ''} AS ${quoteName(name)}`;
+
     const nested = isNested(type);
     const converted = convert(quoteName(name), type, format === 'ndjson' || nested);
     return `${nested && format === 'csv' ? `to_json(${converted})::VARCHAR` : converted} AS ${quoteName(name)}`;

@@ -1,5 +1,6 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { parse as parseJson, stringify as stringifyJson } from 'lossless-json';
+import { withPivotLists } from '../../platform/duckdb/pivot.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { typedInstant } from '../../shared/written/date.ts';
@@ -20,7 +21,12 @@ export type TableReference = {
   readonly node: Node;
 };
 
-export type Statement = { readonly tree: Node; readonly tables: readonly TableReference[] };
+export type Statement = {
+  readonly tree: Node;
+  readonly tables: readonly TableReference[];
+  /** True if a PIVOT takes its columns from the data. The tree then has placeholders for them. */
+  readonly hasDynamicPivot?: boolean;
+};
 
 // Table functions allowed in FROM. This is an allowlist because each DuckDB version adds functions that read
 // files, settings or engine state.
@@ -72,10 +78,18 @@ export const parseStatement = async (
   sql: string,
   { parameters = 0, localFiles = false }: { parameters?: number; localFiles?: boolean } = {},
 ): Promise<Statement> => {
-  const tree = await serialize(connection, sql);
+  let pivot: ReturnType<typeof withPivotLists>;
+  const tree = await serialize(connection, sql).catch((error: unknown) => {
+    // The text that runs then differs from the one that is checked, so this is only for the terminal's user.
+    pivot = localFiles && messageOf(error) === unlistedPivot ? withPivotLists(sql) : undefined;
+    return pivot ? serialize(connection, pivot.sql) : Promise.reject(error);
+  });
+
   const ctes = new Set<string>();
   const mentions: TableReference[] = [];
   visit(tree, (node) => {
+    if (pivot && typeof node.query_location === 'number')
+      node.query_location = pivot.offsetOf(node.query_location);
     if (Array.isArray(node.map)) {
       for (const entry of node.map)
         if (isNode(entry) && typeof entry.key === 'string') ctes.add(lower(entry.key));
@@ -100,7 +114,29 @@ export const parseStatement = async (
     ({ namespace, table, at }) =>
       namespace !== '' || at !== undefined || !(ctes.has(lower(table)) || (localFiles && isFileName(table))),
   );
-  return { tree, tables };
+  if (pivot && tables.some(({ at }) => at)) throw new QueryError(unlistedPivot);
+  return { tree, tables, hasDynamicPivot: pivot !== undefined };
+};
+
+const unlistedPivot =
+  'this PIVOT needs its values listed, as in PIVOT t ON ano IN (2025, 2026) USING sum(valor)';
+
+const notAQuery = (sql: string): string => {
+  const verb = /^\s*([a-z]+)/im.exec(sql)?.[1]?.toLowerCase() ?? '';
+  const advice = new Map([
+    [
+      'create',
+      'To save a result, use lastro sql --into NAMESPACE.NAME "SELECT …"; for one that stays current, write a SQL model (docs/data/pipelines.md)',
+    ],
+    ['copy', 'To write a file, use lastro sql --output FILE'],
+    ['insert', 'To add rows, use lastro load'],
+    ['update', 'To change rows, use lastro load --key'],
+    ['alter', 'See lastro table alter'],
+    ['drop', 'See lastro table drop'],
+  ]).get(verb);
+  if (!advice && /\bpivot\b/i.test(sql)) return unlistedPivot;
+
+  return `expected a query (SELECT, WITH, VALUES, DESCRIBE or SUMMARIZE), found another statement; the lake is read-only here${advice ? `. ${advice}` : ''}`;
 };
 
 /**
@@ -132,11 +168,7 @@ const serialize = async (connection: DuckDBConnection, sql: string): Promise<Nod
   const tree = parseJson(json, undefined, exactNumber);
   if (!isNode(tree)) throw new QueryError('the query could not be parsed');
   if (tree.error === true) {
-    if (tree.error_type === 'not implemented') {
-      throw new QueryError(
-        'expected a query (SELECT, WITH, VALUES, DESCRIBE or SUMMARIZE), found another statement; the lake is read-only here',
-      );
-    }
+    if (tree.error_type === 'not implemented') throw new QueryError(notAQuery(sql));
     throw new QueryError(`${text(tree.error_message)}${position(tree.position, sql)}`);
   }
   const count = Array.isArray(tree.statements) ? tree.statements.length : 0;

@@ -5,8 +5,10 @@ import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { type DuckOptions, openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { FileCache } from '../file-cache.ts';
+import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
+import { listTables } from '../iceberg/tables.ts';
 import { confineToFiles } from './duckdb-confinement.ts';
 import { exportProjection } from './duckdb-export.ts';
 import { parseStatement, toSql } from './duckdb-statement.ts';
@@ -56,6 +58,7 @@ export const openDuckDbEngine = ({
       await using session = await openDuckDb(limits);
       using held = new DisposableStack();
       held.defer(interruptOn(signal, session.connection));
+      if (options.keepsOrder) await session.connection.run('SET preserve_insertion_order = true');
       yield* work({ connection: session.connection, signal, held });
     } catch (error) {
       signal.throwIfAborted();
@@ -86,7 +89,7 @@ export const openDuckDbEngine = ({
         for (const view of prepared.views) await connection.run(view);
         if (!localFiles) await confineToFiles(connection, [...prepared.files, target.file]);
         signal.throwIfAborted();
-        yield await copyOut(connection, prepared.sql, target, parameters);
+        yield await copyOut(connection, prepared, target, parameters);
       });
       for await (const copied of copying) return copied;
       throw new Error('COPY returned no result');
@@ -103,7 +106,15 @@ type Running = {
   readonly held: DisposableStack;
 };
 
-type Prepared = { sql: string; views: string[]; files: string[] };
+type Prepared = { sql: string; views: string[]; files: string[]; hasDynamicPivot?: boolean };
+
+/** Returns the query that answers SHOW TABLES. */
+const tablesQuery = async ({ lake }: LakeParts, namespace: string | undefined): Promise<string> => {
+  const views = (await lake.catalog.views?.()) ?? [];
+  const names = [...(await listTables(lake)).map(formatTableName), ...views.map(({ name }) => name)];
+  const shown = names.filter((name) => !namespace || name.startsWith(`${namespace}.`));
+  return `SELECT unnest([${shown.map(quoteText).join(', ')}]::VARCHAR[]) AS name ORDER BY name`;
+};
 
 /**
  * Parses the query, plans and fetches its tables' files, and returns the statements that create a view for
@@ -115,8 +126,12 @@ const prepare = async (
   sql: string,
   { parameters = [], localFiles = false, guard, snapshots }: QueryOptions,
 ): Promise<Prepared> => {
+  const show = localFiles && /^show\s+(?:all\s+)?tables(?:\s+from\s+([\w.]+))?\s*;?$/i.exec(sql.trim());
+  if (show) return { sql: await tablesQuery(await open(), show[1]), views: [], files: [] };
+
   const statement = await parseStatement(connection, sql, { parameters: parameters.length, localFiles });
-  if (statement.tables.length === 0) return { sql, views: [], files: [] };
+  const { hasDynamicPivot } = statement;
+  if (statement.tables.length === 0) return { sql, hasDynamicPivot, views: [], files: [] };
   const { lake, cache } = await open();
   const views = await planViews({ lake, connection, guard, snapshots }, statement);
   signal.throwIfAborted();
@@ -133,22 +148,24 @@ const prepare = async (
         `CREATE VIEW ${namespace}.${name} AS ${viewSql(view, localPath)}`,
       ];
     }),
+    hasDynamicPivot,
     files: locations.map(localPath),
   };
 };
 
 const copyOut = async (
   connection: DuckDBConnection,
-  sql: string,
-  { file, format, isTemporary = false }: CopyTarget,
+  { sql, hasDynamicPivot }: Prepared,
+  { file, format, isTemporary = false, hasExactSums }: CopyTarget,
   parameters: readonly string[],
 ): Promise<{ rows: number; bytes: number }> => {
   try {
-    // CREATE … AS accepts the query with any trailing comment or semicolon. A view cannot have parameters, so
-    // a parameterised query uses a table.
-    const kind = parameters.length === 0 ? 'VIEW' : 'TABLE';
+    // CREATE … AS accepts the query with any trailing comment or semicolon. A view cannot have parameters or
+    // columns that depend on the data, so such a query uses a table, which must keep the rows' order.
+    const kind = parameters.length === 0 && !hasDynamicPivot ? 'VIEW' : 'TABLE';
+    if (hasDynamicPivot) await connection.run('SET preserve_insertion_order = true');
     await connection.run(`CREATE TEMP ${kind} answer AS ${sql}`, [...parameters]);
-    const select = await exportProjection(connection, 'answer', format);
+    const select = await exportProjection(connection, 'answer', format, hasExactSums);
     const options = isTemporary && format === 'parquet' ? fastParquet : copyFormats[format];
     const result = await connection.run(
       `COPY (${select}) TO ${quoteText(file)} (${options}, USE_TMP_FILE false)`,

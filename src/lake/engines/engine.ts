@@ -41,6 +41,8 @@ export type QueryOptions = {
    * callers. DuckDB only.
    */
   readonly localFiles?: boolean;
+  /** Returns a file's rows in their order, unless the query sorts them. DuckDB only. */
+  readonly keepsOrder?: boolean;
   /**
    * Decides what the caller may see of each table. DuckDB only: other engines rely on their own access
    * control, and reject any query that sets this option.
@@ -77,6 +79,8 @@ export type CopyTarget = {
    * True if the file will only be read back and removed, so that writing it fast matters more than its size.
    */
   readonly isTemporary?: boolean;
+  /** Writes DuckDB's sums of integers to Parquet as 64-bit integers instead of doubles. A larger one is an error. */
+  readonly hasExactSums?: boolean;
 };
 
 /**

@@ -7,7 +7,9 @@ import { load } from '../../load/load.ts';
 import type { LoadRequest } from '../../load/request.ts';
 import type { Pipeline } from '../../pipelines/definition/declaration.ts';
 import { definePipeline } from '../../pipelines/definition/define.ts';
+import { saveResult } from '../commands/results/save.ts';
 import { guardTables, type PersonalRead } from '../policies/guard-tables.ts';
+import { guardForTerminal } from '../policies/personal-reads.ts';
 import { readPolicies } from '../policies/policies.ts';
 import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
 import { findInLake } from './people.ts';
@@ -184,4 +186,31 @@ describe('erasing from a loaded table', () => {
     await loadLines(['id,cpf', `2,${other}`], { table: 't.b', replace: true });
     expect((await erase(cpf)).inSnapshots).toEqual(['t.b']);
   });
+});
+
+it('a saved result has the masks of its source, and is erased with it', async () => {
+  const cpf = '90000030163';
+  await pipelines.run(pipelineOf('saved', () => [{ id: 1, cpf, nome: 'Helena' }, ...others]));
+  const saving = {
+    ...deps,
+    engine: await pipelines.deps.engine(),
+    workFolder: async () => fixture.session.folder,
+  };
+  const guard = guardForTerminal(deps.policies, { db: deps.pool, clock: () => new Date() });
+  const save = (into: string, sql: string) =>
+    saveResult(saving, { into, sql, readers: 'lake' }, { guard, localFiles: true });
+
+  await save('mine.copy', 'SELECT id, cpf AS "Nº Doc", upper(nome) AS quem FROM silver.saved');
+  expect((await ask('SELECT no_doc, quem FROM mine.copy WHERE id = 1')).rows).toEqual([
+    [expect.stringContaining('*'), null],
+  ]);
+
+  await save(
+    'mine.pivoted',
+    'PIVOT (SELECT id, nome FROM silver.saved WHERE id > 1) ON id USING first(nome)',
+  );
+  await expect(ask('FROM mine.pivoted')).rejects.toThrow('mine.pivoted');
+
+  await erase(cpf);
+  expect((await ask('SELECT min(id) FROM mine.copy')).rows).toEqual([[2]]);
 });

@@ -4,7 +4,7 @@ import { declaredSource, erasedProperty, type SourceLayout } from '../iceberg/go
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { loadTable } from '../iceberg/tables.ts';
-import { originOf } from '../lineage/lineage.ts';
+import { originOf, savedAtProperty } from '../lineage/lineage.ts';
 import { expireSnapshots } from '../maintenance/expire.ts';
 import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../policies/decide.ts';
 import { builtInTables, type Policies } from '../policies/policies.ts';
@@ -188,6 +188,9 @@ const wasErasedWith = async ({ lake }: LakeDeps, model: string, source: string):
 /** Whether a SQL model was last built before an erasure changed its source table. */
 const predatesErasure = async ({ lake, pool }: LakeDeps, model: string, source: string): Promise<boolean> => {
   const erasedAt = (await loadTable(lake, source)).metadata.properties[erasedProperty] ?? null;
+  const savedAt = (await loadTable(lake, model)).metadata.properties[savedAtProperty];
+  if (savedAt !== undefined) return savedAt < (erasedAt ?? '');
+
   const { rowCount } = await pool.query('SELECT FROM sql_models WHERE table_name = $1 AND built_at < $2', [
     model,
     erasedAt,

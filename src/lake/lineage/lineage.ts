@@ -74,6 +74,10 @@ export const lineageProperty = 'lastro.lineage';
  */
 export const declassifiedProperty = 'lastro.declassified';
 
+/** The owner of the tables that `lastro sql --into` writes, and their property with the time of the query. */
+export const savedResultOwner = 'sql --into';
+export const savedAtProperty = 'lastro.saved-at';
+
 /**
  * Parses the lineages in a table's properties.
  * @throws Error if the property is malformed, which blocks all reads of the table

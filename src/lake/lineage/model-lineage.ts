@@ -97,7 +97,8 @@ export const modelLineage = async (
   const lineage = await traceModel(deps, model, result.columns).catch((error: unknown) => {
     if (error instanceof UntraceableError)
       return unknownLineage(result.sources, `its SQL has ${error.message}`);
-    if (error instanceof QueryError) return unknownLineage(result.sources, 'DuckDB cannot parse its SQL');
+    if (error instanceof QueryError)
+      return unknownLineage(result.sources, 'DuckDB cannot parse its SQL, or it reads a file');
     throw error;
   });
   const guarded: string[] = [];

@@ -16,6 +16,8 @@ import {
 
 /** Each thread holds a row group in memory, so wide tables get shorter ones. */
 const cellsPerRowGroup = 600_000;
+/** On loaded tables the default level 3 takes longer, for files that are no smaller. */
+const zstdLevel = 1;
 
 /**
  * Writes rows that already have the table's types as its data files. Without partitions or a sort order they stream
@@ -31,7 +33,7 @@ export const streamDataFiles = async (deps: WriterDeps, table: Table, rows: stri
   const rowGroupSize = Math.min(122_880, Math.max(2_048, Math.round(cellsPerRowGroup / width)));
   const copied = await connection.run(
     `COPY (${await projectToTable(connection, table, rows)}) TO ${quoteText(folder.path)}
-     (${copyOptions(table, { rowGroupSize })}, FILE_SIZE_BYTES ${targetFileBytes(table)})`,
+     (${copyOptions(table, { rowGroupSize, zstdLevel })}, FILE_SIZE_BYTES ${targetFileBytes(table)})`,
   );
   const count = Number((await copied.getRows())[0]?.[0]);
   if (count === 0) return [];

@@ -42,7 +42,7 @@ export const targetFileBytes = ({ metadata }: Table): number =>
  */
 export const copyOptions = (
   table: Pick<Table, 'metadata'>,
-  options: { rowGroupSize?: number } = {},
+  options: { rowGroupSize?: number; zstdLevel?: number } = {},
 ): string => {
   const schema = currentSchema(table.metadata);
   for (const field of fieldsById(schema).values()) {
@@ -61,6 +61,7 @@ export const copyOptions = (
   return [
     'FORMAT parquet',
     `COMPRESSION ${codec}`,
+    ...(codec === 'zstd' && options.zstdLevel ? [`COMPRESSION_LEVEL ${options.zstdLevel}`] : []),
     ...(options.rowGroupSize === undefined ? [] : [`ROW_GROUP_SIZE ${options.rowGroupSize}`]),
     `FIELD_IDS ${fieldIdsSql(schema.fields)}`,
     `KV_METADATA {'iceberg.schema': ${quoteText(JSON.stringify(schema))}}`,

@@ -94,6 +94,7 @@ it("a zip archive's different tables are listed and chosen, never stacked", asyn
     `${zip}/ativo_2025.csv\n${zip}/geral_2025.csv\n`,
   );
 
+  expect(await t.rows(`FROM '${zip}/geral_2025.csv'`)).toEqual([[1, 'Ipê']]);
   await t.load(zip, 'o.zip', '--member', 'ativo_2025.csv');
   await t.load(await archive(2026), 'o.zip');
   expect(await t.rows('SELECT n FROM o.zip ORDER BY n')).toEqual([[2025], [2026]]);

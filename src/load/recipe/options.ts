@@ -82,10 +82,19 @@ export const withOptions = (
   };
 };
 
-/** Names the options that a load takes from the recipe. */
+/** Names the options that a load takes from the recipe, and those that it overrules. */
 export const followedNotices = (recipe: Recipe, stated: InspectOptions): string[] => {
   const flags = rememberedKeys
     .filter((key) => recipe[key] && stated[key] === undefined)
     .map((key) => (recipe[key] === true ? flagOf(key) : `${flagOf(key)} ${recipe[key]}`));
-  return flags.length > 0 ? [`the table's recipe has ${flags.join(' ')}; see lastro table recipe`] : [];
+  const overruled = rememberedKeys
+    .filter((key) => recipe[key] && (stated[key] ?? recipe[key]) !== recipe[key])
+    .map(
+      (key) =>
+        `${flagOf(key)} applies to this load only; the recipe keeps ${recipe[key]}. See lastro table alter --recipe`,
+    );
+
+  return flags.length > 0
+    ? [`the table's recipe has ${flags.join(' ')}; see lastro table recipe`, ...overruled]
+    : overruled;
 };

@@ -100,7 +100,11 @@ describe('a recipe in a file', () => {
 
   it('a recipe reads a CNAB 240 return file, and is reused automatically for the next file', async () => {
     await expect(t.load(example('retorno.ret'), 'r.cnab')).rejects.toThrow(/found a CNAB 240 file.*--recipe/);
-    await t.load(example('retorno.ret'), 'r.cnab', '--recipe', example('cnab240.yaml'));
+    const withSum = (await readFile(example('cnab240.yaml'), 'utf8')).replace(
+      '    file_trailer:',
+      '        - { at: 30-46, sum: valor, since: batch_header }\n$&',
+    );
+    await t.load(example('retorno.ret'), 'r.cnab', '--recipe', await t.file('cnab.yaml', withSum));
     const text = await readFile(example('retorno.ret'), 'utf8');
     await put('r.cnab', text.replaceAll('NF-1', 'NF-2').replace(/ *\n/g, '\r\n'));
     expect(
@@ -117,7 +121,7 @@ describe('a recipe in a file', () => {
       [lines.toSpliced(3, 1).join('\n'), /count of records at 18-23 is 6, but the records give 5/],
       [lines.toSpliced(4, 1).join('\n'), /segment_u has no row of its own/],
       [lines.slice(0, 6).join('\n'), /may be cut off/],
-      [text.replace('U 06', 'Y 06'), /line 4: the line is of no record type/],
+      [text.replace('U 06', 'Z 06'), /line 4: the line is of no record type/],
     ] as const)
       await expect(put('r.cnab', damaged)).rejects.toThrow(message);
     expect(await t.rows('SELECT count(*) FROM r.cnab')).toEqual([[4]]);

@@ -7,6 +7,7 @@ import {
   dataExtensions,
   type LocalFile,
   type Scratch,
+  secondaryExtensions,
   splitMemberPath,
   spool,
   unpack,
@@ -23,20 +24,24 @@ export type SourceDeps = Scratch & {
 };
 
 const dataName = new RegExp(`\\.(${[...dataExtensions, 'gz', 'zip'].join('|')})$`, 'i');
+const secondaryName = new RegExp(`\\.(${secondaryExtensions.join('|')})$`, 'i');
 /** Hidden files, Spark's `_SUCCESS` and the lock file that Excel keeps beside an open workbook. */
 const auxiliaryName = /^([._]|~\$)/;
 const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
 
 const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): string[] => {
   const visible = names.filter((name) => !auxiliaryName.test(basename(name)));
-  const others = visible.filter((name) => !dataName.test(name));
+  const isPrimary = (name: string): boolean => dataName.test(name) && !secondaryName.test(name);
+  const isLoaded = visible.some(isPrimary) ? isPrimary : (name: string) => dataName.test(name);
+
+  const others = visible.filter((name) => !isLoaded(name));
   if (others.length > 0) {
     const listed = others.slice(0, 5).map((name) => `"${basename(name)}"`);
     deps.notice?.(
       `${folder}: skipped ${listed.join(', ')}${others.length > 5 ? ', …' : ''}; name a file to load it anyway`,
     );
   }
-  return visible.filter((name) => dataName.test(name));
+  return visible.filter(isLoaded);
 };
 
 const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]> => {

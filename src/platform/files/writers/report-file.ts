@@ -6,6 +6,8 @@ export type OutputColumn = {
   readonly type: 'text' | 'integer' | 'timestamp' | 'json' | 'list' | 'flat';
   /** True for a column of prose, which wraps within its cell in an XLSX file. */
   readonly wraps?: boolean;
+  /** What a text is in an XLSX file, if Excel can hold it unchanged. */
+  readonly cell?: 'number' | 'money' | 'float' | 'date' | 'datetime' | 'boolean';
 };
 
 /** Options of the CSV and JSON writers. */

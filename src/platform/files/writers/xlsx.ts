@@ -78,15 +78,17 @@ const codeOf = (character: string): string =>
   `_x${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`;
 
 const rowXml = (columns: readonly OutputColumn[]): string =>
-  `'<row r="${rowNumber}">' || ${columns.map((column, at) => cellXml(column, `${columnLetters(at + 1)}${rowNumber}`)).join(' || ')} || '</row>'`;
+  `concat('<row r="${rowNumber}">', ${columns.map((column, at) => cellXml(column, `${columnLetters(at + 1)}${rowNumber}`)).join(', ')}, '</row>')`;
 
 /**
  * Returns SQL for a cell's XML. It includes the cell's address, which Excel does not need but some readers
  * do.
  */
-const cellXml = ({ name, type, wraps }: OutputColumn, address: string): string => {
+const cellXml = ({ name, type, wraps, cell: kind }: OutputColumn, address: string): string => {
   const value = quoteName(name);
   const cell = `'<c r="${address}"`;
+  if (kind) return `coalesce(${typedCell(kind, value, cell)}, ${textCell(value, cell)})`;
+
   switch (type) {
     case 'timestamp': {
       // Excel dates are days since 1899-12-30, without a zone (the header names it). A tiny offset is added
@@ -101,6 +103,22 @@ const cellXml = ({ name, type, wraps }: OutputColumn, address: string): string =
     default:
       return textCell(value, wraps ? `${cell} s="3"` : cell);
   }
+};
+
+/** SQL for a number, date or boolean cell. It is null if Excel would lose whole digits or cents, or lacks the date. */
+const typedCell = (kind: NonNullable<OutputColumn['cell']>, value: string, cell: string): string => {
+  const stored = (attributes: string, number: string): string =>
+    `${cell}${attributes}><v>' || ${number} || '</v></c>'`;
+  if (kind === 'boolean') return stored(' t="b"', `${value}::BOOLEAN::INTEGER`);
+
+  if (kind === 'date' || kind === 'datetime') {
+    const time = `TRY_CAST(${value} AS TIMESTAMP)`;
+    const serial = `25569 + epoch_ms(${time}) / 86400000`;
+    return `CASE WHEN ${time} >= '1900-03-01' AND year(${time}) <= 9999 THEN ${stored(kind === 'date' ? ' s="4"' : ' s="1"', `(${serial})`)} END`;
+  }
+
+  const limit = { money: '1e13', number: '1e15', float: '1e308' }[kind];
+  return `CASE WHEN abs(${value}::DOUBLE) < ${limit} THEN ${stored(kind === 'money' ? ' s="5"' : '', value)} END`;
 };
 
 const textCell = (value: string, cell: string): string =>
@@ -161,7 +179,7 @@ const sheetHead = (columns: readonly OutputColumn[]): string =>
     .join('')}</cols><sheetData><row r="1">${columns
     .map(
       (column, at) =>
-        `<c r="${columnLetters(at + 1)}1" t="inlineStr" s="2"><is><t xml:space="preserve">${xml(heading(column))}</t></is></c>`,
+        `<c r="${columnLetters(at + 1)}1" t="inlineStr" s="2"><is><t xml:space="preserve">${xml(heading(column)).replace(unsafe, codeOf)}</t></is></c>`,
     )
     .join('')}</row>`;
 
@@ -177,5 +195,5 @@ const parts = {
   '_rels/.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
   'xl/workbook.xml': `${declaration}<workbook xmlns="${main}" xmlns:r="${office}"><sheets><sheet name="Relatório" sheetId="1" r:id="r1"/></sheets></workbook>`,
   'xl/_rels/workbook.xml.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/worksheet" Target="worksheets/sheet1.xml"/><Relationship Id="r2" Type="${office}/styles" Target="styles.xml"/></Relationships>`,
-  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="1"><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="4"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf></cellXfs></styleSheet>`,
+  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="2"><numFmt numFmtId="165" formatCode="dd/mm/yyyy"/><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="6"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf><xf numFmtId="165" applyNumberFormat="1"/><xf numFmtId="4" applyNumberFormat="1"/></cellXfs></styleSheet>`,
 };

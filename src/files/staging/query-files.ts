@@ -8,7 +8,9 @@ import { FileError } from '../../platform/files/file-error.ts';
 import { chunksOf } from '../../platform/files/source.ts';
 import { asUtf8 } from '../../platform/files/text-file.ts';
 import { checkedTexts, conventionText, formatText, skippedTexts } from '../assumptions-text.ts';
+import { json } from '../formats/json.ts';
 import type { Column, ColumnType } from '../tables/columns.ts';
+import { openTable } from '../tables/table.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
 import { requireOneTable, splitMemberPath } from './members.ts';
@@ -99,16 +101,28 @@ const unionOf = (files: readonly Inspected[]): Map<string, Named> => {
   return union;
 };
 
+/** Names `--records` if a JSON file, which DuckDB reads, has its records inside a document. DuckDB reports any error. */
+export const noteJsonRecords = async ({ notice }: Scratch, path: string): Promise<void> => {
+  if (!/\.json$/i.test(path) || !(await stat(path).catch(() => undefined))?.isFile()) return;
+
+  await using table = await openTable({ name: path, path, format: json }).catch(() => undefined);
+  for (const note of table?.assumptions().notes ?? []) notice?.(`${path}: ${note}`);
+};
+
 /**
- * Copies the CSV or XLSX files that a pattern matches to Parquet, all with the same columns, and returns the
- * path or pattern of the copies. Assumptions made in reading them are reported to `scratch.notice`. @throws
- * FileError for the first row that cannot be read
+ * Checks the files that a pattern matches, and returns the SQL that stands for them: a subquery over one file's
+ * rows, or else the quoted path of Parquet copies that have the same columns. Assumptions go to `scratch.notice`.
+ * @throws FileError for the first row that cannot be read
  */
-export const stageAsParquet = async (
+export const stageForQuery = async (
   { connection }: DuckSession,
   scratch: Scratch,
   pattern: string,
-  { withFilename, ...given }: InspectOptions & { readonly withFilename?: boolean },
+  {
+    withFilename,
+    needsPath,
+    ...given
+  }: InspectOptions & { readonly withFilename?: boolean; readonly needsPath?: boolean },
 ): Promise<string> => {
   const options = {
     ...given,
@@ -129,8 +143,9 @@ export const stageAsParquet = async (
 
   await connection.run('SET preserve_insertion_order = true');
 
-  const copy = async (input: DataFile, file: Inspected, path: string): Promise<string[]> => {
-    const [union, keys] = [unionOf(files), keysOf(file.columns)];
+  const union = unionOf(files);
+  const select = async (input: DataFile, file: Inspected): Promise<string> => {
+    const keys = keysOf(file.columns);
     if (file.columns.length === 0) throw new FileError('header', input, 'the file is empty');
     const columns = file.columns.map((column, at) => ({
       ...column,
@@ -142,27 +157,34 @@ export const stageAsParquet = async (
         `${keys.includes(key) ? `c${keys.indexOf(key)}` : `NULL::${sqlType(type)}`} AS ${quoteName(name)}`,
     );
     if (withFilename && !union.has('filename')) values.push(`${quoteText(input.name)} AS filename`);
-    await connection.run(
-      `COPY (SELECT ${values.join(', ')} FROM ${relation}) TO ${quoteText(path)} (FORMAT parquet, ROW_GROUP_SIZE ${Math.max(2_048, Math.round(300_000 / union.size))})`,
-    );
+
     const notes = columns.flatMap((column) =>
       conventionText(column) ? [`${nameOf(column)}: ${conventionText(column)}`] : [],
     );
     if (union.size > keys.length) notes.push(`lacks ${union.size - keys.length} of the other files' columns`);
-    return [
-      `${input.name}: ${formatText(assumptions)}`,
-      ...[...skippedTexts(assumptions), ...checkedTexts(assumptions), ...notes].map((note) => `  ${note}`),
+    const lines = [
+      formatText(assumptions),
+      ...skippedTexts(assumptions),
+      ...checkedTexts(assumptions),
+      ...notes,
     ];
+    scratch.notice?.(`${input.name}: ${lines.join('\n  ')}`);
+    return `(SELECT ${values.join(', ')} FROM ${relation})`;
   };
 
-  const [paths, notices]: [string[], string[]] = [[], []];
+  const paths: string[] = [];
   for (const [at, input] of inputs.entries()) {
+    const rows = await select(input, files[at] as Inspected);
+    if (inputs.length === 1 && !needsPath && !input.name.includes('=')) return rows;
+
     const path = await copyPath(scratch, at, input, 'parquet');
-    notices.push((await copy(input, files[at] as Inspected, path)).join('\n'));
+    const rowGroupSize = Math.max(2_048, Math.round(300_000 / union.size));
+    await connection.run(
+      `COPY ${rows} TO ${quoteText(path)} (FORMAT parquet, ROW_GROUP_SIZE ${rowGroupSize})`,
+    );
     paths.push(path);
   }
-  for (const notice of notices) scratch.notice?.(notice);
-  return allCopies(scratch, paths);
+  return quoteText(allCopies(scratch, paths));
 };
 
 /** Copies the files that a pattern matches to UTF-8, and returns the path or pattern of the copies. @throws FileError */

@@ -1,0 +1,87 @@
+import { readFile } from 'node:fs/promises';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Loading, startLoading } from '../../../test/files/loading.ts';
+
+let t: Loading;
+beforeAll(async () => {
+  t = await startLoading();
+});
+afterAll(() => t.close());
+
+const bytesOf = (path: string): Promise<Buffer> => readFile(new URL(`../../../${path}`, import.meta.url));
+const select = async (columns: string, name: string, content: string | Buffer): Promise<unknown[][]> =>
+  t.rows(`SELECT ${columns} FROM '${await t.file(name, content)}'`);
+
+it('an .xls workbook that xlwt wrote loads with its formats, merged cells and long strings', async () => {
+  const bytes = await bytesOf('test/fixtures/files/sql/carteira.xls');
+  await t.load(await t.file('a.xls', bytes), 'f.xls');
+
+  expect(await t.rows('FROM f.xls ORDER BY agencia')).toEqual([
+    ['São João', '0001', '1250.50', '2026-03-01', true, '€'.repeat(4_200)],
+    ['São João', '0002', '-123456789.01', '2026-03-02', false, 'fim'],
+  ]);
+  await expect(select('*', 'cut.xls', bytes.subarray(0, 5_000))).rejects.toThrow('damaged or incomplete');
+});
+
+describe('OFX', () => {
+  const sgml = `OFXHEADER:100\n\n<OFX><STMTRS><BANKACCTFROM><BANKID>001<ACCTID>0042</BANKACCTFROM><BANKTRANLIST>
+    <STMTTRN><DTPOSTED>20260305230000[-3:BRT]<TRNAMT>-1250,5<FITID>1<BANKACCTTO><ACCTID>9</BANKACCTTO><MEMO>Pão &amp; Cia < 2</STMTTRN>
+    </BANKTRANLIST></STMTRS></OFX>`;
+  const xml = `<?xml version="1.0"?><?OFX OFXHEADER="200"?><OFX><CCSTMTRS><ACCTID>55</ACCTID>
+    <STMTTRN><DTPOSTED>20260306</DTPOSTED><TRNAMT>+1.250</TRNAMT><FITID>1</FITID><MEMO><![CDATA[a&b]]></MEMO></STMTTRN></CCSTMTRS></OFX>`;
+
+  it('a folder of statements in both versions gives a row per transaction', async () => {
+    await t.file('ofx/1.ofx', Buffer.from(sgml, 'latin1'));
+    await t.file('ofx/2.ofx', xml);
+    await t.load(`${t.folder}/ofx`, 'f.ofx', '--key', 'conta,fitid');
+
+    expect(await t.rows('SELECT banco, conta, data, valor, descricao FROM f.ofx ORDER BY data')).toEqual([
+      ['001', '0042', '2026-03-05', '-1250.50', 'Pão & Cia < 2'],
+      [null, '55', '2026-03-06', '1.25', 'a&b'],
+    ]);
+  });
+
+  it('a statement that is cut off is refused', async () => {
+    await expect(select('*', 'cut.ofx', sgml.slice(0, -10))).rejects.toThrow('cut off');
+  });
+});
+
+describe('CNAB returns', () => {
+  it('a CNAB 240 file needs no recipe, even with a Pix segment and a total of zeros', async () => {
+    const text = String(await bytesOf('examples/load/retorno.ret'))
+      .replace('99900015', '9990001300005Y 03\n$&')
+      .replace(/00000600000200000000000223050/, '000007'.padEnd(29, '0'))
+      .replace('000001000008', '000001000009')
+      .replace(/^999/gm, '001');
+
+    expect(await select('count(*), sum(valor_pago)', 'a.ret', text)).toEqual([[2, '2242.85']]);
+    await expect(select('*', 'b.ret', text.replace('1T01', '1C20'))).rejects.toThrow(
+      'not a collection return',
+    );
+  });
+
+  const record = (fields: Record<number, string>): string =>
+    `${Object.entries(fields)
+      .reduce((line, [at, text]) => line.padEnd(Number(at) - 1) + text, '')
+      .padEnd(400)}\r\n`;
+  const cnab400 = (bank: string, count: string): string =>
+    record({ 1: '02RETORNO01COBRANCA', 77: bank, 95: '060326' }) +
+    record({ 1: '1', 71: '00000000041P', 109: '06', 147: '050326', 153: '0000000125050' }) +
+    record({ 1: '9', 395: count });
+
+  it("a CNAB 400 file is read with its bank's positions", async () => {
+    expect(await select('nosso_numero, vencimento, valor', 'c.ret', cnab400('237', '000003'))).toEqual([
+      ['00000000041P', '2026-03-05', '1250.50'],
+    ]);
+  });
+
+  it('an unknown bank is refused, and so is a wrong count without --ignore-totals', async () => {
+    await expect(select('*', 'd.ret', cnab400('998', '000003'))).rejects.toThrow(
+      '"998", whose layout is not known',
+    );
+
+    const short = await t.file('e.ret', cnab400('237', '000004'));
+    await expect(t.load(short, 'f.short')).rejects.toThrow('is 4, but the records give 3');
+    expect((await t.load(short, 'f.short', '--ignore-totals')).rows).toBe(1);
+  });
+});
