@@ -5,8 +5,8 @@ FROM ${NODE_IMAGE} AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 COPY portal/package.json portal/
-# Without `--ignore-scripts`, `prepare` would build before the source is here.
-RUN npm ci --ignore-scripts
+# Without `--ignore-scripts`, `prepare` would build before the source is here. The build uses the base image's Node.
+RUN npm ci --ignore-scripts && rm -f node_modules/.bin/node
 COPY . .
 RUN npm run build
 RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding

@@ -22,23 +22,33 @@ const copyAssets = (): void => {
   const isAsset = (path: string): boolean => statSync(path).isDirectory() || !/\.(ts|md|snap)$/.test(path);
   for (const folder of ['src', 'sandbox', 'migrations', 'monitoring', 'portal/dist'])
     cpSync(join(root, folder), join(dist, folder), { recursive: true, filter: isAsset });
+  // The demo runs the examples, whose TypeScript files are its input.
+  cpSync(join(root, 'examples'), join(dist, 'examples'), { recursive: true });
+
   const { type, version } = manifest;
   writeFileSync(join(dist, 'package.json'), `${JSON.stringify({ type, version })}\n`);
 };
 
 const fileReference = /new URL\((['"])(\.[^'"]+)\1, import\.meta\.url\)/g;
+const folderReference = /new URL\(`(\.[^`$]*\/)[^`]*`, import\.meta\.url\)/g;
 
 /**
  * The compiler rewrites imports, but not `new URL('./worker.ts', import.meta.url)`, which locates the script
  * of a worker thread or child process. A wrong path would fail only at run time, so each one is rewritten and
- * checked here.
+ * checked here. Of a computed path, the folder is checked.
  */
 const linkFiles = (file: string): void => {
   const code = readFileSync(file, 'utf8');
+  const requirePath = (path: string): void => {
+    if (!existsSync(join(dirname(file), path)))
+      throw new Error(`${file} refers to ${path}, which is not in the package`);
+  };
+
+  for (const [, folder = ''] of code.matchAll(folderReference)) requirePath(folder);
+
   const linked = code.replaceAll(fileReference, (_match, quote: string, path: string) => {
     const compiled = path.replace(/\.ts$/, '.js');
-    if (!existsSync(join(dirname(file), compiled)))
-      throw new Error(`${file} refers to ${path}, which is not in the package`);
+    requirePath(compiled);
     return `new URL(${quote}${compiled}${quote}, import.meta.url)`;
   });
   if (linked !== code) writeFileSync(file, linked);

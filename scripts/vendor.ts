@@ -1,7 +1,7 @@
 // Bundles the libraries that package.json lists under `vendored` into dist/vendor, for one of two reasons:
 // - As ordinary dependencies, tedious and Scalar would install about 70 MB that Lastro never loads: Azure sign-in
 //   (a package's `overrides` do not apply to its users), and an OpenAPI toolchain.
-// - The others consist of about 370 small files, which slow every start. They stay dependencies for their types.
+// - The others consist of hundreds of small files, which slow every start. They stay dependencies for their types.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type Plugin } from 'rolldown';

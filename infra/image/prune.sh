@@ -3,9 +3,9 @@
 set -eu
 # The image has its own Node, and needs neither the embedded PostgreSQL nor the sandbox.
 npm pkg delete devDependencies workspaces optionalDependencies \
-  dependencies.node dependencies.dynalite dependencies.oidc-provider dependencies.smtp-server
+  dependencies.dynalite dependencies.oidc-provider dependencies.smtp-server
 npm prune --omit=dev --ignore-scripts --offline
-rm -r dist/sandbox
+rm -r dist/sandbox dist/examples
 # Source maps, types and documentation are not needed at run time. Licences stay.
 find node_modules -type f \( -name '*.map' -o -name '*.d.ts' -o -name '*.d.[cm]ts' \
   -o -name '*.md' ! -iname 'license*' ! -iname 'notice*' \) -delete

@@ -62,7 +62,9 @@ const install = async (source) => {
   const folder = await emptyFolder(source);
   const spec = source === 'git' ? `git+${pathToFileURL(checkout).href}` : await tarball();
   await run(folder, ['npm', 'init', '--yes']);
-  await run(folder, ['npm', 'install', '--prefer-offline', '--no-audit', spec]);
+  // Like npm 12 and pnpm, run no dependency's install script. From git, npm must run Lastro's own build.
+  const flag = source === 'git' ? '--allow-git=root' : '--ignore-scripts';
+  await run(folder, ['npm', 'install', '--prefer-offline', '--no-audit', flag, spec]);
   return folder;
 };
 

@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs';
 import { copyFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -30,6 +31,8 @@ describe('the tarball', () => {
       ]),
     );
     expect(files.filter((path) => /^(src|test|bench)\/|\.test\.[jt]s$/.test(path))).toEqual([]);
+    // Users must be able to patch the library that verifies tokens.
+    expect(files.filter((path) => path.startsWith('dist/vendor/jose'))).toEqual([]);
   });
 });
 
@@ -144,7 +147,8 @@ describe('a TypeScript program that imports the entry points', () => {
   });
 
   it('a program that imports all three entry points runs on the Node binary installed with the package', async () => {
-    const output = await run(folder, [join(folder, 'node_modules/.bin/node'), ...args]);
+    const [node] = globSync('node_modules/node-*/bin/node', { cwd: folder });
+    const output = await run(folder, [join(folder, node), ...args]);
     expect(JSON.parse(output)).toEqual({ ...expected, pipeline: 'rates' });
   });
 });
