@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { type CliContext, write, writeOutput } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
+import { copyExamples } from './run-command.ts';
 
 const parts = ['orders', 'reports', 'companies', 'migration', 'models'] as const;
 
@@ -35,7 +37,11 @@ export const registerDemo = (sandbox: Command, context: CliContext): void => {
       const [{ steps }, { signIn }] = await Promise.all([import('./steps.ts'), import('./session.ts')]);
       // Check that the API accepts the sandbox's users before writing anything.
       await (await signIn(api, 'ana.operadora'))('GET', '/v1/areas');
-      const demo = { context, db: await context.postgres(), api, days };
+
+      const db = await context.postgres();
+      const examples = await copyExamples(join(config.LASTRO_HOME, 'sandbox-demo'));
+      const demo = { context, db, api, days, examples };
+
       const made: { part: string; made: string | null }[] = [];
       for (const part of parts.filter((one) => only.includes(one))) {
         await write(context.stderr, `lastro: filling ${part}\n`);

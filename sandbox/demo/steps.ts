@@ -1,40 +1,16 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
-import type { Pool } from 'pg';
+import { join } from 'node:path';
 import { openParts } from '../../src/entry/services.ts';
-import type { CliContext } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import { demoPerson } from '../demo-people.ts';
 import { sandboxAddress } from '../sandbox-address.ts';
 import { placePastOrders } from './history.ts';
+import { type Demo, lastro } from './run-command.ts';
 import { signIn } from './session.ts';
 import { lastContract, placeTodaysOrders, requestReports } from './today.ts';
 
-export type Demo = { context: CliContext; db: Pool; api: string; days: number };
-
 /** One part of the demo. Returns a summary of what it created, or null if the data already exists. */
 type Step = (demo: Demo) => Promise<string | null>;
-
-const program = fileURLToPath(new URL('../../src/entry/lastro.ts', import.meta.url));
-const example = (path: string): string => fileURLToPath(new URL(`../../examples/${path}`, import.meta.url));
-
-/** Runs a command as a user would type it. */
-const lastro = async (
-  { context }: Demo,
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
-): Promise<void> => {
-  const child = spawn(process.execPath, [program, ...args], {
-    env: { ...context.env, ...env },
-    stdio: ['ignore', 'ignore', 'pipe'],
-    signal: context.signal,
-  });
-  const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-  if (code !== 0) throw new ExpectedError(`"lastro ${args.join(' ')}" failed:\n${errors.slice(-2_000)}`, 1);
-};
 
 const exists = async ({ db }: Demo, sql: string, ...values: unknown[]): Promise<boolean> =>
   ((await db.query(`${sql} LIMIT 1`, values)).rowCount ?? 0) > 0;
@@ -86,24 +62,63 @@ const reports: Step = async (demo) => {
 };
 
 const companies: Step = async (demo) => {
-  await lastro(demo, ['mandates', 'apply', example('mandates/aurora.yaml')]);
+  await lastro(demo, ['mandates', 'apply', join(demo.examples, 'mandates/aurora.yaml')]);
   return 'the example mandates file applied';
 };
+
+const withCreditExample = (demo: Demo, line: string): Promise<string> =>
+  lastro(demo, line.split(' '), {
+    LASTRO_PIPELINES: join(demo.examples, 'models/pipelines'),
+    LASTRO_MODELS: join(demo.examples, 'models'),
+  });
+
+/** Loads the sample portfolio, then trains and promotes `giro_pj`. Returns the output of the training. */
+export const trainCreditModel = async (demo: Demo): Promise<string> => {
+  await withCreditExample(demo, 'pipeline run bureau_credito contas_credito eventos_credito');
+  await withCreditExample(demo, 'pipeline run propostas_credito contratos_credito');
+
+  const output = await withCreditExample(demo, 'model train giro_pj --as-of 2025-10-01');
+  await withCreditExample(demo, 'model promote giro_pj 1 --reason Demonstração');
+  return output;
+};
+
+export const monitorCreditModel = (demo: Demo): Promise<string> =>
+  withCreditExample(demo, 'model monitor giro_pj --as-of 2026-06-01');
 
 const models: Step = async (demo) => {
   const clara = await signIn(demo.api, 'clara.supervisora');
   const { items } = await clara<{ items: { model: string; champion: number | null }[] }>('GET', '/v1/models');
   if (items.some(({ model, champion }) => model === 'giro_pj' && champion !== null)) return null;
-  const env = { LASTRO_PIPELINES: example('models/pipelines'), LASTRO_MODELS: example('models') };
-  for (const line of [
-    'pipeline run bureau_credito contas_credito eventos_credito',
-    'pipeline run propostas_credito contratos_credito',
-    'model train giro_pj --as-of 2025-10-01',
-    'model promote giro_pj 1 --reason Demonstração',
-    'model monitor giro_pj --as-of 2026-06-01',
-  ])
-    await lastro(demo, line.split(' '), env);
+
+  await trainCreditModel(demo);
+  await monitorCreditModel(demo);
   return 'five pipelines run; the credit model giro_pj trained, promoted and monitored';
+};
+
+/** Migrates the sample database from a SQL Server stand-in, and returns the output of its validation. */
+export const migrateConsorcio = async (demo: Demo): Promise<string> => {
+  const { startConsorcioSource } = await import('../consorcio/source.ts');
+  // The example migration plan refers to the database by this name.
+  const database = 'sandbox_consorcio';
+  if (await exists(demo, 'SELECT FROM pg_stat_activity WHERE datname = $1', database))
+    throw new ExpectedError(
+      'the demo needs the database of "lastro sandbox consorcio --serve": stop that first',
+    );
+
+  const drop = () => demo.db.query(`DROP DATABASE IF EXISTS ${database} WITH (FORCE)`);
+  await drop();
+  await demo.db.query(`CREATE DATABASE ${database}`);
+
+  const url = Object.assign(new URL(addressOf(demo.db)), { pathname: `/${database}` }).href;
+  const source = await startConsorcioSource({ parcelas: 20_000, seed: 1, url, port: 0 });
+  try {
+    const [plan, env] = [join(demo.examples, 'consorcio/plan'), { MIGRATE_SOURCE: source.url }];
+    await lastro(demo, ['migrate', 'run', plan], env);
+    return await lastro(demo, ['migrate', 'validate', plan], env);
+  } finally {
+    await source.close();
+    await drop();
+  }
 };
 
 const migration: Step = async (demo) => {
@@ -113,25 +128,8 @@ const migration: Step = async (demo) => {
     '/v1/migrations',
   );
   if (migrations.some(({ id, certifiedAt }) => id === 'consorcio' && certifiedAt !== null)) return null;
-  const { startConsorcioSource } = await import('../consorcio/source.ts');
-  // The example migration plan refers to the database by this name.
-  const database = 'sandbox_consorcio';
-  if (await exists(demo, 'SELECT FROM pg_stat_activity WHERE datname = $1', database))
-    throw new ExpectedError(
-      'the demo needs the database of "lastro sandbox consorcio --serve": stop that first',
-    );
-  const drop = () => demo.db.query(`DROP DATABASE IF EXISTS ${database} WITH (FORCE)`);
-  await drop();
-  await demo.db.query(`CREATE DATABASE ${database}`);
-  const url = Object.assign(new URL(addressOf(demo.db)), { pathname: `/${database}` }).href;
-  const source = await startConsorcioSource({ parcelas: 20_000, seed: 1, url, port: 0 });
-  try {
-    for (const command of ['run', 'validate'])
-      await lastro(demo, ['migrate', command, example('consorcio/plan')], { MIGRATE_SOURCE: source.url });
-  } finally {
-    await source.close();
-    await drop();
-  }
+
+  await migrateConsorcio(demo);
   return 'the consórcio database migrated and validated';
 };
 

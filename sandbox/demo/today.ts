@@ -27,7 +27,7 @@ const shown = [
  */
 export const lastContract = `CCB-HOJE-${shown.length}`;
 
-const waitForDecision = async (session: Session, orderKey: string): Promise<OrderView> => {
+export const waitForDecision = async (session: Session, orderKey: string): Promise<OrderView> => {
   for (const deadline = Date.now() + 120_000; Date.now() < deadline; await sleep(100)) {
     const order = await session<OrderView>('GET', `/v1/orders/${orderKey}`);
     if (order.verdict !== null) return order;

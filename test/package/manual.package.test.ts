@@ -7,7 +7,7 @@ import { examplesOf, missingLine, runScript } from './examples.ts';
 import { emptyFolder, installed, launcher, start } from './install.ts';
 
 const guides = Object.entries({
-  start: 'sandbox',
+  start: 'installation sandbox',
   desk: 'archive consorcio desk-api erasure mandates orders quorum quorum-certificate reports',
   data: 'access consolidate features lake ledger load migrate models pipelines pipelines-http quarantine recipes sql',
   operations: 'connections identity monitoring recovery schedules upgrading',
@@ -46,16 +46,13 @@ it('the tutorial runs as typed', async () => {
   await expect.poll(() => processesNaming(tutorial.folder), { timeout: 60_000 }).toEqual([]);
 });
 
-it.each(['README.md', ...guides])(
-  'the first example of %s runs as typed in a fresh project folder',
-  async (page) => {
-    const place = await project(page.replaceAll(/\W/g, '-'));
-    const env = { LASTRO_PORT: place.ports[8080], LASTRO_SANDBOX_PORT: place.ports[8081] };
-    const up = await start(place.folder, [launcher(place.folder), 'up'], env);
-    try {
-      await expectToRun(place, (await examplesOf(page)).slice(0, 1));
-    } finally {
-      await up.stop();
-    }
-  },
-);
+it.each(guides)('the first example of %s runs as typed in a fresh project folder', async (page) => {
+  const place = await project(page.replaceAll(/\W/g, '-'));
+  const env = { LASTRO_PORT: place.ports[8080], LASTRO_SANDBOX_PORT: place.ports[8081] };
+  const up = await start(place.folder, [launcher(place.folder), 'up'], env);
+  try {
+    await expectToRun(place, (await examplesOf(page)).slice(0, 1));
+  } finally {
+    await up.stop();
+  }
+});

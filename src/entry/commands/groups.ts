@@ -17,6 +17,10 @@ const lakeCommand = (name: string) => async () => (await import('../../lake/cli.
 /** The top-level commands by audience, in the order of `lastro --help`. */
 export const commandSections: Record<string, Record<string, CommandGroup>> = {
   'Getting started': {
+    demo: {
+      about: 'run every system on sample data, and show the results',
+      load: () => loadSandboxCommands(new URL('../../../sandbox/demo/tour-cli.ts', import.meta.url)),
+    },
     up: {
       about: 'start the database, API, worker, portal and sandbox on this machine',
       load: () => import('./up.ts'),

@@ -1,0 +1,52 @@
+import { randomInt } from 'node:crypto';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { openCliContext } from '../../src/entry/commands/context.ts';
+import { listenError } from '../../src/entry/ports.ts';
+import { up } from '../../src/entry/up.ts';
+import { homeMode } from '../../src/platform/cli/home-dir.ts';
+import { copyExamples, type Demo } from './run-command.ts';
+
+/** The variables that the demo inherits. Any other could lead it to a real database, store or mail server. */
+const inherited = /^(PATH|HOME|USER|TMPDIR|TZ|LANG|LC_\w+|(DY)?LD_\w+|NODE_(OPTIONS|COMPILE_CACHE))$/;
+
+/** Picks a port below the ephemeral range, so that no outgoing connection takes it before its server has started. */
+const freePort = async (from: number): Promise<string> => {
+  for (;;) {
+    const port = from + randomInt(5_000);
+    if ((await listenError('127.0.0.1', port))?.code !== 'EADDRINUSE') return String(port);
+  }
+};
+
+/**
+ * Starts a whole Lastro in a new temporary folder, on free ports. It replaces this process's environment and working
+ * directory, which the worker's child processes inherit. Disposing of `stack` stops Lastro and deletes the folder.
+ */
+export const startInstallation = async (stack: AsyncDisposableStack, signal: AbortSignal): Promise<Demo> => {
+  const folder = await mkdtemp(join(tmpdir(), 'lastro-demo-'));
+  stack.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
+  await chmod(folder, homeMode());
+  const examples = await copyExamples(folder);
+
+  process.chdir(folder);
+  stack.defer(() => process.chdir(tmpdir()));
+  for (const name of Object.keys(process.env)) if (!inherited.test(name)) delete process.env[name];
+  Object.assign(process.env, {
+    LASTRO_HOME: join(folder, '.lastro'),
+    LASTRO_PORT: await freePort(20_000),
+    LASTRO_SANDBOX_PORT: await freePort(25_000),
+    LASTRO_LOG_LEVEL: 'error',
+  });
+
+  const context = openCliContext(process);
+  stack.defer(context.close);
+  await context.begin('sandbox demo');
+
+  const running = await up({ config: context.config(), stderr: new PassThrough().resume(), signal });
+  stack.defer(running.stop);
+
+  const db = await context.postgres();
+  return { context: { ...context, signal }, db, api: running.addresses.api, days: 30, examples };
+};

@@ -1,0 +1,36 @@
+import type { RegisterCommands } from '../../src/platform/cli/context.ts';
+import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { jsonOption } from '../../src/platform/cli/json-option.ts';
+import type { TourOptions } from './tour.ts';
+
+const help = `
+Runs in a temporary folder, which it deletes afterwards. It needs no network, ignores your settings, and can run
+beside "lastro up". To add sample data to a running Lastro instead, use "lastro sandbox demo".
+
+Examples:
+  $ npx lastro demo
+  $ npx lastro demo --serve`;
+
+const introduction =
+  'Running Lastro on sample data in a temporary folder. DynamoDB, SQL Server and the APIs are local stand-ins.\n\n';
+
+/** Registers `lastro demo`. */
+export const register: RegisterCommands = (program, context) => {
+  program
+    .command('demo')
+    .description('run every system on sample data, and show the results')
+    .option('--serve', 'then fill the portal, and keep it running until Ctrl-C')
+    .option(...jsonOption)
+    .addHelpText('after', help)
+    .action(async (options: TourOptions) => {
+      context.stderr.write(introduction);
+      // Closing the terminal cleans up as Ctrl-C does.
+      process.on('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
+
+      const { runTour } = await import('./tour.ts');
+      await runTour(context, options).catch((error: NodeJS.ErrnoException) => {
+        if (context.signal.aborted) throw new ExpectedError('the demo was interrupted', 1);
+        if (error.code !== 'EPIPE') throw error;
+      });
+    });
+};
