@@ -4,7 +4,7 @@ import { scopes, type TrustedIssuer } from '../http/auth.ts';
 import type { IssuerClient } from '../http/session/issuer.ts';
 import { url } from '../setting-schemas.ts';
 import { readYamlSetting } from '../yaml-file.ts';
-import { type PresetName, presets } from './presets.ts';
+import { type Preset, type PresetName, presets } from './presets.ts';
 
 const oneOrMore = z.preprocess(
   (value) => (typeof value === 'string' ? [value] : value),
@@ -98,13 +98,15 @@ export const readIdentity = (config: Config, main: string): Identity => {
   const usesRoles = own !== undefined && first.tokenScopes !== 'all';
   const isDefaultScope = PORTAL_SCOPE === settings.PORTAL_SCOPE.schema.parse(undefined);
   const [audience = OIDC_AUDIENCE] = [first.audience].flat();
+  const { roleScopes = [] }: Preset = presets[own?.preset ?? 'generic'];
+
   return {
     issuers: [first, ...others],
     portal: {
       issuer: main,
       clientId: config.PORTAL_CLIENT_ID,
       clientSecret: config.PORTAL_CLIENT_SECRET,
-      scope: usesRoles && isDefaultScope ? 'openid profile email' : PORTAL_SCOPE,
+      scope: usesRoles && isDefaultScope ? ['openid profile email', ...roleScopes].join(' ') : PORTAL_SCOPE,
       preset: own?.preset,
       // Without an audience, Auth0 issues an opaque token.
       parameters: { ...(own?.preset === 'auth0' ? { audience } : {}), ...own?.signInParameters },

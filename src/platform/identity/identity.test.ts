@@ -295,6 +295,31 @@ describe('the preset for the Dex identity provider', () => {
   // Claims as in Dex's server/oauth2.go.
   const token = { sub: 'CgR1c2Vy', at_hash: 'h', nonce: 'n', groups: ['reader'] };
   const entry = { preset: 'dex', roles, audience: [aud, 'portal'] };
+  const system = { sub: 'Cg1jcmVkaXQtc3lzdGVt', aud: 'credit-system', at_hash: 'h' };
+  const listing = (id: string) => ({
+    preset: 'dex',
+    audience: 'credit-system',
+    clients: { [id]: { scopes: ['orders:write'], areas: ['CRD01'] } },
+  });
+
+  it('the portal asks Dex for the groups', () => {
+    expect(identityOf([entry]).portal.scope).toBe('openid profile email groups');
+  });
+
+  it.each(['credit-system', system.sub])(
+    'a client that is listed as %s gets its rights under that name',
+    async (id) => {
+      const principal = await principalOf(system, listing(id));
+      expect([principal.clientId, hasScope(principal, 'orders:write')]).toEqual([id, true]);
+    },
+  );
+
+  it("a person with a client's name, who signs in through it, does not get its rights", async () => {
+    const sub = Buffer.from('\n\x0dcredit-system\x12\x04ldap').toString('base64url');
+    expect(hasScope(await principalOf({ ...system, sub }, listing('credit-system')), 'orders:write')).toBe(
+      false,
+    );
+  });
 
   it.each<JWTPayload>([{ aud }, { aud: [aud, 'cli'], azp: 'cli' }, { aud: ['portal', 'cli'], azp: 'cli' }])(
     'the Dex preset accepts an access token with %j that was issued to a client other than the portal',

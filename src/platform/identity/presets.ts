@@ -28,6 +28,10 @@ export type Preset = {
   readonly personEvidence: (payload: JWTPayload) => string | undefined;
   /** Tells an access token from an ID token, which has the same audience if the portal and the API share a client. */
   readonly isAccessToken: (payload: JWTPayload, portalClientId: string | undefined) => boolean;
+  /** Scopes without which the issuer leaves a person's roles out of the token. */
+  readonly roleScopes?: readonly string[];
+  /** The `sub` of a client's own token, if the issuer encodes the client's id in it. */
+  readonly clientSubject?: (clientId: string) => string;
 };
 
 const standard: ClaimNames = {
@@ -112,6 +116,10 @@ export const presets = {
     // `azp` only if there are several audiences.
     isAccessToken: ({ c_hash, azp, aud }, portalClientId) =>
       c_hash === undefined && ![azp ?? aud].flat().includes(portalClientId),
+    roleScopes: ['groups'],
+    // A protobuf message whose only field is the id. A person's has a second field, which names the connector.
+    clientSubject: (clientId) =>
+      Buffer.from([0x0a, Buffer.byteLength(clientId), ...Buffer.from(clientId)]).toString('base64url'),
   },
 } as const satisfies Record<string, Preset>;
 

@@ -1,5 +1,12 @@
 import type { JWTPayload } from 'jose';
-import { type CallerKind, type ClaimNames, callerKindOf, type PresetName, presets } from './presets.ts';
+import {
+  type CallerKind,
+  type ClaimNames,
+  callerKindOf,
+  type Preset,
+  type PresetName,
+  presets,
+} from './presets.ts';
 
 /**
  * The rights granted to a role or client. Without `areas`, the scopes apply in the caller's default bank
@@ -129,12 +136,24 @@ const whyScopesAreIgnored = (
 };
 
 /**
+ * Replaces an encoded `sub` with the client's id, if the operator has listed the client by that id. A client that is
+ * listed by its encoded `sub` keeps it, because its orders and withdrawals are stored under that name.
+ */
+const withDecodedClient = (token: JWTPayload, { clients }: RightsRules, preset: Preset): JWTPayload => {
+  const [id] = textsOf(token, ['azp', 'aud']);
+  if (id === undefined || token.sub === undefined || preset.clientSubject?.(id) !== token.sub) return token;
+
+  return clients?.has(id) && !clients.has(token.sub) ? { ...token, sub: id } : token;
+};
+
+/**
  * Derives the caller's identity and rights from a verified token's claims. `session` is true if the token
  * came from a sign-in at the portal.
  * @returns null if the token names no client
  */
-export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boolean): Rights | null => {
+export const rightsOf = (token: JWTPayload, rules: RightsRules, session: boolean): Rights | null => {
   const preset = presets[rules.preset ?? 'generic'];
+  const payload = withDecodedClient(token, rules, preset);
   const claims = { ...preset.claims, ...rules.claims };
   const [clientId] = textsOf(payload, [...claims.client, 'sub']);
   if (clientId === undefined) return null;
