@@ -32,6 +32,10 @@ x-owner: &owner
   <<: *settings
   DATABASE_URL: postgres://lastro:${OWNER_PASSWORD:?set OWNER_PASSWORD in .env}@postgres:5432/lastro
 
+# Every container has the same user, so commands record the host's.
+x-operator: &operator
+  LASTRO_OPERATOR: ${LASTRO_OPERATOR:-${SUDO_USER:-${USER:-}}}
+
 # A missing folder is an error: an empty one in its place would look like a new installation.
 x-mounts:
   - &home { type: bind, source: ./data/lastro, target: /var/lib/lastro, bind: { create_host_path: false } }
@@ -55,7 +59,7 @@ x-command: &command
   healthcheck: { disable: true }
 
 services:
-  postgres:
+  postgres: &postgres
     image: postgres:18-trixie
     command: [postgres, -c, hba_file=/etc/postgresql/pg_hba.conf, -c, max_connections=200, -c, max_slot_wal_keep_size=4GB]
     environment:
@@ -99,8 +103,17 @@ services:
     command: [backup]
     environment: *owner
     volumes: [*home, *config, *backups]
-    # It has no port. The alert OrdersNotCopied watches it.
-    healthcheck: { disable: true }
+    # It has no port, so the check asks PostgreSQL whether it is receiving the WAL.
+    healthcheck:
+      test:
+        - CMD
+        - node
+        - -e
+        - >-
+          new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL })
+          .query("SELECT FROM pg_replication_slots WHERE slot_name = 'lastro_wal' AND active")
+          .then(({ rowCount }) => process.exit(rowCount ? 0 : 1))
+      start_period: 5m
 
   proxy:
     image: caddy:2
@@ -115,7 +128,8 @@ services:
   lastro:
     <<: *command
     command: [doctor]
-    environment: *desk
+    environment:
+      <<: [*desk, *operator]
     working_dir: /srv/work
     volumes: [*home, *config, *backups, ./work:/srv/work]
 
@@ -123,5 +137,16 @@ services:
   admin:
     <<: *command
     command: [schema, status]
-    environment: *owner
+    environment:
+      <<: [*owner, *operator]
     volumes: [*home, *config, *database, *backups]
+
+  # A server for a restored copy, to rehearse a restore. It has no network, so no Lastro process can use it.
+  rehearsal:
+    <<: *postgres
+    profiles: [commands]
+    environment:
+      PGDATA: /var/lib/postgresql/rehearsal
+      DESK_PASSWORD: ${DESK_PASSWORD}
+    network_mode: none
+    restart: "no"

@@ -15,7 +15,7 @@ export type Host = {
   readonly tools: string;
   /** The folder of `initdb` and `postgres`. */
   readonly postgres: string;
-  readonly ports: Record<'postgres' | 'api' | 'worker' | 'proxy', number>;
+  readonly ports: Record<'postgres' | 'rehearsal' | 'api' | 'worker' | 'proxy', number>;
 };
 
 type Service = {
@@ -78,7 +78,7 @@ const lastro = (name: string, service: Service, args: string[]): Launch => {
   };
   // In Docker the worker has its own container, where nothing listens on the API's port. Locally the API
   // does, so point the worker's health check at the worker's port.
-  const check = image.healthCheck.map((word) =>
+  const check = (service.healthcheck?.test?.slice(1) ?? image.healthCheck).map((word) =>
     local(name === 'worker' ? word.replace('8080', '8082') : word),
   );
   return {
@@ -89,11 +89,11 @@ const lastro = (name: string, service: Service, args: string[]): Launch => {
 };
 
 /** Emulates the official PostgreSQL image: takes ownership of PGDATA, and initialises it if it is empty. */
-const database = (service: Service): Launch => {
+const database = (service: Service, port: number): Launch => {
   const local = translator(service);
   const given = translated(service.environment ?? {}, local);
   const data = given['PGDATA'] ?? '';
-  const env = { ...given, PATH: `${postgres}:/usr/bin:/bin`, PGPORT: String(ports.postgres), PGHOST: state };
+  const env = { ...given, PATH: `${postgres}:/usr/bin:/bin`, PGPORT: String(port), PGHOST: state };
   const options = { env, uid: postgresUid, gid: postgresUid, cwd: state };
   const [, ...flags] = [...(service.command ?? []).map(local), '-k', state];
   execFileSync('install', ['-d', '-m', '700', data]);
@@ -133,9 +133,16 @@ const pidOf = (name: string): number | undefined => {
   }
 };
 
+const launchOf = (name: string, service: Service): Launch => {
+  if (name === 'postgres' || name === 'rehearsal') return database(service, ports[name]);
+  return name === 'proxy' ? proxy(service) : lastro(name, service, []);
+};
+
 const start = async (name: string, service: Service): Promise<void> => {
-  const launch = { postgres: database, proxy }[name] ?? ((each: Service) => lastro(name, each, []));
-  const { argv, options, check } = launch(service);
+  // As `up --wait` does in Compose before 5.0.2.
+  if (service.healthcheck?.disable) throw new Error(`container ${name} has no healthcheck configured`);
+
+  const { argv, options, check } = launchOf(name, service);
   const log = join(state, `${name}.log`);
   const output = openSync(log, 'a');
   const child = spawn(argv[0] ?? '', argv.slice(1), { ...options, stdio: ['ignore', output, output] });
@@ -177,6 +184,11 @@ const compose = async ([verb = '', ...args]: string[]): Promise<void> => {
   if (verb === 'run' && args[0] === '--rm') {
     const [, name = '', ...command] = args;
     return runOnce(lastro(name, serviceOf(name), command));
+  }
+  if (verb === 'exec' && args[0] === '--user') {
+    const [, user, name = '', ...argv] = args;
+    const { options } = launchOf(name, serviceOf(name));
+    return runOnce({ argv, options: { ...options, env: { ...options.env, PGUSER: user } } });
   }
   if (!['up', 'stop', 'down'].includes(verb)) throw new Error(`unsupported: docker compose ${verb}`);
   const named = args.filter((arg) => !['--wait', '--force-recreate', '--no-deps'].includes(arg));

@@ -1,12 +1,12 @@
 import { userInfo } from 'node:os';
 
 /**
- * Returns the OS user of this process, for records. Falls back to the uid, since a container's user may have
- * no name.
+ * Returns who runs this command, for records: LASTRO_OPERATOR, or else the OS user. Falls back to the uid, since a
+ * container's user may have no name.
  */
 export const localUser = (): string => {
   try {
-    return userInfo().username;
+    return process.env['LASTRO_OPERATOR'] || userInfo().username;
   } catch {
     return `uid ${process.getuid?.()}`;
   }

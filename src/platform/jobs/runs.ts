@@ -114,7 +114,7 @@ export const cancelRun = async (db: Db, runId: string, by: string): Promise<void
  */
 export const runOrigin = (env: NodeJS.ProcessEnv = process.env): RunOrigin => {
   const trigger = env['LASTRO_RUN_TRIGGER'];
-  const startedBy = env['LASTRO_RUN_BY'] || `${localUser()}@${hostname()}`;
+  const startedBy = env['LASTRO_RUN_BY'] || env['LASTRO_OPERATOR'] || `${localUser()}@${hostname()}`;
 
   if (trigger === 'schedule' || trigger === 'retry')
     return { trigger, startedBy, jobId: env['LASTRO_RUN_JOB'] || undefined };

@@ -28,6 +28,11 @@ export const processTopic = {
       about: 'Port of the sandbox (partner stand-ins and identity provider) that `lastro up` starts.',
       schema: port.default(8081),
     },
+    LASTRO_OPERATOR: {
+      about:
+        "The person who runs a command, as the audit trail and the run history record it. If not set, the operating system's user. Lastro does not verify it.",
+      schema: z.string().optional(),
+    },
     LASTRO_LOG_LEVEL: {
       about: 'Minimum level of the JSON logs on standard error.',
       schema: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'fatal']).default('info'),
