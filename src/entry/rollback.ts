@@ -7,8 +7,7 @@ import { transaction } from '../platform/postgres/pool.ts';
 import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 
-const openOrders = `SELECT envelope_id AS name FROM envelopes e
-  WHERE status_envelope = 'concluido' AND desfecho_assinatura IS NULL`;
+const openOrders = 'SELECT envelope_id AS name FROM order_states e WHERE is_open';
 
 /**
  * The stored restrictions, such as a mandate's revocation date, that Lastro 0.3.0 would ignore after a
@@ -30,7 +29,7 @@ const restrictions = [
   {
     what: 'Open orders that are on hold or have a signature that does not count',
     advice: 'Complete or withdraw them',
-    sql: `${openOrders} AND (suspensao IS NOT NULL
+    sql: `${openOrders} AND (recorded_hold IS NOT NULL
       OR EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND motivo_recusa IS NOT NULL))`,
   },
   {

@@ -12,6 +12,7 @@ const figures = {
   orders: count,
   quorum: count.describe('Decided with a quorum.'),
   noQuorum: count.describe('Decided without a quorum.'),
+  onHold: count.describe('Of those counted in `quorum`, the ones that are on hold now.'),
   undecided: count.describe('Draft, processing or waiting.'),
   ended: count.describe('Cancelled, abandoned, or not decided in time.'),
   quorumShare: z
@@ -24,7 +25,15 @@ const groups = z.array(
   z.object({ key: z.string(), name: z.string(), ...figures }).meta({ title: 'OrderGroup' }),
 );
 
-const total = { orders: 500, quorum: 420, noQuorum: 70, undecided: 4, ended: 6, quorumShare: 0.857 };
+const total = {
+  orders: 500,
+  quorum: 420,
+  noQuorum: 70,
+  onHold: 2,
+  undecided: 4,
+  ended: 6,
+  quorumShare: 0.857,
+};
 const days = { from: '2026-11-18', to: '2026-12-17' };
 
 export const orderFiguresSchema = z

@@ -28,7 +28,7 @@ const ordersSql = (cpf: string): string => {
     const mentions = erased.map((column) => mentionSql(column, { cpf, aliases: [] }));
     return order ? [`SELECT ${order}::text COLLATE "C" FROM ${table} WHERE ${mentions.join(' OR ')}`] : [];
   });
-  return `SELECT envelope_id, area_id, data_criacao, decidido_em, excluir_em, motivo_falha FROM envelopes
+  return `SELECT envelope_id, area_id, data_criacao, decidido_em, excluir_em, first_failure FROM order_states
     WHERE envelope_id = ANY (ARRAY(${selects.join(' UNION ')})) ORDER BY envelope_id`;
 };
 
@@ -38,7 +38,7 @@ type OrderRow = {
   data_criacao: Date;
   decidido_em: Date | null;
   excluir_em: Date | null;
-  motivo_falha: string | null;
+  first_failure: string | null;
 };
 
 /**
@@ -61,7 +61,7 @@ const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrd
   if (held.has(row.area_id)) return { ground: 'legal_hold', until: null };
   if (row.decidido_em === null) return { ground: 'open', until: null };
   if (row.excluir_em !== null && row.excluir_em <= now) return null;
-  return row.motivo_falha === 'cancelada' || row.motivo_falha === 'abandoned'
+  return row.first_failure === 'cancelada' || row.first_failure === 'abandoned'
     ? null
     : { ground: 'retention', until: row.excluir_em };
 };

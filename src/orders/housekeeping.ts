@@ -10,8 +10,9 @@ import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
 import { notificationQueue } from './assembly/notification.ts';
-import { endWithoutVerdict } from './cancellation.ts';
-import { expireOverdue } from './signing/close.ts';
+import { applyEvent, type LockedOrder } from './lifecycle/apply-event.ts';
+import { announceOutdated, expireOverdue } from './lifecycle/deadlines.ts';
+import { lifecycleColumns } from './signing/state.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
@@ -43,13 +44,14 @@ export type HousekeepingDeps = {
  */
 export const runHousekeeping = async (
   deps: HousekeepingDeps,
-): Promise<{ overdue: number; abandoned: number; expired: number; sealed: number }> => {
+): Promise<{ overdue: number; abandoned: number; expired: number; outdated: number; sealed: number }> => {
   const now = deps.clock();
   await ensureEpoch(deps.db);
   const report = {
     abandoned: await endAbandonedDrafts(deps, now),
     overdue: await decideOverdue(deps, now),
     expired: await expireOverdue(deps),
+    outdated: await announceOutdated(deps),
     sealed: await sealAudit({ db: deps.db, clock: deps.clock, ...deps.seal }),
   };
   if (Object.values(report).some((count) => count > 0)) deps.log.info(report, 'housekeeping');
@@ -99,8 +101,8 @@ export const removeExpired = async ({
 const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<number> =>
   transaction(db, async (tx) => {
     const { rows } = await tx.query<{ envelope_id: string; tentativas: number }>(
-      `SELECT envelope_id, tentativas FROM envelopes
-       WHERE status_envelope IN ('rascunho', 'em_processamento') AND prazo_decisao <= $1
+      `SELECT envelope_id, tentativas FROM order_states
+       WHERE is_undecided AND prazo_decisao <= $1
        ORDER BY prazo_decisao LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED`,
       [now, batch],
     );
@@ -112,24 +114,19 @@ const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<numbe
  * Ends drafts that are older than the area's draft retention. Such a draft was never assembled: its job was
  * dead-lettered and never redriven.
  */
-const endAbandonedDrafts = ({ db, ...outbox }: HousekeepingDeps, now: Date): Promise<number> =>
-  transaction(db, async (tx) => {
-    const { rows } = await tx.query<{ envelope_id: string; area_id: string }>(
-      `SELECT envelope_id, area_id FROM envelopes
-       WHERE status_envelope = 'rascunho' AND prazo_decisao <= $1
+const endAbandonedDrafts = (deps: HousekeepingDeps, now: Date): Promise<number> =>
+  transaction(deps.db, async (tx) => {
+    const { rows } = await tx.query<LockedOrder>(
+      `SELECT ${lifecycleColumns} FROM order_states
+       WHERE first_status = 'rascunho' AND prazo_decisao <= $1
          AND data_criacao < $1::timestamptz - make_interval(days => (parametros->>'draftRetentionDays')::int)
        ORDER BY prazo_decisao LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED`,
       [now, batch],
     );
-    for (const { envelope_id: orderKey, area_id: areaId } of rows) {
+    for (const order of rows) {
       const requestId = newId('req', now);
-      await endWithoutVerdict(outbox, tx, {
-        order: { orderKey, areaId },
-        reason: 'abandoned',
-        author: 'lastro',
-        requestId,
-      });
-      await outbox.jobs.enqueue(tx, notificationQueue, { orderKey, requestId });
+      await applyEvent(deps, tx, order, { type: 'abandoned' }, { author: 'lastro', requestId });
+      await deps.jobs.enqueue(tx, notificationQueue, { orderKey: order.orderKey, requestId });
     }
     return rows.length;
   });

@@ -22,7 +22,7 @@ import { reviewSchema } from './review/review.ts';
 import { reviewOrder } from './review/review-order.ts';
 import { addContactsRoute } from './signer-contacts/routes.ts';
 import { signingRoutes } from './signing/routes.ts';
-import { signingStateSchema } from './signing/schema.ts';
+import { holdReasonSchema, orderStateSchema, signingStateSchema } from './signing/schema.ts';
 import { simulateOrder } from './simulation.ts';
 import { newOrderExample } from './view/examples.ts';
 import { findOrders, getOrder, isOrderKey } from './view/find-orders.ts';
@@ -44,10 +44,15 @@ const messageOperation = operationsOf('messages');
 
 const listQuery = z.strictObject({
   areaId: areaKey.optional(),
+  state: orderStateSchema.optional(),
+  contractId: storableText(64).min(1).optional().describe('Only orders with exactly this `contractId`.'),
+  updatedSince: instant.optional().describe('Changed at or after.'),
+  hold: holdReasonSchema.optional().describe('Only orders on hold for this reason.'),
+  contradicted: z.enum(['true', 'false']).optional(),
   status: z.enum(orderStatuses).optional(),
   signingState: signingStateSchema.optional(),
   waiting: z.enum(waitReasons).optional().describe('Only orders waiting for this reason.'),
-  verdict: z.enum(['quorum', 'no_quorum']).optional(),
+  verdict: z.enum(['quorum', 'no_quorum', 'undetermined']).optional(),
   failureReason: failureReason.optional(),
   platform: areaKey.optional(),
   signatureMethod: areaKey.optional(),
@@ -180,10 +185,12 @@ export const orderRoutes =
         { serialPerClient: true },
       ),
       async (request) => {
-        const { cursor, from, to, mine, q, ...filter } = request.query;
+        const { cursor, from, to, mine, q, updatedSince, contradicted, ...filter } = request.query;
         const page = await findOrders(deps, callerOf(request), {
           ...filter,
           text: q,
+          updatedSince: updatedSince ? new Date(updatedSince) : undefined,
+          contradicted: contradicted && contradicted === 'true',
           createdBy: mine === 'true' ? principalOf(request).subject : undefined,
           from: from ? new Date(from) : undefined,
           to: to ? new Date(to) : undefined,

@@ -16,8 +16,8 @@ export const watchOrders = (deps: GaugeDeps): ((order: DecidedOrder) => void) =>
     queriedGauge(
       deps,
       { name, help, labelNames: ['reason', 'partner'] },
-      `SELECT motivo_espera AS reason, coalesce(parceiro_esperado, '') AS partner, (${value})::float8 AS value
-       FROM envelopes WHERE motivo_espera IS NOT NULL GROUP BY 1, 2`,
+      `SELECT wait_reason AS reason, coalesce(parceiro_esperado, '') AS partner, (${value})::float8 AS value
+       FROM order_states WHERE wait_reason IS NOT NULL GROUP BY 1, 2`,
     );
   ofWaiting('lastro_orders_waiting', 'Orders waiting for a partner or a review.', 'count(*)');
   ofWaiting(

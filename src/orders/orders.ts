@@ -12,14 +12,15 @@ import { batched } from '../platform/postgres/coalesce.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
 import { assemblyQueue } from './assembly/assembly.ts';
-import type { Caller, Reader } from './callers.ts';
-import { endWithoutVerdict } from './cancellation.ts';
+import { actorOf, type Caller, type Reader } from './callers.ts';
 import { conflict } from './conflicts.ts';
 import type { OrdersDeps } from './dependencies.ts';
 import { openFairPriority } from './fair-priority.ts';
+import { applyEvent } from './lifecycle/apply-event.ts';
 import { partiesOf } from './model.ts';
 import { type AcceptedOrder, checkOrder } from './request/check-order.ts';
 import type { OrderRequest } from './request/request.ts';
+import { readSigning } from './signing/state.ts';
 import { insertOrders, type NewOrder } from './store.ts';
 import { getOrder } from './view/find-orders.ts';
 import type { createdOrderSchema } from './view/schema.ts';
@@ -152,6 +153,7 @@ const createdView = (
   orderKey,
   areaId: request.areaId,
   contractId: request.contractId ?? null,
+  state: 'deciding',
   status: 'draft',
   verdict: null,
   failureReason: null,
@@ -175,11 +177,14 @@ const createdView = (
 export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: string): Promise<OrderView> => {
   const before = await getOrder(deps, reader, orderKey);
   if (before.failureReason === 'cancelada') return before;
-  const { principal, requestId } = reader;
-  const ended = { order: before, reason: 'cancelada', author: principal.subject, requestId } as const;
-  const cancelled = await transaction(deps.db, (tx) => endWithoutVerdict(deps, tx, ended));
+
+  await transaction(deps.db, async (tx) => {
+    const order = await readSigning(tx, orderKey, { lock: true });
+    if (order) await applyEvent(deps, tx, order, { type: 'cancelled' }, actorOf(reader));
+  });
+
   const after = await getOrder(deps, reader, orderKey);
-  if (!cancelled && after.failureReason !== 'cancelada')
+  if (after.state !== 'cancelled')
     throw conflict(
       'already_decided',
       `The order is ${after.status} and cannot be cancelled.${after.signingState === 'awaiting_signatures' ? ' Use POST …/withdraw instead.' : ''}`,

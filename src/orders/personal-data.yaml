@@ -9,7 +9,7 @@
       order: envelope_id
       erased: requisitante_id contrato_id pedido criado_por atualizado_por suspensao decisao_suspensa
       plain: envelope_id area_id status_envelope plataforma_id meio_assinatura_id poder tipo_requisitante motivo_falha
-        motivo_espera parceiro_esperado parametros desfecho_assinatura
+        motivo_espera parceiro_esperado parametros desfecho_assinatura versao_decisao
     partes:
       order: envelope_id
       identity: documento nome

@@ -254,7 +254,7 @@ export const insertReview = async (
 ): Promise<number | null> => {
   const { rows } = await tx.query<{ tentativas: number }>(
     `WITH aberto AS (
-       UPDATE envelopes SET conferencias = conferencias + 1
+       UPDATE envelopes SET conferencias = conferencias + 1, data_atualizacao = $7, atualizado_por = $3
        WHERE envelope_id = $2 AND status_envelope IN ('em_processamento', 'concluido') AND motivo_espera IS NOT NULL
        RETURNING tentativas, status_envelope
      ), suspenso AS (
@@ -289,8 +289,8 @@ export const insertReview = async (
 /** The engine's inputs of the last decision, party by party. */
 export const loadInputs = async (db: Db, orderKey: string): Promise<QuorumInput[]> => {
   const { rows } = await db.query<{ entrada: string }>(
-    `SELECT coalesce(e.decisao_suspensa->parte->>'input', entrada) AS entrada
-     FROM partes JOIN envelopes e USING (envelope_id) WHERE envelope_id = $1 ORDER BY parte`,
+    `SELECT coalesce(e.held_parties->parte->>'input', entrada) AS entrada
+     FROM partes JOIN order_states e USING (envelope_id) WHERE envelope_id = $1 ORDER BY parte`,
     [orderKey],
   );
   return rows.map(({ entrada }) => JSON.parse(entrada) as QuorumInput);

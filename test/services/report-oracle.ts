@@ -75,6 +75,9 @@ const order = (row: SourceRow): ExpectedRow => ({
   versao: row.versao,
   arquivado_em: row.arquivado_em === null ? null : String(row.arquivado_em),
   situacao_assinatura: null,
+  estado: null,
+  contradita_em: null,
+  causa_encerramento: null,
 });
 
 const centsOf = ({ metadados_ordem }: SourceRow): string | null => {

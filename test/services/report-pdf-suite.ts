@@ -90,7 +90,10 @@ export const reportPdfSuite = (
         // PDF reports show one status column instead of the signing state (`situacao_assinatura`) and the
         // result (`resultado`).
         const columns = columnsOf(kind).filter(
-          ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
+          ({ name }) =>
+            !['situacao_assinatura', 'resultado', 'estado', 'contradita_em', 'causa_encerramento'].includes(
+              name,
+            ),
         );
         const produced = await produceReport(
           deps,

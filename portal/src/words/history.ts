@@ -46,6 +46,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: verdicts[textOf(detail['verdict']) ?? ''] ?? 'O prazo terminou sem decisão' };
     case 'redecided':
       return { at, text: 'Decidida de novo: com quórum' };
+    case 'outdated':
+      return { at, text: 'A decisão venceu: um mandato ou uma regra começou ou terminou' };
     case 'held':
       return { at, text: holds[reason ?? ''] ?? 'Suspensa' };
     case 'contradicted':

@@ -42,15 +42,15 @@ export const batchSize = 50_000;
 const changedSql = `
   SELECT f.sequencias, f.envelope_id, json_build_object(
     'envelope_id', f.envelope_id, 'area_id', e.area_id, 'data_criacao', e.data_criacao,
-    'status_envelope', e.status_envelope, 'plataforma_id', e.plataforma_id,
+    'status_envelope', e.first_status, 'plataforma_id', e.plataforma_id,
     'meio_assinatura_id', e.meio_assinatura_id, 'requisitante_id', e.requisitante_id,
     'tipo_requisitante', e.tipo_requisitante, 'numero_participantes', e.numero_participantes,
-    'coro_completo', e.coro_completo, 'motivo_falha', e.motivo_falha,
-    'situacao_assinatura', CASE WHEN e.status_envelope = 'concluido'
-      THEN coalesce(e.desfecho_assinatura, 'aguardando_assinaturas') END, 'etapas', t.etapas)::text AS ordem
+    'coro_completo', e.first_quorum, 'motivo_falha', e.first_failure,
+    'situacao_assinatura', e.situacao_assinatura, 'estado', e.state, 'contradita_em', e.contradicted_at,
+    'causa_encerramento', e.end_cause, 'etapas', t.etapas)::text AS ordem
   FROM (SELECT envelope_id, array_agg(sequencia) AS sequencias
         FROM (SELECT * FROM envelopes_a_exportar ORDER BY sequencia LIMIT $1) fila GROUP BY envelope_id) f
-  LEFT JOIN envelopes e USING (envelope_id)
+  LEFT JOIN LATERAL (SELECT * FROM order_states WHERE envelope_id = f.envelope_id OFFSET 0) e ON true
   LEFT JOIN LATERAL (
     SELECT json_agg(json_build_object('ordem', ordem, 'etapa', etapa, 'parceiro', parceiro, 'inicio', inicio, 'fim', fim)) AS etapas
     FROM (SELECT row_number() OVER passo AS ordem, data_evento AS inicio, lead(data_evento) OVER passo AS fim,
@@ -80,6 +80,9 @@ const stagedColumns = {
   coro_completo: 'BOOLEAN',
   motivo_falha: 'VARCHAR',
   situacao_assinatura: 'VARCHAR',
+  estado: 'VARCHAR',
+  contradita_em: 'TIMESTAMPTZ',
+  causa_encerramento: 'VARCHAR',
   etapas: 'STRUCT(ordem INTEGER, etapa VARCHAR, parceiro VARCHAR, inicio TIMESTAMPTZ, fim TIMESTAMPTZ)[]',
 };
 
@@ -196,9 +199,11 @@ const newStagesSql = (old: string): string => `
 const orderFiguresSql = (old: string): string => `
   SELECT ${dayOf('data_criacao')} AS dia, area_id, plataforma_id, meio_assinatura_id, status_envelope,
     coalesce(motivo_falha, '') AS motivo_falha, sum(n) AS ordens,
-    coalesce(sum(n) FILTER (coro_completo), 0) AS com_coro, coalesce(sum(n) FILTER (NOT coro_completo), 0) AS sem_coro
+    coalesce(sum(n) FILTER (coro_completo), 0) AS com_coro, coalesce(sum(n) FILTER (NOT coro_completo), 0) AS sem_coro,
+    coalesce(sum(n) FILTER (estado = 'on_hold'), 0) AS suspensas
   FROM (SELECT *, 1 AS n FROM ordens_novas UNION ALL BY NAME SELECT *, -1 AS n FROM ${old})
-  GROUP BY ALL HAVING sum(n) <> 0 OR sum(n) FILTER (coro_completo) <> 0 OR sum(n) FILTER (NOT coro_completo) <> 0`;
+  GROUP BY ALL HAVING sum(n) <> 0 OR sum(n) FILTER (coro_completo) <> 0 OR sum(n) FILTER (NOT coro_completo) <> 0
+    OR suspensas <> 0`;
 
 const stageFiguresSql = (oldOrders: string, oldStages: string): string => `
   SELECT dia, area_id, etapa, parceiro, ${stepSql('ms')} AS ate_ms, sum(n) AS etapas, sum(n * ms) AS duracao_ms

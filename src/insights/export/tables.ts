@@ -32,6 +32,17 @@ export const lakeTables = {
         type: 'string',
         doc: 'Só de ordens concluídas: aguardando_assinaturas, assinada, retirada ou expirada',
       },
+      { name: 'estado', type: 'string', doc: 'O campo state da API: awaiting_signatures, on_hold, signed…' },
+      {
+        name: 'contradita_em',
+        type: 'timestamptz',
+        doc: 'Desde quando um registro posterior contradiz as assinaturas',
+      },
+      {
+        name: 'causa_encerramento',
+        type: 'string',
+        doc: 'De ordens encerradas sem assinatura: requested, not_signed, quorum_lost, deadline ou o motivo da falha',
+      },
     ],
     partitionBy: [{ column: 'data_criacao', transform: 'month' }],
     sortBy: [{ column: 'envelope_id' }],

@@ -11,7 +11,7 @@ const dayTables = {
       status_envelope: 'text',
       motivo_falha: 'text',
     },
-    sums: { ordens: 'bigint', com_coro: 'bigint', sem_coro: 'bigint' },
+    sums: { ordens: 'bigint', com_coro: 'bigint', sem_coro: 'bigint', suspensas: 'bigint' },
   },
   etapas_por_dia: {
     of: { dia: 'date', area_id: 'text', etapa: 'text', parceiro: 'text', ate_ms: 'bigint' },

@@ -21,6 +21,7 @@ type OrderRow = {
   orders: number;
   quorum: number;
   noQuorum: number;
+  onHold: number;
   undecided: number;
 };
 
@@ -34,7 +35,7 @@ const ordersSql = `
         WHEN 15 THEN 'day' WHEN 23 THEN 'area' WHEN 27 THEN 'platform' WHEN 29 THEN 'method' WHEN 30 THEN 'reason' ELSE 'total'
       END AS grouped,
       coalesce(dia::text, area_id, plataforma_id, meio_assinatura_id, motivo_falha, '') AS key,
-      sum(ordens)::float8 AS orders, sum(com_coro)::float8 AS quorum, sum(sem_coro)::float8 AS "noQuorum",
+      sum(ordens)::float8 AS orders, sum(com_coro)::float8 AS quorum, sum(sem_coro)::float8 AS "noQuorum", sum(suspensas)::float8 AS "onHold",
       coalesce(sum(ordens) FILTER (WHERE status_envelope IN ('rascunho', 'em_processamento')), 0)::float8 AS undecided
     FROM ordens_por_dia WHERE ${within}
     GROUP BY GROUPING SETS ((), (dia), (area_id), (plataforma_id), (meio_assinatura_id), (motivo_falha))
@@ -45,7 +46,9 @@ const ordersSql = `
   WHERE orders > 0
   ORDER BY CASE grouped WHEN 'day' THEN key END, orders DESC, key`;
 
-const figuresOf = (row: Pick<OrderRow, 'orders' | 'quorum' | 'noQuorum' | 'undecided'> | undefined) => {
+const figuresOf = (
+  row: Pick<OrderRow, 'orders' | 'quorum' | 'noQuorum' | 'undecided' | 'onHold'> | undefined,
+) => {
   const { orders, quorum, noQuorum, undecided } = row ?? { orders: 0, quorum: 0, noQuorum: 0, undecided: 0 };
   const decided = quorum + noQuorum;
   return {
@@ -53,6 +56,7 @@ const figuresOf = (row: Pick<OrderRow, 'orders' | 'quorum' | 'noQuorum' | 'undec
     quorum,
     noQuorum,
     undecided,
+    onHold: row?.onHold ?? 0,
     ended: orders - decided - undecided,
     quorumShare: decided === 0 ? null : quorum / decided,
   };
@@ -66,7 +70,7 @@ export const orderFigures = async (db: Db, period: Period) => {
   const [{ rows }, { rows: earlier }] = await Promise.all([
     db.query<OrderRow>(ordersSql, values(period)),
     db.query<OrderRow>(
-      `SELECT sum(ordens)::float8 AS orders, sum(com_coro)::float8 AS quorum, sum(sem_coro)::float8 AS "noQuorum",
+      `SELECT sum(ordens)::float8 AS orders, sum(com_coro)::float8 AS quorum, sum(sem_coro)::float8 AS "noQuorum", sum(suspensas)::float8 AS "onHold",
          coalesce(sum(ordens) FILTER (WHERE status_envelope IN ('rascunho', 'em_processamento')), 0)::float8 AS undecided
        FROM ordens_por_dia WHERE ${within} HAVING sum(ordens) > 0`,
       values(periodBefore(period)),

@@ -232,10 +232,9 @@ const readPending = async (db: Db, cnpj: string): Promise<string[]> => {
 const readOrders = async (db: Db, cnpj: string, areas: Viewer['areas']): Promise<CompanyView['orders']> => {
   const { rows } = await db.query<Omit<CompanyView['orders'][number], 'createdAt'> & { createdAt: Date }>(
     `SELECT envelope_id AS "orderKey", contrato_id AS "contractId", poder AS power, valor_centavos::float8 AS "amountCents",
-       CASE WHEN coro_completo THEN 'quorum' WHEN status_envelope <> 'falha' THEN 'open'
-         WHEN motivo_falha IN ('cancelada', 'abandoned', 'undetermined') THEN 'closed' ELSE 'no_quorum' END AS outcome,
-       data_criacao AS "createdAt"
-     FROM envelopes WHERE requisitante_id = $1 AND ($2::text[] IS NULL OR area_id = ANY ($2))
+       CASE WHEN verdict IN ('quorum', 'no_quorum') THEN verdict WHEN is_undecided OR is_open THEN 'open' ELSE 'closed' END AS outcome,
+       state, data_criacao AS "createdAt"
+     FROM order_states WHERE requisitante_id = $1 AND ($2::text[] IS NULL OR area_id = ANY ($2))
      ORDER BY envelope_id DESC LIMIT 10`,
     [cnpj, areas],
   );

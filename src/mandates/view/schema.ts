@@ -139,6 +139,7 @@ export const companyViewSchema = z
         power: z.string(),
         amountCents: z.int().nullable(),
         outcome: z.enum(['quorum', 'no_quorum', 'open', 'closed']),
+        state: z.string().describe("The order's `state`."),
         createdAt: instant,
       }),
     ),

@@ -3,7 +3,7 @@ import type { PartnerName, Partners } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
-import { planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
+import { type Deliveries, planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
@@ -22,9 +22,9 @@ import {
   recordedEvidence,
 } from './facts.ts';
 import { insertUses } from './limit-charges.ts';
-import { messageOfDecision, messageOfEnd, withReference } from './messages.ts';
+import type { OrderMessage } from './messages.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
-import { deleteParties, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
+import { deleteParties, effectsOf, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
 import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';
 
 export type AssemblyJob = { orderKey: string; requestId: string; attempt: number };
@@ -219,8 +219,15 @@ type Decided = {
 const within = <T>({ db }: AssemblyDeps, tx: Tx | null, work: (tx: Tx) => Promise<T>): Promise<T> =>
   tx ? work(tx) : transaction(db, work);
 
+const deliveriesOf = ({ orderKey, areaId, request }: OpenOrder, { id }: OrderMessage): Deliveries => ({
+  messageId: id,
+  orderKey,
+  areaId,
+  callbackUrl: request.callbackUrl ?? null,
+});
+
 /**
- * Leaves an undetermined order in processing with its wait reason, and notifies nobody. A scheduled retry or
+ * Leaves an undetermined order in processing with its wait reason, and notifies no signer. A scheduled retry or
  * a review resumes it.
  */
 const waitForMore = async (
@@ -229,6 +236,10 @@ const waitForMore = async (
 ): Promise<null> => {
   const wait = decision.wait;
   if (!wait) throw new Error(`order ${order.orderKey} is undetermined but has no wait reason`);
+
+  const isNew = order.wait !== wait.reason;
+  const effects = effectsOf(order, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
+
   await within(deps, open, async (tx) => {
     await deleteParties(tx, order.orderKey);
     const written = await writeOutcome(tx, {
@@ -239,10 +250,11 @@ const waitForMore = async (
       wait,
       parties: decision.parties,
       certificates: [],
-      event: order.wait === wait.reason ? null : { type: 'waiting', detail: wait },
-      message: null,
+      ...effects,
     });
+    if (written && effects.message) await planDeliveries(deps, tx, deliveriesOf(order, effects.message));
     if (!written || wait.reason !== 'waiting_partner') return;
+
     const untilLimit = Math.max(1, Math.ceil((order.decideBy.getTime() - at.getTime()) / 1_000));
     const afterSeconds = Math.min(secondsToNextAttempt(order.attempts), untilLimit);
     const next = { orderKey: order.orderKey, requestId, attempt: order.attempts + 1 };
@@ -263,13 +275,6 @@ const finalizeOrder = async (
   const { orderKey, areaId } = order;
   const certificates = await certify(deps, { order, reviews }, decision, facts);
   const failureReason = decision.verdict === 'undetermined' ? 'undetermined' : decision.failureReason;
-  const id = newId('msg', at);
-  const message = withReference(
-    failureReason === 'undetermined'
-      ? messageOfEnd({ id, order, reason: failureReason, at })
-      : messageOfDecision({ id, orderKey, areaId, decision, failureReason, certificates, at }),
-    order.request,
-  );
 
   const outcome: Outcome = {
     orderKey,
@@ -279,18 +284,9 @@ const finalizeOrder = async (
     wait: null,
     parties: decision.parties,
     certificates,
-    event: {
-      type: 'decided',
-      detail: { verdict: decision.verdict, ...(failureReason ? { failureReason } : {}) },
-    },
-    message,
+    ...effectsOf(order, { type: 'decided', decision, certificates }, at),
   };
-  const deliveries = {
-    messageId: id,
-    orderKey,
-    areaId: order.areaId,
-    callbackUrl: order.request.callbackUrl ?? null,
-  };
+  const deliveries = deliveriesOf(order, outcome.message as OrderMessage);
   const follows = open !== null || order.attempts > 0 || targetsOf(deps, deliveries).length > 0;
   const written = follows
     ? await within(deps, open, async (tx) => {
@@ -341,8 +337,8 @@ export const resumeWaiting = async (
   for (;;) {
     const page = await transaction(db, async (tx) => {
       const { rows } = await tx.query<{ envelope_id: string; tentativas: number }>(
-        `SELECT envelope_id, tentativas FROM envelopes
-         WHERE motivo_espera IS NOT NULL AND parceiro_esperado = $1 AND envelope_id > $2
+        `SELECT envelope_id, tentativas FROM order_states
+         WHERE wait_reason IS NOT NULL AND parceiro_esperado = $1 AND envelope_id > $2
          ORDER BY envelope_id LIMIT 200`,
         [partner, after],
       );

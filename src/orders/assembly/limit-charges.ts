@@ -190,7 +190,7 @@ export const releaseLimits = async (
   await tx.query(
     `WITH livres AS (DELETE FROM usos_de_limite WHERE envelope_id = $1 AND pessoa_id <> ALL ($2) RETURNING pessoa_id)
      INSERT INTO mudancas_a_propagar (documento)
-     SELECT DISTINCT requisitante_id FROM envelopes WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| ARRAY(
+     SELECT DISTINCT requisitante_id FROM order_states WHERE recorded_hold IS NOT NULL AND recorded_hold->'overLimit' ?| ARRAY(
        SELECT pessoa_id FROM livres
        UNION SELECT pessoa_id FROM participantes WHERE envelope_id = $1 AND pessoa_id <> ALL ($2))`,
     [orderKey, kept],

@@ -7,7 +7,6 @@ import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts'
 import type { Decisions } from '../../quorum/quorum.ts';
 import type { FailureReason, OpenOrder, OrderDecision } from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
-import { isInStateSql } from '../signing/state.ts';
 import { insertEvidence } from '../store.ts';
 import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
@@ -109,7 +108,7 @@ const pendingColumns = `destinatario AS "to", modelo AS template, motivo AS reas
  * SQL condition: participant `p` of order `e` is a signer whose signature is still needed, possibly only for
  * another party.
  */
-const isWantedSql = `e.${isInStateSql('awaiting_signatures')} AND e.suspensao IS NULL AND p.signatario
+const isWantedSql = `e.is_open AND e.recorded_hold IS NULL AND p.signatario
   AND (NOT EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1 AND a.pessoa_id = p.pessoa_id AND a.motivo_recusa IS NULL)
     OR EXISTS (SELECT FROM partes t, jsonb_array_elements(t.conferencia::jsonb->'completions') c
       WHERE t.envelope_id = $1 AND t.parte = p.parte AND c ? p.pessoa_id))
@@ -120,7 +119,7 @@ const pendingNoticesSql = prepared(
   `WITH devidas AS (
      SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, 'signature_requested' AS modelo,
        p.documento, p.nome, p.email, p.telefone, NULL AS motivo
-     FROM envelopes e JOIN participantes p USING (envelope_id)
+     FROM order_states e JOIN participantes p USING (envelope_id)
      WHERE e.envelope_id = $1 AND ${isWantedSql}
        AND (e.parametros->>'notifyParticipants')::boolean
      ORDER BY p.pessoa_id, p.parte
@@ -128,9 +127,9 @@ const pendingNoticesSql = prepared(
    SELECT ${pendingColumns} FROM (
      SELECT * FROM devidas
      UNION ALL
-     SELECT area_id, '${areaRecipient}', 'order_refused', NULL, area_id, parametros->>'refusalEmail', NULL, motivo_falha
-     FROM envelopes
-     WHERE envelope_id = $1 AND status_envelope = 'falha' AND motivo_falha <> 'cancelada'
+     SELECT area_id, '${areaRecipient}', 'order_refused', NULL, area_id, parametros->>'refusalEmail', NULL, first_failure
+     FROM order_states
+     WHERE envelope_id = $1 AND recorded_state IN ('refused', 'timed_out')
        AND parametros->>'refusalEmail' IS NOT NULL
    ) d
    WHERE NOT EXISTS (SELECT FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = d.destinatario)`,
@@ -143,8 +142,8 @@ const pendingNoticesSql = prepared(
 const reminderSql = `
   SELECT ${pendingColumns} FROM (
     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, $2 AS modelo, p.documento, p.nome, p.email,
-      p.telefone, e.motivo_falha AS motivo
-    FROM envelopes e JOIN participantes p USING (envelope_id)
+      p.telefone, e.first_failure AS motivo
+    FROM order_states e JOIN participantes p USING (envelope_id)
     WHERE e.envelope_id = $1
       AND CASE $2::text WHEN 'signature_requested' THEN ${isWantedSql} WHEN 'quorum_missing' THEN p.pessoa_id = ANY ($3)
         ELSE p.signatario OR EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = $1 AND p.pessoa_id = ANY (d.signatarios)) END

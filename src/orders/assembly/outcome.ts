@@ -2,14 +2,17 @@ import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { searchWords } from '../../shared/search-words.ts';
 import { upsertCompaniesSql } from '../companies.ts';
+import { inState, type OrderEvent, type Transition, transition } from '../lifecycle/transitions.ts';
 import {
   type FailureReason,
+  type OpenOrder,
   type OrderDecision,
   type PartyDecision,
   partyRole,
   personType,
   toStatusEnvelope,
 } from '../model.ts';
+import { messageOf, type OrderMessage } from './messages.ts';
 
 /** The result of one assembly attempt: a final status, or a wait. */
 export type Outcome = {
@@ -22,10 +25,23 @@ export type Outcome = {
   /** Certificates by party index, if the order is decided. */
   certificates: readonly string[];
   /**
-   * The event to add to the order's timeline, or null if this attempt to decide the order changed nothing.
+   * The event to add to the order's timeline, unless this attempt to decide the order changed nothing.
    */
-  event: { type: string; detail: Record<string, unknown> } | null;
-  message: { id: string; type: string; body: string } | null;
+  event: Transition['entry'];
+  lapsesAt: Date | null;
+  message: OrderMessage | null;
+};
+
+/** Applies the event of an assembly attempt to an undecided order, and returns the parts of its outcome that follow. */
+export const effectsOf = (
+  order: OpenOrder,
+  event: OrderEvent<'waiting' | 'decided'>,
+  at: Date,
+): Pick<Outcome, 'event' | 'message' | 'lapsesAt'> => {
+  const current = inState(order.wait === 'needs_review' ? 'needs_review' : 'deciding');
+  const { next, entry, message } = transition(current, event, at) as Transition;
+
+  return { event: entry, message: messageOf(order, next.orderState, message, at), lapsesAt: next.lapsesAt };
 };
 
 const writeOutcomes = async (db: Db, outcomes: readonly Outcome[]): Promise<boolean[]> => {
@@ -77,7 +93,8 @@ const orderRow = (outcome: Outcome, n: number) => ({
   mensagem_id: outcome.message?.id ?? null,
   tipo_mensagem: outcome.message?.type ?? null,
   corpo: outcome.message?.body ?? null,
-  acao: outcome.status === 'processing' ? 'order.wait' : 'order.decide',
+  acao: outcome.event?.action ?? null,
+  vence_em: outcome.lapsesAt,
 });
 
 const peopleWhoMaySign = (parties: readonly PartyDecision[]): string[] =>
@@ -129,7 +146,7 @@ const outcomesSql = prepared(
     UPDATE envelopes e SET
       status_envelope = o.status_envelope, coro_completo = o.coro_completo, motivo_falha = o.motivo_falha,
       motivo_espera = o.motivo_espera, parceiro_esperado = o.parceiro_esperado, tentativas = tentativas + 1,
-      numero_participantes = o.pessoas,
+      numero_participantes = o.pessoas, vence_em = o.vence_em,
       data_atualizacao = o.em, atualizado_por = 'lastro',
       decidido_em = CASE WHEN o.status_envelope IN ('concluido', 'falha') THEN o.em END,
       prazo_assinatura = CASE WHEN o.status_envelope = 'concluido'
@@ -138,7 +155,7 @@ const outcomesSql = prepared(
         THEN o.em + make_interval(days => (e.parametros->>'evidenceRetentionDays')::int) END
     FROM limite, json_to_recordset($2::json) AS o (n int, envelope_id text, status_envelope text,
       coro_completo bool, motivo_falha text, motivo_espera text, parceiro_esperado text, pessoas int, em timestamptz,
-      tipo_evento text, detalhe jsonb, mensagem_id text, tipo_mensagem text, corpo text, acao text)
+      tipo_evento text, detalhe jsonb, mensagem_id text, tipo_mensagem text, corpo text, acao text, vence_em timestamptz)
     WHERE e.envelope_id = o.envelope_id AND e.status_envelope IN ('rascunho', 'em_processamento')
     RETURNING o.*, e.area_id
   ), decidida AS MATERIALIZED (

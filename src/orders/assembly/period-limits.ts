@@ -100,14 +100,14 @@ const usesSql = prepared(
        e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em
      FROM json_to_recordset($5::json) AS l (empresa text, pessoa_id text, documento text)
        JOIN participantes q ON q.documento = l.documento AND q.habilitado
-       JOIN envelopes e USING (envelope_id) JOIN partes p USING (envelope_id, parte),
+       JOIN order_states e USING (envelope_id) JOIN partes p USING (envelope_id, parte),
        LATERAL (SELECT coalesce(p.entrada::json->'act'->>'power', e.poder) AS poder) a
-     WHERE e.status_envelope = 'concluido' AND e.decidido_em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo') - interval '7 days'
+     WHERE (e.is_open OR e.is_signed) AND e.decidido_em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo') - interval '7 days'
        AND ($3::text IS NULL OR e.envelope_id < $3
-         OR (e.envelope_id > $3 AND e.desfecho_assinatura = 'assinada' AND e.desfecho_em <= coalesce($4::timestamptz, 'infinity')))
-       AND CASE WHEN length(q.documento) = 14 THEN coalesce(e.desfecho_assinatura, 'assinada') = 'assinada'
-         WHEN e.desfecho_assinatura IS NULL THEN q.signatario
-         ELSE e.desfecho_assinatura = 'assinada' AND EXISTS (SELECT FROM assinaturas a
+         OR (e.envelope_id > $3 AND e.is_signed AND e.desfecho_em <= coalesce($4::timestamptz, 'infinity')))
+       AND CASE WHEN length(q.documento) = 14 THEN true
+         WHEN e.is_open THEN q.signatario
+         ELSE EXISTS (SELECT FROM assinaturas a
            WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = q.pessoa_id AND a.motivo_recusa IS NULL) END
        AND (left(p.documento, 8) = left(l.empresa, 8) OR EXISTS (SELECT FROM participantes h
          WHERE h.envelope_id = e.envelope_id AND h.parte = p.parte AND h.documento = l.empresa))
@@ -118,7 +118,7 @@ const usesSql = prepared(
          strpos(p.entrada, 'period_limit') = 0 OR NOT jsonb_path_exists(p.entrada::jsonb,
            'lax $.** ? ((@.id == $id || @.person == $id) && @.reservations[*].kind == "period_limit")',
            jsonb_build_object('id', l.pessoa_id)))
-     GROUP BY e.envelope_id, l.empresa, l.pessoa_id
+     GROUP BY e.envelope_id, e.plataforma_id, e.parametros->>'product', e.valor_centavos, e.decidido_em, l.empresa, l.pessoa_id
    ), uso AS (
      SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM usos_de_limite
      WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3

@@ -2,10 +2,8 @@ import type { Pool } from 'pg';
 import { isOrBranchOfSql, type OpenOrders, withRepresented } from '../../mandates/mandates.ts';
 import { hasScope, type Principal, visibleAreas } from '../../platform/http/auth.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { isInStateSql } from '../signing/state.ts';
 
-const isUndecidedSql = `status_envelope IN ('rascunho', 'em_processamento')`;
-const isOpenSql = `(${isUndecidedSql} OR ${isInStateSql('awaiting_signatures')})`;
+const isOpenSql = '(is_undecided OR is_open)';
 
 /**
  * SQL for the keys of the orders that involve one of the CPFs or CNPJs in `$1`. An undecided order is
@@ -20,8 +18,8 @@ const takingPartSql = `
     UNION ALL
     SELECT envelope_id FROM participantes q WHERE habilitado AND q.documento = d.documento) o
   UNION
-  SELECT envelope_id FROM envelopes, jsonb_array_elements(pedido->'guarantors') g
-  WHERE ${isUndecidedSql} AND left(g->>'document', 8) IN (SELECT left(d, 8) FROM unnest($1::text[]) d)
+  SELECT envelope_id FROM order_states, jsonb_array_elements(pedido->'guarantors') g
+  WHERE is_undecided AND left(g->>'document', 8) IN (SELECT left(d, 8) FROM unnest($1::text[]) d)
     AND EXISTS (SELECT FROM unnest($1::text[]) d WHERE ${isOrBranchOfSql("(g->>'document')", 'd')})`;
 
 /**
@@ -30,9 +28,9 @@ const takingPartSql = `
  */
 const markSql = (orders: string): string => `
   INSERT INTO reconferencias (envelope_id, mudou, posicao)
-  SELECT envelope_id, true, row_number() OVER (PARTITION BY area_id, desfecho_assinatura ORDER BY envelope_id DESC)
-    + CASE WHEN desfecho_assinatura IS NULL THEN 0 ELSE 1e9 END
-  FROM envelopes WHERE ${orders}
+  SELECT envelope_id, true, row_number() OVER (PARTITION BY area_id, is_signed ORDER BY envelope_id DESC)
+    + CASE WHEN is_signed THEN 1e9 ELSE 0 END
+  FROM order_states WHERE ${orders}
   ON CONFLICT (envelope_id) DO UPDATE SET mudou = true, marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em,
     tentativas = 0, posicao = least(reconferencias.posicao, excluded.posicao)`;
 
@@ -54,10 +52,9 @@ export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
     );
     const changed = rows.map(({ documento }) => documento);
     if (changed.includes('*')) await tx.query(markSql(isOpenSql));
-    await tx.query(
-      markSql(`envelope_id = ANY (ARRAY(${takingPartSql})) AND (${isOpenSql} OR ${isInStateSql('signed')})`),
-      [await withRepresented(tx, changed)],
-    );
+    await tx.query(markSql(`envelope_id = ANY (ARRAY(${takingPartSql})) AND (${isOpenSql} OR is_signed)`), [
+      await withRepresented(tx, changed),
+    ]);
     return rows.length === documentsPerBatch;
   });
 };
@@ -75,7 +72,7 @@ export const openOrdersOf = async (
 ): Promise<OpenOrders> => {
   const { rows } = await db.query<OpenOrders>(
     `WITH abertas AS MATERIALIZED (
-       SELECT envelope_id, area_id, contrato_id, poder, valor_centavos, requisitante_id FROM envelopes
+       SELECT envelope_id, area_id, contrato_id, poder, valor_centavos, requisitante_id FROM order_states
        WHERE envelope_id = ANY (ARRAY(${takingPartSql})) AND ${isOpenSql}
      )
      SELECT (SELECT count(*)::int FROM abertas) AS total, to_json(ARRAY(

@@ -35,8 +35,8 @@ const followUndecided = ({ db, jobs, clock }: FollowDeps, orderKey: string): Pro
   transaction(db, async (tx) => {
     const { rows } = await tx.query<{ envelope_id: string; tentativas: number; isDone: boolean }>(
       `SELECT envelope_id, e.tentativas, r.tentativas >= 2 AND e.data_atualizacao > r.marcada_em AS "isDone"
-       FROM reconferencias r JOIN envelopes e USING (envelope_id)
-       WHERE envelope_id = $1 AND e.motivo_espera IS NOT NULL AND e.decidido_em IS NULL FOR UPDATE OF r`,
+       FROM reconferencias r JOIN order_states e USING (envelope_id)
+       WHERE envelope_id = $1 AND e.wait_reason IS NOT NULL AND e.decidido_em IS NULL FOR UPDATE OF r`,
       [orderKey],
     );
     if (rows[0]?.isDone)

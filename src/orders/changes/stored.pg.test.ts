@@ -14,7 +14,7 @@ import { eraseFromMandates } from '../../mandates/mandates.ts';
 import type { ChangeView } from '../../mandates/view/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../document/confirmation.ts';
-import { expireOverdue } from '../signing/close.ts';
+import { expireOverdue } from '../lifecycle/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: ChangingDesk;

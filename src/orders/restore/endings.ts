@@ -1,10 +1,11 @@
+import type { Pool } from 'pg';
 import { z } from 'zod';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import { newId } from '../../shared/ids.ts';
 import { readActing } from '../assembly/limit-charges.ts';
-import { endWithoutVerdict } from '../cancellation.ts';
-import { type CloseDeps, closeSigning, type Ending } from '../signing/close.ts';
+import { applyEvent, type LifecycleDeps } from '../lifecycle/apply-event.ts';
+import type { OrderEvent } from '../lifecycle/transitions.ts';
 import { readSigning, withdrawalCauses } from '../signing/state.ts';
 
 /** The recovery journal entry that records how an order ended. People are identified by their opaque ids. */
@@ -21,7 +22,9 @@ export type Ended = z.output<typeof endedEntry>;
 /** Returns the API signing state for a journal entry. */
 export const stateOf = ({ event }: Ended): string => (event === 'not_signed' ? 'withdrawn' : event);
 
-export type ReplayDeps = CloseDeps & { readonly idOf: PersonIds };
+export type ReplayDeps = LifecycleDeps & { readonly db: Pool; readonly idOf: PersonIds };
+
+type Ending = OrderEvent<'signed' | 'withdrawn' | 'expired'>;
 
 /**
  * Translates the signers' ids in a journal entry to those in the restored database, which may have been
@@ -65,14 +68,14 @@ const restoreSignatures = async (tx: Tx, { order, signatures, endedAt }: Ended):
     order,
     rows.map(({ person }) => person),
   );
-  return { state: 'signed', at: endedAt, signatures: stored, charged };
+  return { type: 'signed', endedAt, signatures: stored, charged };
 };
 
 const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
   if (ended.event === 'signed') return restoreSignatures(tx, ended);
-  if (ended.event === 'expired') return { state: 'expired', at: ended.endedAt };
+  if (ended.event === 'expired') return { type: 'expired', endedAt: ended.endedAt };
   const cause = ended.event === 'not_signed' ? 'not_signed' : (ended.cause ?? 'requested');
-  return { state: 'withdrawn', cause, reason: null };
+  return { type: 'withdrawn', cause, reason: null };
 };
 
 /**
@@ -86,9 +89,9 @@ export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undef
     const order = await readSigning(tx, ended.order, { lock: true });
     if (!order) return undefined;
     const actor = { author: 'lastro', requestId: newId('req', deps.clock()) };
-    if (!order.isDecided) await endWithoutVerdict(deps, tx, { order, reason: 'cancelada', ...actor });
+    if (!order.isDecided) await applyEvent(deps, tx, order, { type: 'cancelled' }, actor);
     if (order.state !== 'awaiting_signatures') return order.state ?? 'cancelled';
     const ending = await endingOf(tx, await withRestoredIds(tx, deps.idOf, ended));
-    await closeSigning(deps, tx, ended.order, ending, actor);
-    return ending.state;
+    await applyEvent(deps, tx, order, ending, actor);
+    return ending.type;
   });

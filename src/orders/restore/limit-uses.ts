@@ -30,14 +30,14 @@ export const restoreUses = async (
       const keys = orders.slice(from, from + batch);
       const rows = JSON.stringify(keys.flatMap((key) => newest.get(key) ?? []));
       await tx.query(
-        `DELETE FROM usos_de_limite u USING envelopes e
-         WHERE u.envelope_id = ANY ($1) AND e.envelope_id = u.envelope_id AND desfecho_assinatura IS NOT NULL`,
+        `DELETE FROM usos_de_limite u USING order_states e
+         WHERE u.envelope_id = ANY ($1) AND e.envelope_id = u.envelope_id AND signing_state <> 'awaiting_signatures'`,
         [keys],
       );
       await tx.query(
         `INSERT INTO usos_de_limite SELECT u.* FROM jsonb_populate_recordset(NULL::usos_de_limite, $1) u
-           JOIN envelopes USING (envelope_id)
-         WHERE decidido_em IS NOT NULL AND coalesce(desfecho_assinatura, 'assinada') = 'assinada'
+           JOIN order_states USING (envelope_id)
+         WHERE decidido_em IS NOT NULL AND recorded_state NOT IN ('withdrawn', 'expired')
          ON CONFLICT DO NOTHING`,
         [rows],
       );

@@ -17,8 +17,8 @@ const papersSql = `
 const signaturesSql = `
   SELECT envelope_id AS id, area_id AS area, min(at) AS at
   FROM json_to_recordset($1) AS lost ("order" text, person text, "signedAt" timestamptz, at text)
-    JOIN envelopes e ON envelope_id = "order"
-  WHERE desfecho_assinatura IS NULL AND NOT EXISTS (
+    JOIN order_states e ON envelope_id = "order"
+  WHERE recorded_state NOT IN ('signed', 'withdrawn', 'expired') AND NOT EXISTS (
     SELECT FROM assinaturas a WHERE (a.envelope_id, a.pessoa_id, a.assinada_em) = (e.envelope_id, person, "signedAt"))
   GROUP BY envelope_id, area_id`;
 

@@ -50,8 +50,8 @@ const detailsOf = (
  */
 export const withAnswerDetails = async (db: Db, ceilings: readonly OpenCeiling[]) => {
   const { rows } = await db.query<{ orderKey: string; parties: StoredParty[] }>(
-    `SELECT envelope_id AS "orderKey", coalesce(e.decisao_suspensa, ${storedPartiesSql}) AS parties
-     FROM envelopes e WHERE envelope_id = ANY ($1)`,
+    `SELECT envelope_id AS "orderKey", coalesce(e.held_parties, ${storedPartiesSql}) AS parties
+     FROM order_states e WHERE envelope_id = ANY ($1)`,
     [ceilings.map(({ orderKey }) => orderKey)],
   );
   const partiesOf = new Map(rows.map(({ orderKey, parties }) => [orderKey, parties]));

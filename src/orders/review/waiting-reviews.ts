@@ -31,11 +31,11 @@ export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal)
     `SELECT ${summaryColumns}, e.pedido - '{metadata,representatives,signing}'::text[] AS pedido, e.total,
        (SELECT coalesce(json_agg(json_build_object('input', p.entrada::json, 'output', p.saida::json)), '[]')
         FROM (SELECT veredito, entrada, saida FROM partes WHERE envelope_id = e.envelope_id
-          UNION ALL SELECT h->>'verdict', h->>'input', h->>'output' FROM json_array_elements(e.decisao_suspensa) h) p
+          UNION ALL SELECT h->>'verdict', h->>'input', h->>'output' FROM json_array_elements(e.held_parties) h) p
         WHERE p.veredito = 'undetermined') AS indecisas
      FROM (
-       SELECT *, count(*) OVER ()::int AS total FROM envelopes
-       WHERE motivo_espera IS NOT NULL AND motivo_espera = 'needs_review' AND ($1::text[] IS NULL OR area_id = ANY ($1))
+       SELECT *, count(*) OVER ()::int AS total FROM order_states
+       WHERE wait_reason IS NOT NULL AND wait_reason = 'needs_review' AND ($1::text[] IS NULL OR area_id = ANY ($1))
        ORDER BY prazo_decisao, envelope_id LIMIT ${maxListed}
      ) e ORDER BY e.prazo_decisao, e.envelope_id`,
     [visibleAreas(principal)],

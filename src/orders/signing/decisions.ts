@@ -1,18 +1,15 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { newId } from '../../shared/ids.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { certify } from '../assembly/certify.ts';
 import type { OrderFacts } from '../assembly/facts.ts';
 import { insertUses } from '../assembly/limit-charges.ts';
-import { messageOfDecision, postOrderMessage } from '../assembly/messages.ts';
 import { replaceParties } from '../assembly/outcome.ts';
 import type { Actor, OrderDecision } from '../model.ts';
 import { loadInputs } from '../store.ts';
 import { partiesAsStored, type StoredParty } from '../view/stored-parties.ts';
 import type { Checked } from './check-signatures.ts';
-import { recordEvent } from './close.ts';
 
-type Deps = Pick<AssemblyDeps, 'jobs' | 'keys' | 'sqsUrl'>;
+type Deps = Pick<AssemblyDeps, 'keys'>;
 
 /** A new decision of a locked order, with the facts that it was made from. */
 export type Redecision = Checked & { facts: OrderFacts; actor: Actor };
@@ -70,10 +67,10 @@ const supersede = (tx: Tx, orderKey: string): Promise<unknown> =>
     [orderKey],
   );
 
-/** Replaces the order's decision by a new one with a quorum, with its event and message. */
-export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision): Promise<void> => {
-  const { signing, loaded, facts, decision, at, actor } = redecision;
-  const { orderKey, areaId, callbackUrl } = signing;
+/** Replaces the order's decision by a new one with a quorum, and returns its certificates. */
+export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision): Promise<string[]> => {
+  const { signing, loaded, facts, decision, at } = redecision;
+  const { orderKey } = signing;
   const certificates = await certify(deps, loaded, decision, facts);
   await supersede(tx, orderKey);
   await replaceParties(tx, { orderKey, at, parties: decision.parties, certificates });
@@ -88,9 +85,8 @@ export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision
       `INSERT INTO usos_de_limite SELECT * FROM json_populate_recordset(NULL::usos_de_limite, $1) ON CONFLICT DO NOTHING`,
       [JSON.stringify(charged)],
     );
-  await recordEvent(tx, signing, { type: 'redecided', action: 'order.redecide', at, detail: {}, ...actor });
-  const decided = { id: newId('msg', at), orderKey, areaId, decision, failureReason: null, certificates, at };
-  await postOrderMessage(deps, tx, { ...messageOfDecision(decided, 'envelope.redecided'), callbackUrl });
+
+  return certificates;
 };
 
 /**

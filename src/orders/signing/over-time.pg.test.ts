@@ -6,9 +6,9 @@ import { openTimedDesk, type TimedDesk } from '../../../test/services/timed-desk
 import { times } from '../../../test/services/times.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { expireOverdue } from '../lifecycle/deadlines.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { listOrders } from '../view/list.ts';
-import { expireOverdue } from './close.ts';
 import { remind } from './reminder.ts';
 import { reportSignatures } from './signatures.ts';
 import { withdrawOrder } from './withdrawal.ts';

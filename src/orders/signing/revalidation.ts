@@ -5,14 +5,15 @@ import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
 import { limitedCompanies, lockLimits, readUses } from '../assembly/period-limits.ts';
+import { applyEvent } from '../lifecycle/apply-event.ts';
+import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { type Cause, causes } from '../lifecycle/recheck-rules.ts';
 import type { Actor } from '../model.ts';
 import { partnerUnavailableProblem } from '../request/check-order.ts';
 import { appendEvidence, type LoadedOrder, loadOrder } from '../store.ts';
 import { type ReportedSignature, readSignatures } from './check-signatures.ts';
-import { expireOverdue } from './close.ts';
-import { holdOrder } from './hold.ts';
 import { finishRecheck, retryRecheck } from './recheck-queue.ts';
-import { type Cause, settleOpen, settleSigned } from './settle.ts';
+import { settleOpen, settleSigned } from './settle.ts';
 import { readEvidence } from './source-history.ts';
 import { isOutdated, isOverdue, readSigning, type SigningRow } from './state.ts';
 
@@ -49,9 +50,9 @@ type Gathered = {
 const maxAttempts = 5;
 
 const isDue = (order: SigningRow, cause: Cause, now: Date): boolean => {
-  if (order.state === 'signed') return cause === 'change' || cause === 'signatures';
+  if (order.state === 'signed') return causes[cause].runs === 'queued';
   if (order.state !== 'awaiting_signatures') return false;
-  if (cause !== 'reminder' && cause !== 'notification') return true;
+  if (causes[cause].runs !== 'before_notices') return true;
   return order.isChanged || (order.hold === null && isOutdated(order, now));
 };
 
@@ -97,15 +98,15 @@ const awaitSource = async (
   if (signing.markedAt === null) return;
   await retryRecheck(tx, signing);
   if (signing.state === 'signed' || signing.hold?.reason === 'source_unavailable') return;
+
   const { verdict = 'quorum', failureReason = null } = signing.hold ?? {};
   const hold = {
     reason: 'source_unavailable',
     verdict,
     failureReason,
     questions: [],
-    parties: undefined,
   } as const;
-  await holdOrder(deps, tx, signing, hold, actor);
+  await applyEvent(deps, tx, signing, { type: 'held', hold }, actor);
 };
 
 /**
@@ -124,9 +125,9 @@ const commit = async (
   // Lock the period limits before the order's row, because the assembly job takes its locks in that sequence.
   await lockLimits(tx, limitedCompanies(facts));
   const { rowCount } = await tx.query(
-    `UPDATE envelopes SET conferencias = conferencias + 1
-     WHERE envelope_id = $1 AND conferencias = $2 AND (desfecho_assinatura IS NOT NULL) = $3`,
-    [orderKey, before.checks, before.state === 'signed'],
+    `UPDATE order_states SET conferencias = conferencias + 1
+     WHERE envelope_id = $1 AND conferencias = $2 AND signing_state = $3`,
+    [orderKey, before.checks, before.state],
   );
   if (rowCount === 0) return 'stale';
   const at = deps.clock();
@@ -182,7 +183,7 @@ export const revalidate = async (
       ? await transaction(deps.db, (tx) => commit(deps, tx, gathered, options))
       : 'done';
     if (result === 'stale') continue;
-    if (result === 'done' || cause === 'change' || cause === 'signatures') return;
+    if (result === 'done' || causes[cause].runs === 'queued') return;
     throw partnerUnavailableProblem(result);
   }
 };

@@ -1,10 +1,15 @@
 import { z } from 'zod';
 
+import { orderStates } from '../lifecycle/states.ts';
 import { failureReasons } from '../model.ts';
 import { holdReasons, signingStates, withdrawalCauses } from './state.ts';
 import { rejectionReasons } from './sufficiency.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
+
+export const orderStateSchema = z
+  .enum(orderStates)
+  .describe('Where the order is in its life cycle. Ask people to sign only in `awaiting_signatures`.');
 
 export const signingStateSchema = z.enum(signingStates);
 
@@ -105,6 +110,12 @@ export const messageHead = {
     .record(z.string(), z.unknown())
     .optional()
     .describe("The order's. Absent in messages of releases up to 0.3."),
+  state: orderStateSchema
+    .optional()
+    .describe("The order's, after this event. Absent in messages of releases up to 0.4."),
+  updatedAt: instant
+    .optional()
+    .describe('When the event was recorded. Absent in messages of releases up to 0.4.'),
 };
 const head = { ...messageHead, endedAt: instant };
 
@@ -147,4 +158,25 @@ export const signingMessages = [
       contradictedAt: instant.nullable().describe('null: a correction has lifted the flag.'),
     })
     .meta({ title: 'OrderContradicted' }),
+  z
+    .object({
+      type: z.literal('envelope.partially_signed'),
+      ...messageHead,
+      signingState: z.literal('awaiting_signatures'),
+      signatures: z.array(signature).describe('The signatures that count so far.'),
+      missing: signingSchema.shape.missing,
+    })
+    .meta({ title: 'OrderPartiallySigned' }),
+  z
+    .object({
+      type: z.literal('envelope.outdated'),
+      ...messageHead,
+      signingState: z.literal('awaiting_signatures'),
+      outdatedAt: instant,
+    })
+    .meta({
+      title: 'OrderOutdated',
+      description:
+        'A term or rule in the decision has begun or ended. Call `revalidate` before asking anybody to sign.',
+    }),
 ] as const;

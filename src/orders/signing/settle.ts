@@ -4,9 +4,10 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { chargeSigners, peopleOverLimit } from '../assembly/limit-charges.ts';
-import { notificationQueue } from '../assembly/notification.ts';
+import { applyEvent, type LifecycleDeps, type LockedOrder } from '../lifecycle/apply-event.ts';
+import { type Cause, causes, planRecheck, type RecheckPlan } from '../lifecycle/recheck-rules.ts';
+import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
 import { type CheckDeps, checkSignatures, type SignatureCheck, storeCheck } from './check-signatures.ts';
-import { type CloseDeps, closeSigning } from './close.ts';
 import {
   isFromOtherData,
   keepRefusal,
@@ -14,47 +15,58 @@ import {
   replaceDecision,
   updateContacts,
 } from './decisions.ts';
-import { flagContradiction, holdOrder, releaseHold } from './hold.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
-import { isOutdated } from './state.ts';
+import { isOutdated, type SignatureQuestion } from './state.ts';
 
-export type SettleDeps = CloseDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
-
-/**
- * What triggered the recheck of an order. The automatic causes (`change`, `signatures` and `notification`)
- * put an order that has lost its quorum on hold, and never close it as `withdrawn`. An explicit `request`
- * always decides the order again.
- */
-export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'request';
+export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 
 export type Settling = Redecision & { cause: Cause; keepsOpen: boolean };
 
-/**
- * Checks the order's signatures, stores the results, and marks the order as signed if they are sufficient.
- * Returns null if there are no signatures.
- */
-const applySignatures = async (
+/** Checks the order's signatures and stores the results. Returns null if there are none. */
+const judgeSignatures = async (
   deps: SettleDeps,
   tx: Tx,
   settling: Settling,
 ): Promise<SignatureCheck | null> => {
-  const { signing, loaded, signatures, actor } = settling;
-  if (signatures.length === 0) return null;
+  if (settling.signatures.length === 0) return null;
+
   const check = await checkSignatures(deps, tx, settling);
   await storeCheck(tx, settling, check);
-  if (!check.completedAt) return check;
-  const counted = signatures
-    .filter((_, index) => check.rejections[index] === null)
-    .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
-  const charged = await chargeSigners(tx, loaded.order, check.acts);
-  await closeSigning(
-    deps,
-    tx,
-    signing.orderKey,
-    { state: 'signed', at: check.completedAt, signatures: counted, charged },
-    actor,
-  );
   return check;
+};
+
+const countedSignatures = ({ signatures }: Settling, { rejections }: SignatureCheck): CountedSignature[] =>
+  signatures
+    .filter((_, index) => rejections[index] === null)
+    .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
+
+/** Marks the order as signed if its signatures are sufficient. Otherwise announces any that newly count. */
+const applySignatures = async (
+  deps: SettleDeps,
+  tx: Tx,
+  settling: Settling,
+  { order, check }: { order: LockedOrder; check: SignatureCheck },
+): Promise<void> => {
+  const { loaded, actor } = settling;
+  const signatures = countedSignatures(settling, check);
+
+  if (check.completedAt) {
+    const charged = await chargeSigners(tx, loaded.order, check.acts);
+    await applyEvent(
+      deps,
+      tx,
+      order,
+      { type: 'signed', endedAt: check.completedAt, signatures, charged },
+      actor,
+    );
+    return;
+  }
+
+  const hasNew = settling.signatures.some(({ rejection }, index) => rejection && !check.rejections[index]);
+  const missing = check.parties.flatMap(({ completedAt, completions }, party) =>
+    completedAt ? [] : [{ party, anyOf: completions }],
+  );
+  if (hasNew) await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
 };
 
 /**
@@ -78,86 +90,118 @@ export const settleSigned = async (deps: SettleDeps, tx: Tx, settling: Settling)
   const check = await checkSignatures(deps, tx, settling);
   await storeCheck(tx, settling, check);
   if (hasErasedSigner(settling)) return false;
-  await flagContradiction(deps, tx, settling.signing, check.completedAt === null, settling.actor);
-  return check.completedAt === null || settling.signing.contradictedAt !== null;
-};
 
-const withdraws = ({ cause, keepsOpen, signing }: Settling, isChanged: boolean): boolean =>
-  cause === 'request' ? !keepsOpen : cause === 'reminder' && !isChanged && signing.hold === null;
+  const { signing, actor } = settling;
+  const areSufficient = check.completedAt !== null;
+  await applyEvent(deps, tx, signing, { type: 'signatures_rechecked', areSufficient }, actor);
+  return !areSufficient || signing.contradictedAt !== null;
+};
 
 const settleWithoutQuorum = async (
   deps: SettleDeps,
   tx: Tx,
   settling: Settling,
-  { check, isNew, isChanged }: { check: SignatureCheck | null; isNew: boolean; isChanged: boolean },
-): Promise<void> => {
+  { step, storesDecision, questions }: RecheckPlan & { questions: SignatureQuestion[] },
+): Promise<LockedOrder> => {
   const { signing, decision, at, actor } = settling;
   const { verdict, failureReason } = decision;
-  const parties = isNew ? await keepRefusal(deps, tx, settling) : undefined;
-  const questions = check?.questions ?? [];
-  const needsReview = verdict === 'undetermined' || questions.length > 0;
-  // Do not withdraw the order if a party has finished signing: its signatures stay valid, and the other
-  // parties can still complete the order.
-  const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null);
-  if (!needsReview && !hasCompleteParty && withdraws(settling, isChanged)) {
-    const ending = { state: 'withdrawn', cause: 'quorum_lost', reason: failureReason } as const;
-    await closeSigning(deps, tx, signing.orderKey, ending, { ...actor, author: 'lastro' });
-    return;
+  const parties = storesDecision ? await keepRefusal(deps, tx, settling) : undefined;
+
+  if (step === 'withdraw') {
+    const event = { type: 'withdrawn', cause: 'quorum_lost', reason: failureReason } as const;
+    return applyEvent(deps, tx, signing, event, { ...actor, author: 'lastro' });
   }
-  const reason = needsReview ? 'needs_review' : 'no_quorum';
+
+  // The quorum may return when a term of office begins, or when a period limit resets at midnight.
   const overLimit = peopleOverLimit(decision);
-  await holdOrder(
-    deps,
-    tx,
-    signing,
-    { reason, verdict, failureReason, questions, overLimit, parties },
-    actor,
-  );
-  // Schedule a recheck, because the quorum may return when a term of office begins or a period limit resets.
-  // Period limits always reset at midnight.
   const next = Math.min(
     overLimit.length > 0 ? Date.parse(endOfDay(dayInBrazil(at))) : Infinity,
-    ...decision.parties.map(({ output }) => Date.parse(output.stableUntil ?? '') || Infinity),
+    stableUntilOf(decision)?.getTime() ?? Infinity,
   );
   if (Number.isFinite(next)) await scheduleRecheck(tx, signing.orderKey, new Date(next));
+
+  const reason = step === 'hold_for_review' ? 'needs_review' : 'no_quorum';
+  const hold = { reason, verdict, failureReason, questions, overLimit } as const;
+  return applyEvent(deps, tx, signing, { type: 'held', hold, parties }, actor);
+};
+
+type Settled = { order: LockedOrder; check: SignatureCheck | null };
+
+const redecide = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<Settled> => {
+  const { signing, decision, cause, at, actor } = settling;
+  const certificates = await replaceDecision(deps, tx, settling);
+
+  const asksSigners = causes[cause].runs !== 'before_notices';
+  const event = { type: 'redecided', decision, certificates, asksSigners } as const;
+  const order = await applyEvent(deps, tx, signing, event, { ...actor, at });
+
+  // The new decision may have reserved the period limit of somebody who has already signed.
+  return { order, check: await judgeSignatures(deps, tx, settling) };
+};
+
+const keepDecision = async (
+  deps: SettleDeps,
+  tx: Tx,
+  { signing, decision, actor }: Settling,
+): Promise<LockedOrder> => {
+  await updateContacts(tx, signing.orderKey, decision);
+  return signing.isChanged ? applyEvent(deps, tx, signing, { type: 'unaffected' }, actor) : signing;
+};
+
+const settleWithQuorum = async (
+  deps: SettleDeps,
+  tx: Tx,
+  settling: Settling,
+  first: RecheckPlan & Pick<Settled, 'check'>,
+): Promise<Settled> => {
+  const { order, check } = first.storesDecision
+    ? await redecide(deps, tx, settling)
+    : { order: await keepDecision(deps, tx, settling), check: first.check };
+  if (!check?.questions.length) return { order, check };
+
+  const hold = {
+    reason: 'needs_review',
+    verdict: 'quorum',
+    failureReason: null,
+    questions: check.questions,
+  } as const;
+  return {
+    order: await applyEvent(deps, tx, order, { type: 'held', hold, parties: null }, settling.actor),
+    check,
+  };
 };
 
 /**
  * Updates a locked order that awaits signatures to match the current signing powers. Signatures are checked
- * first: those made in time complete the order, whatever changed afterwards. @returns whether a decision was
- * stored or the order was signed
+ * first: those made in time complete the order, whatever changed afterwards.
+ * @returns whether a decision was stored or the order was signed
  */
 export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
-  const { signing, decision, cause, at, actor } = settling;
-  const { orderKey, hold } = signing;
-  let check = await applySignatures(deps, tx, settling);
-  if (check?.completedAt) return true;
-  const isChanged = await isFromOtherData(tx, orderKey, decision);
-  const hasQuorum = decision.verdict === 'quorum';
-  const isDue = hold
-    ? hold.verdict !== decision.verdict || (hasQuorum && !check?.questions.length)
-    : cause !== 'signatures' && isOutdated(signing, at);
-  const isNew = isChanged || isDue || cause === 'request';
-  if (!hasQuorum && (isNew || hold)) {
-    await settleWithoutQuorum(deps, tx, settling, { check, isNew, isChanged });
-    return isNew;
+  const { signing, decision, cause, keepsOpen, at } = settling;
+
+  const check = await judgeSignatures(deps, tx, settling);
+  if (check?.completedAt) {
+    await applySignatures(deps, tx, settling, { order: signing, check });
+    return true;
   }
-  if (isNew) {
-    await replaceDecision(deps, tx, settling);
-    // Check the signatures again, because the new decision may have reserved the period limit of somebody who
-    // has already signed.
-    check = await applySignatures(deps, tx, settling);
-    if (check?.completedAt) return true;
-  } else await updateContacts(tx, orderKey, decision);
-  if (check?.questions.length) {
-    const { questions } = check;
-    const review = { reason: 'needs_review', verdict: 'quorum', failureReason: null, questions } as const;
-    await holdOrder(deps, tx, signing, { ...review, parties: null }, actor);
-    return isNew;
-  }
-  await releaseHold(tx, signing);
-  // Notify the new signers, unless the caller is a reminder or a notification job, which does that itself.
-  if (isNew && signing.notifies && cause !== 'reminder' && cause !== 'notification')
-    await deps.jobs.enqueue(tx, notificationQueue, { orderKey, requestId: actor.requestId });
-  return isNew;
+
+  const questions = check?.questions ?? [];
+  // The signatures of a party that has finished stay valid, so the other parties can still complete the order.
+  const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null) ?? false;
+  const plan = planRecheck(cause, {
+    hold: signing.hold,
+    verdict: decision.verdict,
+    isChanged: await isFromOtherData(tx, signing.orderKey, decision),
+    isOutdated: isOutdated(signing, at),
+    hasQuestions: questions.length > 0,
+    mustStayOpen: keepsOpen || hasCompleteParty,
+  });
+
+  const settled =
+    plan.step === 'keep' || plan.step === 'redecide'
+      ? await settleWithQuorum(deps, tx, settling, { ...plan, check })
+      : { order: await settleWithoutQuorum(deps, tx, settling, { ...plan, questions }), check };
+  if (settled.check) await applySignatures(deps, tx, settling, { ...settled, check: settled.check });
+
+  return plan.storesDecision;
 };

@@ -1,13 +1,13 @@
-import type { Db } from '../../platform/postgres/pool.ts';
+import { type Db, prepared } from '../../platform/postgres/pool.ts';
 import type { Verdict } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { conflict } from '../conflicts.ts';
+import type { OrderState } from '../lifecycle/states.ts';
 import type { FailureReason } from '../model.ts';
 
 /** The signing states of an order with a quorum. All but the first are final. */
 export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'expired'] as const;
 export type SigningState = (typeof signingStates)[number];
-export type FinalState = Exclude<SigningState, 'awaiting_signatures'>;
 
 /**
  * Why an order was withdrawn: a client requested it, a client reported the order as not signed, or a new
@@ -15,18 +15,6 @@ export type FinalState = Exclude<SigningState, 'awaiting_signatures'>;
  */
 export const withdrawalCauses = ['requested', 'not_signed', 'quorum_lost'] as const;
 export type WithdrawalCause = (typeof withdrawalCauses)[number];
-
-/** The values of `envelopes.desfecho_assinatura`. */
-export const outcomeInTable = { signed: 'assinada', withdrawn: 'retirada', expired: 'expirada' } as const;
-
-/** Returns the SQL condition that matches `envelopes` rows in a signing state. */
-export const isInStateSql = (state: SigningState): string =>
-  state === 'awaiting_signatures'
-    ? `status_envelope = 'concluido' AND desfecho_assinatura IS NULL`
-    : `desfecho_assinatura = '${outcomeInTable[state]}'`;
-
-/** The signing state of the order `e`; null without a quorum. */
-export const signingStateSql = `CASE ${signingStates.map((state) => `WHEN e.${isInStateSql(state)} THEN '${state}'`).join(' ')} END`;
 
 /** Why an order that awaits signatures may not be signed now. */
 export const holdReasons = ['changed', 'no_quorum', 'needs_review', 'source_unavailable'] as const;
@@ -55,27 +43,15 @@ export type StoredHold = {
   overLimit?: readonly string[];
 };
 
-/**
- * SQL for the effective hold of order `e`. If a mandate or partner change has not been processed yet, the
- * reason `changed` overrides that of the stored hold.
- */
-export const holdSql = `CASE WHEN e.${isInStateSql('awaiting_signatures')} THEN coalesce(
-  (SELECT coalesce(e.suspensao, jsonb_build_object('since', r.marcada_em, 'verdict', 'quorum', 'failureReason', NULL, 'questions', '[]'::jsonb))
-     || '{"reason": "changed"}' FROM reconferencias r WHERE r.envelope_id = e.envelope_id AND r.mudou), e.suspensao) END`;
-
-/** SQL condition: order `e` has a signature that may still complete it, so it must not expire. */
-export const hasPendingSignatureSql = `EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id
-  AND (a.motivo_recusa = 'unconfirmed' OR (a.motivo_recusa IS NULL AND e.suspensao->>'reason' <> 'no_quorum')
-    OR EXISTS (SELECT FROM reconferencias r WHERE r.envelope_id = a.envelope_id AND r.mudou)) OFFSET 0)`;
-
 /** The columns that decide whether somebody may be asked to sign now. */
 export type SigningRow = {
   orderKey: string;
   areaId: string;
   isDecided: boolean;
+  orderState: OrderState;
+  lapsesAt: Date | null;
   state: SigningState | null;
   deadline: Date | null;
-  callbackUrl: string | null;
   notifies: boolean;
   createdAt: Date;
   /** The earliest time at which any party's decision can change through the passage of time alone. */
@@ -96,6 +72,23 @@ export type SigningRow = {
   isChanged: boolean;
 };
 
+/** The columns of `order_states` that a transition needs. */
+export const lifecycleColumns = `envelope_id AS "orderKey", recorded_state AS "orderState", recorded_hold AS hold,
+  contradicted_at AS "contradictedAt", vence_em AS "lapsesAt"`;
+
+const lockSql = prepared('orders.lock', 'SELECT FROM envelopes WHERE envelope_id = $1 FOR NO KEY UPDATE');
+
+const signingSql = prepared(
+  'orders.signing',
+  `SELECT ${lifecycleColumns}, area_id AS "areaId", decidido_em IS NOT NULL AS "isDecided",
+     signing_state AS state, prazo_assinatura AS deadline, stable_until AS "stableUntil", conferencias AS checks,
+     (parametros->>'notifyParticipants')::boolean AS notifies, data_criacao AS "createdAt",
+     (SELECT max(em) FROM usos_de_limite u WHERE u.envelope_id = $1) AS "chargedAt",
+     EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1) AS "hasSignatures",
+     r.marcada_em::text AS "markedAt", coalesce(r.mudou, false) AS "isChanged"
+   FROM order_states e LEFT JOIN reconferencias r USING (envelope_id) WHERE envelope_id = $1`,
+);
+
 /** Reads an order's signing state. With `lock`, locks the order's row until the transaction ends. */
 export const readSigning = async (
   db: Db,
@@ -103,19 +96,9 @@ export const readSigning = async (
   { lock = false } = {},
 ): Promise<SigningRow | undefined> => {
   // Lock in a separate statement, so that the next one sees what the previous lock holder committed.
-  if (lock) await db.query('SELECT FROM envelopes WHERE envelope_id = $1 FOR NO KEY UPDATE', [orderKey]);
-  const { rows } = await db.query<SigningRow>(
-    `SELECT envelope_id AS "orderKey", area_id AS "areaId", decidido_em IS NOT NULL AS "isDecided",
-       ${signingStateSql} AS state, prazo_assinatura AS deadline, pedido->>'callbackUrl' AS "callbackUrl",
-       (parametros->>'notifyParticipants')::boolean AS notifies, data_criacao AS "createdAt",
-       (SELECT min((saida::json->>'stableUntil')::timestamptz) FROM partes p WHERE p.envelope_id = $1) AS "stableUntil",
-       (SELECT max(em) FROM usos_de_limite u WHERE u.envelope_id = $1) AS "chargedAt",
-       suspensao AS hold, contradita_em AS "contradictedAt", conferencias AS checks,
-       EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1) AS "hasSignatures",
-       r.marcada_em::text AS "markedAt", coalesce(r.mudou, false) AS "isChanged"
-     FROM envelopes e LEFT JOIN reconferencias r USING (envelope_id) WHERE envelope_id = $1`,
-    [orderKey],
-  );
+  if (lock) await db.query(lockSql([orderKey]));
+
+  const { rows } = await db.query<SigningRow>(signingSql([orderKey]));
   return rows[0];
 };
 

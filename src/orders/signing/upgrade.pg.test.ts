@@ -1,7 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { testDatabase } from '../../../test/services/postgres.ts';
-import { signingStateSql } from './state.ts';
 
 it('migrates completed orders to awaiting signatures, or to withdrawn if they were reported as not signed', async ({
   onTestFinished,
@@ -13,7 +12,6 @@ it('migrates completed orders to awaiting signatures, or to withdrawn if they we
   const apply = async (names: readonly string[]): Promise<void> => {
     for (const name of names) await pool.query(await readFile(new URL(name, folder), 'utf8'));
   };
-  const signing = files.findIndex((name) => name.endsWith('_signing.sql'));
   await pool.query('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
   await apply(files.slice(0, 21));
   await pool.query(
@@ -24,9 +22,9 @@ it('migrates completed orders to awaiting signatures, or to withdrawn if they we
      FROM (VALUES ('a', 'concluido', NULL), ('b', 'concluido', NULL), ('c', 'falha', 'no_rule')) o (id, status, motivo);
      INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor) VALUES ('b', 'not_signed', '2026-05-01Z', 't')`,
   );
-  await apply(files.slice(signing, signing + 1));
+  await apply(files.slice(21));
   const { rows } = await pool.query(
-    `SELECT ${signingStateSql} AS state, desfecho_em AS at FROM envelopes e ORDER BY envelope_id`,
+    `SELECT signing_state AS state, desfecho_em AS at FROM order_states ORDER BY envelope_id`,
   );
   expect(rows).toEqual([
     { state: 'awaiting_signatures', at: null },

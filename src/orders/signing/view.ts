@@ -19,9 +19,9 @@ export type SigningColumns = {
    * Whether the decision is outdated. Taken from `summaryColumns`, so that an order's page and the order list
    * always agree.
    */
-  decisao_vencida: boolean;
-  suspensao_atual: StoredHold | null;
-  contradita_em: Date | null;
+  is_outdated: boolean;
+  hold: StoredHold | null;
+  contradicted_at: Date | null;
   assinaturas: Signing['signatures'];
   outras_decisoes: (Omit<Signing['otherDecisions'][number], 'decidedAt' | 'input'> & {
     input: QuorumInput;
@@ -46,7 +46,7 @@ const withdrawalOf = ({ state, timeline }: Facts): Signing['withdrawal'] => {
 export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
   const { state, parties } = facts;
   const isAwaiting = state === 'awaiting_signatures';
-  const { decisao_vencida: outdated, suspensao_atual: hold } = row;
+  const { is_outdated: outdated, hold } = row;
   return {
     state,
     deadline: row.prazo_assinatura?.toISOString() ?? null,
@@ -58,7 +58,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
       since: new Date(hold.since).toISOString(),
       questions: [...hold.questions],
     },
-    contradictedAt: row.contradita_em?.toISOString() ?? null,
+    contradictedAt: row.contradicted_at?.toISOString() ?? null,
     sufficient: state === 'signed',
     signatures: row.assinaturas.map((one) => ({ ...one, signedAt: new Date(one.signedAt).toISOString() })),
     missing: (isAwaiting && !outdated && !hold ? parties : []).flatMap(({ checked, combinations }, party) =>

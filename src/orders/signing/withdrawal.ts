@@ -1,9 +1,10 @@
 import { transaction } from '../../platform/postgres/pool.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { applyEvent } from '../lifecycle/apply-event.ts';
+import type { OrderEvent } from '../lifecycle/transitions.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { closeSigning, type Ending } from './close.ts';
 import { assertAwaiting, readSigning } from './state.ts';
 
 /**
@@ -15,7 +16,7 @@ export const withdrawOrder = async (
   deps: OrdersDeps,
   reader: Reader,
   orderKey: string,
-  withdrawal: Omit<Extract<Ending, { state: 'withdrawn' }>, 'state'>,
+  withdrawal: Omit<OrderEvent<'withdrawn'>, 'type'>,
 ): Promise<OrderView> => {
   await getOrder(deps, reader, orderKey);
   await transaction(deps.db, async (tx) => {
@@ -23,7 +24,7 @@ export const withdrawOrder = async (
     if (order?.state === 'withdrawn' || (order?.state === 'expired' && withdrawal.cause === 'not_signed'))
       return;
     assertAwaiting(order);
-    await closeSigning(deps, tx, orderKey, { state: 'withdrawn', ...withdrawal }, actorOf(reader));
+    await applyEvent(deps, tx, order, { type: 'withdrawn', ...withdrawal }, actorOf(reader));
   });
   return getOrder(deps, reader, orderKey);
 };

@@ -1,20 +1,16 @@
 import type { z } from 'zod';
 import { byArea, type Db } from '../../platform/postgres/pool.ts';
 import { minIdAt } from '../../shared/ids.ts';
-import { type FailureReason, type OrderStatus, toStatusEnvelope, type WaitReason } from '../model.ts';
-import { isInStateSql, type SigningState } from '../signing/state.ts';
+import { type StateFilter, stateConditions } from '../lifecycle/filters.ts';
 import type { countsSchema } from './desk-schema.ts';
 import { findCompanies, matchesManyContracts, matchingOrdersSql, readSearchTerms } from './search.ts';
 import { type OrderSummary, type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
-export type OrderFilter = {
+export type OrderFilter = StateFilter & {
   /** The areas to include, or null for all. */
   areas: readonly string[] | null;
-  status?: OrderStatus | undefined;
-  signingState?: SigningState | undefined;
-  waiting?: WaitReason | undefined;
-  verdict?: 'quorum' | 'no_quorum' | undefined;
-  failureReason?: FailureReason | undefined;
+  contractId?: string | undefined;
+  updatedSince?: Date | undefined;
   platform?: string | undefined;
   signatureMethod?: string | undefined;
   power?: string | undefined;
@@ -47,9 +43,7 @@ const newValues = (first: readonly unknown[]): Values => {
  */
 const conditionsOf = (filter: OrderFilter, { add }: Values): string => {
   const equal = {
-    status_envelope: filter.status && toStatusEnvelope(filter.status),
-    motivo_espera: filter.waiting,
-    motivo_falha: filter.failureReason,
+    contrato_id: filter.contractId,
     plataforma_id: filter.platform,
     meio_assinatura_id: filter.signatureMethod,
     poder: filter.power,
@@ -62,10 +56,8 @@ const conditionsOf = (filter: OrderFilter, { add }: Values): string => {
     ...Object.entries(equal).flatMap(([column, value]) =>
       value === undefined ? [] : [`${column} = ${add(value)}`],
     ),
-    ...(filter.signingState ? [isInStateSql(filter.signingState)] : []),
-    ...(filter.waiting ? ['motivo_espera IS NOT NULL'] : []),
-    ...(filter.verdict === 'quorum' ? [`status_envelope = 'concluido' AND decisao_suspensa IS NULL`] : []),
-    ...(filter.verdict === 'no_quorum' ? [`status_envelope = 'falha' AND NOT coro_completo`] : []),
+    ...stateConditions(filter, add),
+    ...(filter.updatedSince ? [`data_atualizacao >= ${add(filter.updatedSince)}`] : []),
     ...(filter.minAmountCents === undefined ? [] : [`valor_centavos >= ${add(filter.minAmountCents)}`]),
     ...(filter.maxAmountCents === undefined ? [] : [`valor_centavos <= ${add(filter.maxAmountCents)}`]),
   ].join(' AND ');
@@ -97,13 +89,14 @@ export const listOrders = async (
           areas,
           1,
           (inArea) =>
-            `SELECT * FROM envelopes WHERE ${inArea} AND ${conditions} ORDER BY envelope_id DESC LIMIT ${most}`,
+            `SELECT envelope_id FROM order_states WHERE ${inArea} AND ${conditions} ORDER BY envelope_id DESC LIMIT ${most}`,
         )
       : await searchIn(db, text, { areas, conditions, most, add: values.add });
   const { rows } = await db.query<SummaryRow>(
     // Strip the large request fields that summaries do not need: 200 full requests can reach 25 MiB.
     `SELECT ${summaryColumns}, e.pedido - '{metadata,representatives,signing}'::text[] AS pedido
-     FROM (${found}) e ORDER BY e.envelope_id DESC LIMIT ${most}`,
+     FROM order_states e WHERE envelope_id = ANY (ARRAY(SELECT envelope_id FROM (${found}) k ORDER BY 1 DESC LIMIT ${most}))
+     ORDER BY envelope_id DESC`,
     values.all,
   );
   const page = rows.slice(0, limit);
@@ -127,8 +120,7 @@ const searchIn = async (
     findCompanies(db, terms),
     matchesManyContracts(db, terms),
   ]);
-  const keys = matchingOrdersSql(terms, { companies, manyContracts }, narrowed, { most, add });
-  return `SELECT * FROM envelopes WHERE envelope_id IN (${keys})`;
+  return matchingOrdersSql(terms, { companies, manyContracts }, narrowed, { most, add });
 };
 
 /** Maximum value of an order count. A larger exact number would be of no use to a user. */
@@ -155,7 +147,7 @@ export const countOrders = async (
     const found = byArea(
       areas,
       1,
-      (inArea) => `SELECT FROM envelopes WHERE ${inArea} AND ${conditions} LIMIT ${maxCount}`,
+      (inArea) => `SELECT FROM order_states WHERE ${inArea} AND ${conditions} LIMIT ${maxCount}`,
     );
     return `(SELECT least(count(*), ${maxCount})::int FROM (${found}) e) AS "${name}"`;
   });

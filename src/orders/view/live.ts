@@ -14,6 +14,7 @@ const changing = [
   'order.remind',
   'order.redecide',
   'order.hold',
+  'order.outdate',
   'order.flag',
   'order.signatures',
   'order.signed',
@@ -39,7 +40,7 @@ export const liveOrders: LiveTopic = {
            AND ${writtenSinceSql('trilha_auditoria.xmin', '$2')}
            AND acao = ANY ($3) AND ($4::text[] IS NULL OR area_id = ANY ($4))
          ORDER BY transacao, sequencia LIMIT ${maxChanges + 1}
-       ) t JOIN envelopes e ON e.envelope_id = t.recurso COLLATE "C"
+       ) t JOIN order_states e ON e.envelope_id = t.recurso COLLATE "C"
        ORDER BY t.transacao, t.sequencia`,
       [epoch, snapshot, changing, visibleAreas(principal)],
     );

@@ -6,6 +6,7 @@ import { orderPresentationSchema, partyPresentationSchema } from '../presentatio
 import {
   holdReasonSchema,
   messageHead,
+  orderStateSchema,
   signingMessages,
   signingSchema,
   signingStateSchema,
@@ -48,6 +49,7 @@ const createdOrder = z.object({
   orderKey: z.string(),
   areaId: z.string(),
   contractId: z.string().nullable(),
+  state: orderStateSchema,
   status: z.enum(orderStatuses),
   verdict: verdict.nullable(),
   failureReason: failureReason.nullable(),
@@ -77,6 +79,7 @@ const orderSummary = createdOrder.extend({
     .nullable()
     .describe('How many combinations of people may sign for the requester; null without a quorum.'),
   createdBy: author,
+  updatedAt: instant,
 });
 
 export const orderSummarySchema = orderSummary.meta({ title: 'OrderSummary' });
@@ -245,7 +248,7 @@ const decidedMessage = z.object({
   decidedAt: instant,
 });
 
-/** All message types delivered to areas: those of `assembly/messages.ts`, and those of other modules. */
+/** All message types delivered to areas: those of `lifecycle/transitions.ts`, and those of other modules. */
 const message = z
   .discriminatedUnion('type', [
     decidedMessage.meta({ title: 'QuorumDecided' }),
@@ -280,6 +283,16 @@ const message = z
     }),
     ...signingMessages,
     ...modelMessages,
+    z
+      .object({
+        type: z.enum(['envelope.needs_review', 'envelope.deciding']),
+        ...messageHead,
+        decideBy: instant,
+      })
+      .meta({
+        title: 'OrderWaiting',
+        description: 'The first decision needs a review, or waits for a partner after it needed one.',
+      }),
   ])
   .meta({ title: 'Message' });
 

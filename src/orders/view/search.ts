@@ -69,7 +69,7 @@ export const matchesManyContracts = async (db: Db, { contracts }: SearchTerms): 
 };
 
 /**
- * Filters on `envelopes`: SQL `conditions`, and the placeholder of the array of areas (null for all areas).
+ * Filters on `order_states`: SQL `conditions`, and the placeholder of the array of areas (null for all areas).
  */
 export type Narrowed = { readonly conditions: string; readonly areas: string | null };
 
@@ -79,7 +79,7 @@ export type Narrowed = { readonly conditions: string; readonly areas: string | n
  */
 export const newestOfCompanySql = ({ conditions, areas }: Narrowed, limit: string): string => {
   const newest = (inArea: string): string =>
-    `SELECT envelope_id FROM envelopes WHERE requisitante_id = c.cnpj${inArea} AND ${conditions}
+    `SELECT envelope_id FROM order_states WHERE requisitante_id = c.cnpj${inArea} AND ${conditions}
      ORDER BY envelope_id DESC LIMIT ${limit}`;
   if (areas === null) return newest('');
   return `SELECT p.envelope_id FROM unnest(${areas}::text[]) AS a (area), LATERAL (${newest(' AND area_id = a.area')}) p
@@ -105,7 +105,7 @@ export const matchingOrdersSql = (
   const { companies, manyContracts } = found;
   const inAreas = narrowed.areas === null ? '' : ` AND area_id = ANY (${narrowed.areas}::text[])`;
   const newest = (condition: string): string =>
-    `SELECT envelope_id FROM envelopes WHERE ${condition}${inAreas} AND ${narrowed.conditions}
+    `SELECT envelope_id FROM order_states WHERE ${condition}${inAreas} AND ${narrowed.conditions}
      ORDER BY envelope_id DESC LIMIT ${most}`;
   const ways = [
     ...(key ? [newest(`envelope_id = ${add(key)}`)] : []),
@@ -113,7 +113,7 @@ export const matchingOrdersSql = (
       const alike = `contrato_id LIKE ${add(pattern)}`;
       if (manyContracts) return newest(alike);
       // OFFSET 0 makes the planner use the contract index first and sort afterwards.
-      return `SELECT envelope_id FROM (SELECT envelope_id FROM envelopes WHERE ${alike}${inAreas} AND ${narrowed.conditions} OFFSET 0) k
+      return `SELECT envelope_id FROM (SELECT envelope_id FROM order_states WHERE ${alike}${inAreas} AND ${narrowed.conditions} OFFSET 0) k
         ORDER BY envelope_id DESC LIMIT ${most}`;
     }),
     `SELECT o.envelope_id FROM (
@@ -124,7 +124,7 @@ export const matchingOrdersSql = (
       ? []
       : [
           `SELECT envelope_id FROM (
-             SELECT envelope_id, requisitante_id FROM envelopes WHERE ${narrowed.conditions}${inAreas}
+             SELECT envelope_id, requisitante_id FROM order_states WHERE ${narrowed.conditions}${inAreas}
              ORDER BY envelope_id DESC LIMIT ${newestOrders}
            ) n
            WHERE (SELECT c.palavras @@ ${add(words)}::tsquery FROM empresas c WHERE c.cnpj = n.requisitante_id)

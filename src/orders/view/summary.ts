@@ -1,13 +1,8 @@
 import type { z } from 'zod';
+import type { OrderState } from '../lifecycle/states.ts';
 import { type FailureReason, fromStatusEnvelope, type WaitReason } from '../model.ts';
 import type { OrderRequest, Party } from '../request/request.ts';
-import {
-  holdSql,
-  isInStateSql,
-  type SigningState,
-  type StoredHold,
-  signingStateSql,
-} from '../signing/state.ts';
+import type { SigningState, StoredHold } from '../signing/state.ts';
 import type { orderSummarySchema } from './schema.ts';
 
 /** An order in a list. */
@@ -19,14 +14,16 @@ export type NamedParty = OrderSummary['requester'];
 export type SummaryRow = {
   envelope_id: string;
   area_id: string;
-  status_envelope: string;
-  situacao_assinatura: SigningState | null;
-  decisao_vencida: boolean;
-  suspensao_atual: StoredHold | null;
-  contradita_em: Date | null;
-  coro_completo: boolean | null;
-  motivo_falha: FailureReason | null;
-  motivo_espera: WaitReason | null;
+  state: OrderState;
+  first_status: string;
+  signing_state: SigningState | null;
+  is_outdated: boolean;
+  hold: StoredHold | null;
+  contradicted_at: Date | null;
+  verdict: OrderSummary['verdict'];
+  failure_reason: FailureReason | null;
+  wait_reason: WaitReason | null;
+  data_atualizacao: Date;
   parceiro_esperado: string | null;
   pedido: OrderRequest;
   criado_por: string;
@@ -39,18 +36,13 @@ export type SummaryRow = {
 };
 
 /**
- * SQL select list for the summary of order `e`. A party's name is the one stored with the decision, or else
+ * SQL select list for the summary of `order_states e`. A party's name is the one stored with the decision, or else
  * the latest from the partners. Names use subqueries, because with a join PostgreSQL reads all companies for
- * each order. Likewise, `decisao_vencida` is an aggregate, because an EXISTS is planned as a scan of all
- * parties.
+ * each order.
  */
-export const summaryColumns = `e.envelope_id, e.area_id, e.status_envelope, e.coro_completo, e.motivo_falha,
-  e.motivo_espera, e.parceiro_esperado, e.criado_por, e.data_criacao, e.prazo_decisao, e.decidido_em,
-  ${signingStateSql} AS situacao_assinatura, ${holdSql} AS suspensao_atual, e.contradita_em,
-  CASE WHEN e.${isInStateSql('awaiting_signatures')} AND e.suspensao IS NULL THEN
-    (SELECT coalesce(min((p.saida::json->>'stableUntil')::timestamptz) <= now(), false)
-     FROM partes p WHERE p.envelope_id = e.envelope_id)
-    ELSE false END AS decisao_vencida,
+export const summaryColumns = `e.envelope_id, e.area_id, e.state, e.first_status, e.verdict, e.failure_reason,
+  e.wait_reason, e.parceiro_esperado, e.criado_por, e.data_criacao, e.data_atualizacao, e.prazo_decisao, e.decidido_em,
+  e.signing_state, e.hold, e.contradicted_at, e.recorded_state = 'outdated' AS is_outdated,
   (SELECT json_object_agg(d.documento, coalesce(
      (SELECT nome FROM partes p WHERE p.envelope_id = e.envelope_id AND p.documento = d.documento LIMIT 1),
      (SELECT nome FROM empresas c WHERE c.cnpj = d.documento)))
@@ -58,27 +50,23 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.status_envelope, e.co
   (SELECT nome FROM usuarios_portal u WHERE u.usuario_id = e.criado_por) AS autor,
   (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes`;
 
-/** Returns the order's verdict, or null if it has not been decided or ended without a decision. */
-const verdictOf = ({ coro_completo, motivo_falha, motivo_espera }: SummaryRow): OrderSummary['verdict'] => {
-  if (coro_completo !== null) return coro_completo ? 'quorum' : 'no_quorum';
-  return motivo_espera !== null || motivo_falha === 'undetermined' ? 'undetermined' : null;
-};
-
 export const summaryOf = (row: SummaryRow): OrderSummary => {
   const named = (party: Party): NamedParty => ({ ...party, name: row.nomes[party.document] ?? null });
-  const hold = row.suspensao_atual;
+  const { hold } = row;
+
   return {
     orderKey: row.envelope_id,
     areaId: row.area_id,
     contractId: row.pedido.contractId ?? null,
-    status: fromStatusEnvelope(row.status_envelope),
-    signingState: row.situacao_assinatura,
-    outdated: row.decisao_vencida,
+    state: row.state,
+    status: fromStatusEnvelope(row.first_status),
+    signingState: row.signing_state,
+    outdated: row.is_outdated,
     hold: hold?.reason ?? null,
-    contradicted: row.contradita_em !== null,
-    verdict: hold?.verdict ?? verdictOf(row),
-    failureReason: hold?.failureReason ?? row.motivo_falha,
-    waiting: row.motivo_espera && { reason: row.motivo_espera, partner: row.parceiro_esperado },
+    contradicted: row.contradicted_at !== null,
+    verdict: row.verdict,
+    failureReason: row.failure_reason,
+    waiting: row.wait_reason && { reason: row.wait_reason, partner: row.parceiro_esperado },
     platform: row.pedido.platform,
     signatureMethod: row.pedido.signatureMethod,
     power: row.pedido.power,
@@ -88,6 +76,7 @@ export const summaryOf = (row: SummaryRow): OrderSummary => {
     combinations: hold && hold.verdict !== 'quorum' ? null : row.combinacoes,
     createdBy: { id: row.criado_por, name: row.autor },
     createdAt: row.data_criacao.toISOString(),
+    updatedAt: row.data_atualizacao.toISOString(),
     decideBy: row.prazo_decisao.toISOString(),
     decidedAt: row.decidido_em?.toISOString() ?? null,
   };

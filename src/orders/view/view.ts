@@ -37,7 +37,6 @@ type WholeRow = SummaryRow &
     parametros: OrderTerms;
     revisoes: ReviewRecord[];
     tentativas: number;
-    data_atualizacao: Date;
     outras: number;
     partes: StoredParty[];
     eventos: OrderView['timeline'];
@@ -57,10 +56,10 @@ export const readOrder = async (
   voice: Voice,
 ): Promise<OrderView | null> => {
   const { rows } = await db.query<WholeRow>(
-    `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas, e.data_atualizacao,
-       (SELECT count(*)::int FROM (SELECT FROM envelopes o WHERE o.motivo_espera IS NOT NULL
+    `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas,
+       (SELECT count(*)::int FROM (SELECT FROM order_states o WHERE o.wait_reason IS NOT NULL
           AND o.parceiro_esperado = e.parceiro_esperado AND o.envelope_id <> e.envelope_id LIMIT ${maxOthers}) o) AS outras,
-       coalesce(e.decisao_suspensa, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
+       coalesce(e.held_parties, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
        ${citingEvidenceSql} AS citacoes,
        to_json(ARRAY(SELECT json_build_object('type', v.tipo_evento, 'at', v.data_evento, 'by', v.autor, 'name', u.nome,
            'detail', v.detalhe)
@@ -72,7 +71,7 @@ export const readOrder = async (
            'sentAt', n.enviada_em, 'statusAt', n.situacao_em,
            'status', CASE n.situacao WHEN 'enviada' THEN 'sent' WHEN 'entregue' THEN 'delivered' ELSE 'returned' END)
          FROM notificacoes n WHERE n.envelope_id = e.envelope_id ORDER BY n.enviada_em, n.destinatario)) AS notificacoes
-     FROM envelopes e
+     FROM order_states e
      WHERE envelope_id = $1 AND ($2::text[] IS NULL OR area_id = ANY ($2))`,
     [orderKey, areas],
   );
@@ -90,7 +89,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
     reviewers: Object.fromEntries(row.eventos.flatMap(({ by, name }) => (name === null ? [] : [[by, name]]))),
   };
   const parties = await Promise.all(row.partes.map((party, index) => partyView(party, index, context)));
-  const state = row.situacao_assinatura;
+  const state = row.signing_state;
   const checked = row.partes.map((party, index) => ({
     ...party,
     combinations: parties[index]?.presentation.combinations ?? [],
@@ -158,7 +157,7 @@ const inUtc = (instant: string): string => new Date(instant).toISOString();
 const maxOthers = 1_000;
 
 const waitingOf = (row: WholeRow): OrderView['waiting'] => {
-  const { motivo_espera: reason, tentativas: attempts, data_atualizacao: tried } = row;
+  const { wait_reason: reason, tentativas: attempts, data_atualizacao: tried } = row;
   if (reason === null) return null;
   const since = row.eventos.findLast(({ type }) => type === 'waiting' || type === 'held')?.at ?? tried;
   const next = tried.getTime() + secondsToNextAttempt(attempts - 1) * 1_000;

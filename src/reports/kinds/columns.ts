@@ -1,5 +1,5 @@
 import type { KindColumn } from './kind.ts';
-import { signingState } from './outcome.ts';
+import { signingState, stateColumns } from './outcome.ts';
 
 // Columns that report kinds share, so that the same data has the same name and format in every report.
 
@@ -31,7 +31,8 @@ export const created = ofOrder('data_criacao', 'Criada em', 'timestamp');
 export const status = ofOrder('status_ordem', 'Situação', 'text', {
   isKey: true,
   // In PDFs, distinguish failed orders that timed out or were abandoned from those without a quorum.
-  onPaper: `CASE WHEN o.status_ordem <> 'falha' THEN coalesce(o.situacao_assinatura, o.status_ordem)
+  onPaper: `CASE WHEN o.contradita_em IS NOT NULL THEN 'contradicted' WHEN o.estado IN ('on_hold', 'outdated') THEN o.estado
+    WHEN o.status_ordem <> 'falha' THEN coalesce(o.situacao_assinatura, o.status_ordem)
     ELSE CASE json_extract_string(o.metadados_ordem, '$._atributos.motivo_falha')
       WHEN 'undetermined' THEN 'prazo_encerrado' WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END`,
 });
@@ -77,4 +78,5 @@ export const orderColumns: readonly KindColumn[] = [
   ofOrder('versao', 'Versão', 'integer'),
   ofOrder('arquivado_em', 'Arquivada em', 'timestamp'),
   signingState,
+  ...stateColumns,
 ];

@@ -16,7 +16,7 @@ import {
 } from './columns.ts';
 import { eachElement, eachParticipant, eachParticipantEvent, participantEntry } from './elements.ts';
 import type { ParameterNeed, ReportKind } from './kind.ts';
-import { amount, outcome, reason, signers } from './outcome.ts';
+import { amount, outcome, reason, signers, stateColumns } from './outcome.ts';
 import { parameterRules } from './parameters.ts';
 
 const month = `strftime(o.data_criacao AT TIME ZONE 'America/Sao_Paulo', '%Y-%m')`;
@@ -30,7 +30,19 @@ const kinds: readonly ReportKind[] = [
       'Contract, amount, outcome, reason and signers of the orders that a client requested or takes part in.',
     audience: 'client',
     parameters: { clientId: 'required' },
-    columns: [orderId, created, status, participants, area, contract, amount, outcome, reason, signers],
+    columns: [
+      orderId,
+      created,
+      status,
+      participants,
+      area,
+      contract,
+      amount,
+      outcome,
+      reason,
+      signers,
+      ...stateColumns,
+    ],
   },
   {
     name: 'area-orders',

@@ -17,14 +17,16 @@ const reasons = {
   undetermined: 'Não foi possível decidir no prazo',
   abandoned: 'O rascunho passou do prazo',
   cancelada: 'Cancelada pela área',
+  deadline: 'O prazo para assinar terminou',
+  quorum_lost: 'Decidida de novo, já não tinha quórum',
+  requested: 'Retirada pela área',
+  not_signed: 'Retirada pela área',
 };
-
-const deskSigningState = `CASE WHEN e.status_envelope = 'concluido' THEN coalesce(e.desfecho_assinatura, 'aguardando_assinaturas') END`;
 
 type DerivedField = {
   /** The field's DuckDB type. */
   readonly type: string;
-  /** PostgreSQL expression for the field, over the order's row `e` in the desk's database. */
+  /** PostgreSQL expression for the field, over the order's row `e` in the view `order_states`. */
   readonly desk: string;
   /**
    * DuckDB expression for the field over an archived order, and the archive column that it reads (`needs`).
@@ -38,11 +40,14 @@ type DerivedField = {
  * like the archive's own columns.
  */
 export const derivedFields: Readonly<Record<string, DerivedField>> = {
-  situacao_assinatura: { type: 'VARCHAR', desk: deskSigningState },
+  situacao_assinatura: { type: 'VARCHAR', desk: 'e.situacao_assinatura' },
+  estado: { type: 'VARCHAR', desk: 'e.state' },
+  contradita_em: { type: 'TIMESTAMPTZ', desk: 'e.contradicted_at' },
+  causa_encerramento: { type: 'VARCHAR', desk: 'e.end_cause' },
   resultado: {
     type: 'VARCHAR',
-    desk: `coalesce(${deskSigningState}, CASE WHEN e.motivo_falha IS NULL THEN e.status_envelope
-      ELSE CASE e.motivo_falha WHEN 'cancelada' THEN 'cancelada' WHEN 'undetermined' THEN 'prazo_encerrado'
+    desk: `coalesce(e.situacao_assinatura, CASE WHEN e.first_failure IS NULL THEN e.first_status
+      ELSE CASE e.first_failure WHEN 'cancelada' THEN 'cancelada' WHEN 'undetermined' THEN 'prazo_encerrado'
         WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END)`,
     archive: { sql: 'status_ordem', needs: 'status_ordem' },
   },
@@ -50,13 +55,9 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
     type: 'VARCHAR',
     // The reason that a bank department (area) gave for withdrawing an order is internal, so a fixed text is
     // shown.
-    desk: `CASE e.desfecho_assinatura
-      WHEN 'expirada' THEN 'O prazo para assinar terminou'
-      WHEN 'retirada' THEN CASE WHEN EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = e.envelope_id AND NOT d.substituida)
-        THEN 'Decidida de novo, já não tinha quórum' ELSE 'Retirada pela área' END
-      ELSE CASE e.motivo_falha ${Object.entries(reasons)
-        .map(([key, text]) => `WHEN '${key}' THEN '${text}'`)
-        .join(' ')} END END`,
+    desk: `CASE e.end_cause ${Object.entries(reasons)
+      .map(([key, text]) => `WHEN '${key}' THEN '${text}'`)
+      .join(' ')} END`,
   },
   valor_centavos: {
     type: 'BIGINT',
@@ -70,9 +71,9 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
     type: 'VARCHAR[]',
     desk: `ARRAY(SELECT coalesce(nome, documento) FROM (
         SELECT nome, documento FROM assinaturas a
-        WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL AND e.desfecho_assinatura = 'assinada'
+        WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL AND e.is_signed
         UNION SELECT nome, documento FROM participantes p
-        WHERE p.envelope_id = e.envelope_id AND p.signatario AND e.status_envelope = 'concluido' AND e.desfecho_assinatura IS NULL
+        WHERE p.envelope_id = e.envelope_id AND p.signatario AND e.state = 'awaiting_signatures'
       ) s ORDER BY 1)`,
   },
 };
@@ -113,7 +114,7 @@ export const outcome: KindColumn = {
 export const reason: KindColumn = { name: 'motivo', title: 'Motivo', type: 'text', sql: 'o.motivo' };
 
 /**
- * The people who signed or, while the order awaits signatures, who are asked to. Null for archived orders,
+ * The people who signed or, while the order may be signed, who are asked to. Null for archived orders,
  * which record only participants.
  */
 export const signers: KindColumn = {
@@ -122,3 +123,16 @@ export const signers: KindColumn = {
   type: 'list',
   sql: 'o.signatarios',
 };
+
+/** The order's state, contradiction and cause of ending, as the API names them. PDFs have the status column instead. */
+export const stateColumns: readonly KindColumn[] = [
+  { name: 'estado', title: 'Estado', type: 'text', sql: 'o.estado', onPaper: null },
+  { name: 'contradita_em', title: 'Contradita em', type: 'timestamp', sql: 'o.contradita_em', onPaper: null },
+  {
+    name: 'causa_encerramento',
+    title: 'Causa do encerramento',
+    type: 'text',
+    sql: 'o.causa_encerramento',
+    onPaper: null,
+  },
+];

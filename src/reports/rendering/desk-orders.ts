@@ -33,13 +33,13 @@ const columns: Readonly<Record<string, string>> = {
   cliente_requisitante_id: 'e.requisitante_id',
   cliente_participante_id: `(SELECT json_agg(documento ORDER BY n) FROM (${participants}) p)`,
   data_criacao: `to_json(e.data_criacao AT TIME ZONE 'UTC') #>> '{}' || 'Z'`,
-  status_ordem: `CASE e.motivo_falha WHEN 'cancelada' THEN 'cancelada' ELSE e.status_envelope END`,
+  status_ordem: `CASE e.first_failure WHEN 'cancelada' THEN 'cancelada' ELSE e.first_status END`,
   regras_ordem: `(SELECT json_agg(r ORDER BY parte, n)::text FROM partes
     CROSS JOIN LATERAL json_array_elements(entrada::json->'rules') WITH ORDINALITY AS regras (r, n)
     WHERE envelope_id = e.envelope_id AND entrada IS NOT NULL)`,
   metadados_ordem: `(coalesce(e.pedido->'metadata', '{}') || jsonb_build_object('_atributos', jsonb_build_object(
     'plataforma_id', e.plataforma_id, 'meio_assinatura_id', e.meio_assinatura_id, 'poder', e.poder,
-    'valor_centavos', e.valor_centavos, 'motivo_falha', e.motivo_falha)))::text`,
+    'valor_centavos', e.valor_centavos, 'motivo_falha', e.first_failure)))::text`,
   logs_eventos_ordem: `(SELECT json_agg(json_build_object('tipo_evento', tipo_evento, 'data_evento', data_evento,
       'autor', autor, 'detalhe', detalhe) ORDER BY sequencia)::text
     FROM eventos_envelope WHERE envelope_id = e.envelope_id)`,
@@ -86,7 +86,7 @@ export async function* readDeskOrders(
   for (;;) {
     signal.throwIfAborted();
     const { rows } = await db.query<{ pedido: DeskOrderRow }>(
-      `SELECT json_build_object(${members.join(', ')}) AS pedido FROM envelopes e
+      `SELECT json_build_object(${members.join(', ')}) AS pedido FROM order_states e
        WHERE e.envelope_id > $1${where} ORDER BY e.envelope_id LIMIT ${pageRows}`,
       [after, ...clauses.flatMap(({ values }) => values)],
     );

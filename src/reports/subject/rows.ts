@@ -6,7 +6,7 @@ import { auditTextSql } from '../../platform/security/audit-texts.ts';
 const isSignerSql = `s.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', $1::text))`;
 
 const ordersSql = `
-  SELECT e.envelope_id AS "orderKey", e.area_id AS "areaId", e.status_envelope AS status,
+  SELECT e.envelope_id AS "orderKey", e.area_id AS "areaId", e.first_status AS status,
     to_json(e.data_criacao) #>> '{}' AS "createdAt", to_json(e.decidido_em) #>> '{}' AS "decidedAt",
     ARRAY(SELECT DISTINCT papel FROM (
        SELECT p.papel FROM partes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1
@@ -34,7 +34,7 @@ const ordersSql = `
     (SELECT coalesce(json_agg(json_build_object('channel', d.canal, 'host', d.destino, 'at', d.data_entrega)), '[]')
      FROM mensagens m JOIN todas_entregas d USING (mensagem_id)
      WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith"
-  FROM envelopes e WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
+  FROM order_states e WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
 
 /**
  * Returns the desk's orders that involve a CPF: the person's roles, the contacts and evidence stored about

@@ -12,6 +12,7 @@ const words: Record<string, string> = {
   'order.cancel': 'Cancelou ordem',
   'order.abandon': 'Abandonou rascunho',
   'order.redecide': 'Decidiu ordem de novo',
+  'order.outdate': 'Registrou decisão vencida',
   'order.hold': 'Suspendeu ordem',
   'order.flag': 'Conferiu de novo ordem assinada',
   'order.signatures': 'Informou assinaturas',
