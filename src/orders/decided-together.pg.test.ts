@@ -27,8 +27,9 @@ const failing = (orderKey: string, change: Partial<Outcome> = {}): Outcome => ({
   wait: null,
   parties: [],
   certificates: [],
-  event: { type: 'decided', detail: {} },
-  message: { id: `msg_${randomUUID()}`, type: 'test', body: '{}' },
+  event: { type: 'decided', action: 'order.decide' },
+  lapsesAt: null,
+  message: { id: `msg_${randomUUID()}`, type: 'test', body: '{}', orderKey, areaId: 'CRD01', at: new Date() },
   ...change,
 });
 

@@ -19,9 +19,9 @@ const housekeeping = () => {
 
 const cancel = (orderKey: string) => desk.call('POST', `/v1/orders/${orderKey}/cancel`);
 
-const messagesOf = async (orderKey: string): Promise<Record<string, unknown>[]> => {
+const finalMessagesOf = async (orderKey: string): Promise<Record<string, unknown>[]> => {
   const { rows } = await desk.db.query<{ corpo: string }>(
-    'SELECT corpo FROM mensagens WHERE envelope_id = $1',
+    "SELECT corpo FROM mensagens WHERE envelope_id = $1 AND tipo <> 'envelope.needs_review'",
     [orderKey],
   );
   return rows.map(({ corpo }) => JSON.parse(corpo) as Record<string, unknown>);
@@ -56,7 +56,7 @@ describe('order cancellation', () => {
     const answers = await Promise.all([cancel(orderKey), cancel(orderKey), cancel(orderKey)]);
     answers.push(await cancel(orderKey));
     expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200]);
-    expect(await messagesOf(orderKey)).toEqual([
+    expect(await finalMessagesOf(orderKey)).toEqual([
       {
         type: 'envelope.cancelled',
         id: expect.stringMatching(/^msg_/),
@@ -65,6 +65,8 @@ describe('order cancellation', () => {
         contractId: null,
         metadata: {},
         failureReason: 'cancelada',
+        state: 'cancelled',
+        updatedAt: answers[0]?.body.updatedAt,
         endedAt: answers[0]?.body.decidedAt,
       },
     ]);
@@ -88,7 +90,7 @@ describe('order cancellation', () => {
       return assembly?.active === 0 && assembly.waiting === 0 ? true : undefined;
     });
     expect(await desk.order(orderKey)).toMatchObject({ failureReason: 'cancelada' });
-    expect(await messagesOf(orderKey)).toHaveLength(1);
+    expect(await finalMessagesOf(orderKey)).toHaveLength(1);
   });
 
   it('responds with 409 to cancelling a decided order, and leaves it unchanged', async () => {
@@ -117,7 +119,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
       orderKey,
     ]);
     expect(rows).toEqual([{ coro_completo: null }]);
-    expect(await messagesOf(orderKey)).toEqual([
+    expect(await finalMessagesOf(orderKey)).toEqual([
       {
         type: 'envelope.failed',
         id: expect.stringMatching(/^msg_/),
@@ -126,6 +128,8 @@ describe('an order that stays undetermined past the time limit of its area', () 
         contractId: null,
         metadata: {},
         failureReason: 'undetermined',
+        state: 'timed_out',
+        updatedAt: order.updatedAt,
         endedAt: order.decidedAt,
       },
     ]);
@@ -149,7 +153,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
       );
       await attempt();
       expect(await desk.order(orderKey)).toMatchObject({ status: 'failed', failureReason: 'undetermined' });
-      expect(await messagesOf(orderKey)).toMatchObject([{ type: 'envelope.failed' }]);
+      expect(await finalMessagesOf(orderKey)).toMatchObject([{ type: 'envelope.failed' }]);
     },
   );
 
@@ -176,7 +180,7 @@ describe('a draft that was never assembled', () => {
       failureReason: 'abandoned',
       verdict: null,
     });
-    expect(await messagesOf(orderKey)).toMatchObject([
+    expect(await finalMessagesOf(orderKey)).toMatchObject([
       { type: 'envelope.failed', failureReason: 'abandoned' },
     ]);
     const notified = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);

@@ -218,7 +218,7 @@ describe('query plans with 10,000 orders', () => {
         log: silentLog(),
         seal,
       });
-      expect(report).toEqual({ overdue: 5, abandoned: 0, expired: 0, sealed: 0 });
+      expect(report).toEqual({ overdue: 5, abandoned: 0, expired: 0, outdated: 0, sealed: 0 });
     });
     expect(plan).not.toContain('Seq Scan');
     expect(plan).toContain('envelopes_em_aberto');

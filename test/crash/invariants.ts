@@ -51,7 +51,8 @@ export const expectFinalizedOnce = async (
     asked: number;
   }>(
     `SELECT e.envelope_id, CASE WHEN e.coro_completo THEN 'quorum' ELSE 'no_quorum' END AS verdict, e.motivo_falha,
-       (SELECT count(DISTINCT mensagem_id)::int FROM mensagens m WHERE m.envelope_id = e.envelope_id) AS messages,
+       (SELECT count(DISTINCT mensagem_id)::int FROM mensagens m WHERE m.envelope_id = e.envelope_id
+          AND tipo NOT IN ('envelope.needs_review', 'envelope.deciding')) AS messages,
        (SELECT count(*)::int FROM eventos_envelope v
         WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'decided') AS decided,
        (SELECT count(*)::int FROM partes p WHERE p.envelope_id = e.envelope_id) AS parties,

@@ -169,7 +169,8 @@ const clientOf = (url: string, token: Desk['token']): Client => {
     const text = await response.text();
     const isJson = /json/.test(response.headers.get('content-type') ?? '');
     const parsed: unknown = isJson && text !== '' ? JSON.parse(text) : undefined;
-    if (parsed !== undefined) assertDocumented(method, path, response.status, parsed);
+    if (parsed !== undefined)
+      await assertDocumented(url, { method, url: path, status: response.status, body: parsed });
     return { status: response.status, headers: response.headers, text, body: parsed as Body };
   };
   const order: Desk['order'] = async (orderKey, { as } = {}) => {

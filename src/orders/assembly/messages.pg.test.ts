@@ -124,8 +124,9 @@ describe.concurrent('the result of an order', () => {
 
   it('sends a webhook for a cancelled order', async () => {
     const { orderKey } = await desk.place(orderOf('unread_rule', { callbackUrl: hookOf('cancelled') }));
+    await receivedBy('cancelled', 1);
     await desk.call('POST', `/v1/orders/${orderKey}/cancel`);
-    const [call] = await receivedBy('cancelled', 1);
+    const [, call] = await receivedBy('cancelled', 2);
     expect(JSON.parse(call?.body ?? '')).toMatchObject({ type: 'envelope.cancelled', orderKey });
   });
 });

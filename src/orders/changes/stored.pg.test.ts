@@ -210,7 +210,14 @@ describe('open orders after a mandate change', () => {
     const reopened = await desk.read(order);
     expect([reopened.presentation.signable, reasonsOf(reopened)]).toEqual([true, [null]]);
     expect((await desk.sign(order, 'B')).signingState).toBe('signed');
-    expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'held', 'redecided', 'signed']);
+    expect(await desk.messagesOf(order)).toEqual([
+      'quorum_decided',
+      'partially_signed',
+      'held',
+      'redecided',
+      'partially_signed',
+      'signed',
+    ]);
   });
 
   it("completes an order once a signer's mistaken removal is corrected, if the other signer signed meanwhile", async () => {

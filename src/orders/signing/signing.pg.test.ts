@@ -150,6 +150,7 @@ describe('signatures', () => {
     ).toHaveLength(4);
     expect((await messagesOf(orderKey)).map(({ type }) => type)).toEqual([
       'envelope.quorum_decided',
+      'envelope.partially_signed',
       'envelope.signed',
     ]);
     for (const action of ['not-signed', 'remind', 'revalidate'])
