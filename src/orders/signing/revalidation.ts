@@ -125,9 +125,9 @@ const commit = async (
   // Lock the period limits before the order's row, because the assembly job takes its locks in that sequence.
   await lockLimits(tx, limitedCompanies(facts));
   const { rowCount } = await tx.query(
-    `UPDATE order_states SET conferencias = conferencias + 1
-     WHERE envelope_id = $1 AND conferencias = $2 AND signing_state = $3`,
-    [orderKey, before.checks, before.state],
+    `UPDATE envelopes SET conferencias = conferencias + 1
+     WHERE envelope_id = $1 AND conferencias = $2 AND (desfecho_em IS NOT NULL) = $3`,
+    [orderKey, before.checks, before.state === 'signed'],
   );
   if (rowCount === 0) return 'stale';
   const at = deps.clock();
