@@ -4,6 +4,18 @@ export type OrderSummary = {
   orderKey: string;
   areaId: string;
   contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -42,6 +54,7 @@ export type OrderSummary = {
   contradicted: boolean;
   combinations: number | null;
   createdBy: { id: string; name: string | null };
+  updatedAt: string;
 };
 
 export type OrderPage = { items: OrderSummary[]; next: string | null };
@@ -258,6 +271,18 @@ export type Order = {
   orderKey: string;
   areaId: string;
   contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -303,6 +328,7 @@ export type Order = {
   contradicted: boolean;
   combinations: number | null;
   createdBy: { id: string; name: string | null };
+  updatedAt: string;
   presentation: OrderPresentation;
   signing: Signing | null;
   remindable: boolean;
@@ -331,6 +357,18 @@ export type CreatedOrder = {
   orderKey: string;
   areaId: string;
   contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -935,6 +973,18 @@ export type WaitingReview = {
   orderKey: string;
   areaId: string;
   contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -973,6 +1023,7 @@ export type WaitingReview = {
   contradicted: boolean;
   combinations: number | null;
   createdBy: { id: string; name: string | null };
+  updatedAt: string;
   doubts: { reservations: number; rules: number };
 };
 
@@ -1197,6 +1248,19 @@ export type QuorumDecided = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   verdict: 'quorum' | 'no_quorum';
   signingState?: 'awaiting_signatures';
   failureReason:
@@ -1272,6 +1336,19 @@ export type OrderEnded = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   failureReason:
     | 'no_representatives'
     | 'all_reserved'
@@ -1320,6 +1397,19 @@ export type OrderRedecided = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   verdict: 'quorum' | 'no_quorum';
   signingState?: 'awaiting_signatures';
   failureReason:
@@ -1395,6 +1485,19 @@ export type OrderSigned = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   endedAt: string;
   signingState: 'signed';
   signatures: { person: string; document: string; signedAt: string }[];
@@ -1407,6 +1510,19 @@ export type OrderWithdrawn = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   endedAt: string;
   signingState: 'withdrawn';
   cause: 'requested' | 'not_signed' | 'quorum_lost';
@@ -1420,6 +1536,19 @@ export type OrderExpired = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   endedAt: string;
   signingState: 'expired';
 };
@@ -1431,6 +1560,19 @@ export type OrderHeld = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   signingState: 'awaiting_signatures';
   reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
   failureReason:
@@ -1458,8 +1600,70 @@ export type OrderContradicted = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
   signingState: 'signed';
   contradictedAt: string | null;
+};
+
+export type OrderPartiallySigned = {
+  type: 'envelope.partially_signed';
+  id: string;
+  orderKey: string;
+  areaId: string;
+  contractId?: string | null;
+  metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
+  signingState: 'awaiting_signatures';
+  signatures: { person: string; document: string; signedAt: string }[];
+  missing: { party: number; anyOf: string[][] }[];
+};
+
+export type OrderOutdated = {
+  type: 'envelope.outdated';
+  id: string;
+  orderKey: string;
+  areaId: string;
+  contractId?: string | null;
+  metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
+  signingState: 'awaiting_signatures';
+  outdatedAt: string;
 };
 
 export type CreditDecided = {
@@ -1480,6 +1684,29 @@ export type ModelChanged = {
   version: number;
 };
 
+export type OrderWaiting = {
+  type: 'envelope.needs_review' | 'envelope.deciding';
+  id: string;
+  orderKey: string;
+  areaId: string;
+  contractId?: string | null;
+  metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
+  decideBy: string;
+};
+
 export type Message =
   | QuorumDecided
   | OrderEnded
@@ -1490,8 +1717,11 @@ export type Message =
   | OrderExpired
   | OrderHeld
   | OrderContradicted
+  | OrderPartiallySigned
+  | OrderOutdated
   | CreditDecided
-  | ModelChanged;
+  | ModelChanged
+  | OrderWaiting;
 
 export type MessagePage = { messages: Message[]; next: string };
 
@@ -1669,6 +1899,7 @@ export type OrderFigures = {
   orders: number;
   quorum: number;
   noQuorum: number;
+  onHold: number;
   undecided: number;
   ended: number;
   quorumShare: number | null;
@@ -1680,6 +1911,7 @@ export type OrderGroup = {
   orders: number;
   quorum: number;
   noQuorum: number;
+  onHold: number;
   undecided: number;
   ended: number;
   quorumShare: number | null;
@@ -2051,6 +2283,7 @@ export type CompanyMandate = {
     power: string;
     amountCents: number | null;
     outcome: 'quorum' | 'no_quorum' | 'open' | 'closed';
+    state: string;
     createdAt: string;
   }[];
 };
@@ -2989,6 +3222,18 @@ export type OrderWithSignedDocument = {
   orderKey: string;
   areaId: string;
   contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -3034,6 +3279,7 @@ export type OrderWithSignedDocument = {
   contradicted: boolean;
   combinations: number | null;
   createdBy: { id: string; name: string | null };
+  updatedAt: string;
   presentation: OrderPresentation;
   signing: Signing | null;
   remindable: boolean;
@@ -3122,10 +3368,26 @@ export type Api = {
   'GET /v1/orders': {
     query: {
       areaId?: string;
+      state?:
+        | 'deciding'
+        | 'needs_review'
+        | 'awaiting_signatures'
+        | 'outdated'
+        | 'on_hold'
+        | 'signed'
+        | 'withdrawn'
+        | 'expired'
+        | 'refused'
+        | 'cancelled'
+        | 'timed_out';
+      contractId?: string;
+      updatedSince?: string;
+      hold?: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
+      contradicted?: 'true' | 'false';
       status?: 'draft' | 'processing' | 'completed' | 'failed';
       signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
       waiting?: 'waiting_partner' | 'needs_review';
-      verdict?: 'quorum' | 'no_quorum';
+      verdict?: 'quorum' | 'no_quorum' | 'undetermined';
       failureReason?:
         | 'no_representatives'
         | 'all_reserved'
