@@ -207,6 +207,10 @@ it("a customer's report shows each state, contradiction and cause, and no signer
     'Suspensa',
     'Suspensa',
     'vencida',
+    // The totals by status.
+    'Suspensa',
+    'divergência',
+    'vencida',
   ]);
 });
 
