@@ -1,6 +1,8 @@
 import type { Api } from './openapi.ts';
 import { ApiError } from './problem.ts';
 
+export { ApiError };
+
 export type ClientOptions = {
   /** Address of the API, such as `https://desk.example`. It may include a path prefix. */
   baseUrl: string;

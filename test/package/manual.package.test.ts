@@ -8,7 +8,7 @@ import { emptyFolder, installed, launcher, start } from './install.ts';
 
 const guides = Object.entries({
   start: 'installation sandbox',
-  desk: 'archive consorcio desk-api erasure mandates orders quorum quorum-certificate reports',
+  desk: 'archive consorcio desk-api erasure mandates orders quorum quorum-certificate reports terminal',
   data: 'access consolidate features lake ledger load migrate models pipelines pipelines-http quarantine recipes sql',
   operations: 'connections identity monitoring recovery schedules upgrading',
   reference: 'library',

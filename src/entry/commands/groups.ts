@@ -49,6 +49,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
   },
   'Order desk': {
+    order: { about: 'place, show, list, sign and withdraw orders', load: () => import('../order/cli.ts') },
     mandates: {
       about: 'manage areas, companies and their signing rules',
       load: () => import('../../mandates/cli.ts'),

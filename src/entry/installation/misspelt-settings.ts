@@ -2,13 +2,15 @@ import { settings } from '../../platform/config.ts';
 
 const prefix = 'LASTRO_';
 
-/** The settings, and the variables that the alert channels and the run history read directly. */
+/** The settings, and the variables that `lastro order`, the alert channels and the run history read directly. */
 const knownNames = [
   ...Object.keys(settings),
   'TWILIO_ACCOUNT_SID',
   'TWILIO_AUTH_TOKEN',
   'TWILIO_FROM',
   'TWILIO_URL',
+  'LASTRO_URL',
+  'LASTRO_TOKEN',
   'LASTRO_RUN_BY',
   'LASTRO_RUN_JOB',
   'LASTRO_RUN_TRIGGER',

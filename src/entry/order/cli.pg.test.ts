@@ -1,0 +1,76 @@
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { processName } from '../../platform/cli/temp-dir.ts';
+import { writeUpRecord } from '../home-lock.ts';
+import { register } from './cli.ts';
+
+let desk: Desk;
+beforeAll(async () => {
+  desk = await openDesk();
+  const addresses = { api: desk.url, sandbox: desk.sandbox.url };
+  await writeUpRecord(desk.home, {
+    ...addresses,
+    pid: process.pid,
+    process: processName(),
+    startedAt: new Date().toISOString(),
+  });
+});
+afterEach(() => {
+  process.exitCode = undefined;
+});
+afterAll(() => desk.close());
+
+const order = async (line: string, { env = {}, stdin = '' } = {}): Promise<string> => {
+  const options = { pool: desk.db, env: { LASTRO_HOME: desk.home, ...env }, stdin };
+  const { stdout } = await runCommand(register, ['order', ...line.split(' ')], options);
+  return stdout;
+};
+const place = 'place 12.ABC.345/01DE-35 --amount 125.000,00';
+
+it('takes an order to its last signature in the sandbox, by its exact contract id and without a token', async () => {
+  const placed = await order(`${place} --contract-id CCB-1`);
+  await order(`${place} --contract-id CCB-10`);
+  expect(placed).toContain('CCB-1  CRD01  sign_credit_contract  R$ 125.000,00');
+  expect(placed).toContain('may sign  90000000094  Ana Beatriz Moraes');
+
+  expect(await order('sign CCB-1 900.000.000-94')).toMatch(/missing {3}(Bruno Teixeira|Carla Nogueira)\n/);
+  expect(await order('sign CCB-1 90000000175')).toMatch(/^ord_\w+ {2}signed\n/);
+  expect(await order('withdraw CCB-10 --reason Desistiu')).toMatch(/^ord_\w+ {2}withdrawn\n/);
+
+  expect(
+    JSON.parse(await order('list --state signed --updated-since 2020-01-01 --json')).items,
+  ).toMatchObject([{ contractId: 'CCB-1' }]);
+  expect(await order('list --limit 1')).toContain('There are more');
+  expect(process.exitCode).toBeUndefined();
+});
+
+it("fails for a stranger's signature, and does not choose among the orders of one contract", async () => {
+  await order(`${place} --contract-id CCB-2`);
+  expect(await order('sign CCB-2 52998224725')).toContain('does not count: not_a_representative');
+  expect(process.exitCode).toBe(1);
+
+  await order(`${place} --contract-id CCB-2`);
+  await expect(order('show CCB-2')).rejects.toThrow('several orders');
+});
+
+it('places an order from a file, and cancels it while it is undecided', async () => {
+  await order('place --file - --contract-id CCB-3 --wait 0', {
+    stdin: JSON.stringify(orderOf('contradictory_answer')),
+  });
+
+  await order('withdraw CCB-3 --reason Desistiu');
+
+  expect(JSON.parse(await order('show CCB-3 --json')).failureReason).toBe('cancelada');
+});
+
+it('needs a token and explicit choices outside the sandbox', async () => {
+  const remote = { LASTRO_HOME: `${desk.home}/other`, LASTRO_URL: desk.url };
+  const env = { ...remote, LASTRO_TOKEN: await desk.token('CRD02', 'orders:read orders:write') };
+  const choices = '--power sign_credit_contract --signature-method digital --platform';
+
+  await expect(order('list', { env: remote })).rejects.toThrow('needs an access token');
+  await expect(order(place, { env })).rejects.toThrow('--platform (bankline, mobile, web_portal)');
+  await expect(order(`${place} ${choices} fax`, { env })).rejects.toMatchObject({ exitCode: 2 });
+  expect(await order(`${place} ${choices} mobile`, { env })).toContain('CRD02');
+});

@@ -1,0 +1,199 @@
+import { type Command, Option } from 'commander';
+import { ApiError, type Client } from '../../client/client.ts';
+import { type CliContext, type RegisterCommands, write, writeOutput } from '../../platform/cli/context.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { jsonOption } from '../../platform/cli/json-option.ts';
+import { integerOption } from '../../platform/cli/numbers.ts';
+import { startOfDay } from '../../shared/local-days.ts';
+import { plainDocument } from '../../shared/written/document.ts';
+import { type ConnectOptions, withApi } from './connect.ts';
+import { amountOption, type RequestOptions, requestOf } from './request.ts';
+import { type Order, type OrderPage, orderText, pageText } from './text.ts';
+
+type Options = ConnectOptions & { area?: string; json?: boolean };
+type ListOptions = Options & {
+  state?: Order['state'];
+  contractId?: string;
+  search?: string;
+  updatedSince?: string;
+  limit: number;
+};
+
+const orderArgument = ['<order>', 'the order key, or its contract id'] as const;
+const maxPage = 200;
+
+const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value];
+
+/** Reads a day as its start in São Paulo. The API validates anything else. */
+const instantOption = (text: string): string =>
+  /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
+    ? new Date(startOfDay(text)).toISOString()
+    : text;
+
+const printOrder = (context: CliContext, { json }: Options, order: Order): Promise<void> =>
+  writeOutput(context, json, order, orderText(order));
+
+/** Finds an order by its key or contract id. It never chooses among several orders of one contract. */
+const pathOf = async (api: Client, name: string, { area }: Options): Promise<{ orderKey: string }> => {
+  if (name.startsWith('ord_')) return { orderKey: name };
+
+  const { items } = await api('GET /v1/orders', { query: { contractId: name, areaId: area } });
+  const [order, another] = items;
+  if (!order) throw new ExpectedError(`no order has the key or contract id ${name}`, 1);
+  if (another)
+    throw new ExpectedError(
+      `contract ${name} has several orders; name one by its key:\n${pageText({ items, next: null })}`,
+    );
+  return { orderKey: order.orderKey };
+};
+
+const addPlace = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('place')
+    .description('place an order and show who may sign; exit code 1 if it is refused')
+    .argument('[requester]', 'CNPJ or CPF')
+    .option('--amount <reais>', 'amount, such as 125000 or 125.000,00', amountOption)
+    .option('--contract-id <id>', 'your reference for the order')
+    .option('--power <key>', 'the act to be signed')
+    .option('--platform <key>', 'where it is signed')
+    .option('--signature-method <key>', 'how it is signed')
+    .option('--guarantor <document>', 'CNPJ or CPF of a guarantor (repeatable)', repeated)
+    .option('--signer <cpf>', 'ask only this person to sign (repeatable)', repeated)
+    .option('--signing-url <url>', "the link in the signers' messages")
+    .option('--file <path>', 'the JSON body of POST /v1/orders, or - for standard input; options override it')
+    .option('--idempotency-key <key>', 'repeating the command with this key returns the same order')
+    .option('--wait <seconds>', 'how long to wait for the decision', integerOption(0), 30)
+    .addHelpText(
+      'after',
+      '\nExamples:\n  lastro order place 12ABC34501DE35 --amount 125000 --contract-id CCB-1',
+    )
+    .action(
+      (
+        requester: string | undefined,
+        options: Options & RequestOptions & { wait: number; idempotencyKey?: string },
+      ) =>
+        withApi(context, options, async (connection) => {
+          const { api } = connection;
+          const { wait, idempotencyKey } = options;
+          const body = await requestOf(context, connection, { ...options, requester });
+
+          const placed = await api('POST /v1/orders', { body, query: { wait }, idempotencyKey });
+          const { orderKey } = placed;
+          if (!('presentation' in placed))
+            await write(context.stderr, `Placed. For the decision, run: lastro order show ${orderKey}\n`);
+          const order =
+            'presentation' in placed
+              ? placed
+              : await api('GET /v1/orders/{orderKey}', { path: { orderKey } });
+
+          await printOrder(context, options, order);
+          if (order.status === 'failed') process.exitCode = 1;
+        }),
+    );
+
+const addShow = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('show')
+    .description("show an order's state, signers and signatures")
+    .argument(...orderArgument)
+    .addHelpText('after', '\nExamples:\n  lastro order show CCB-1')
+    .action((name: string, options: Options) =>
+      withApi(context, options, async ({ api }) => {
+        const path = await pathOf(api, name, options);
+        await printOrder(context, options, await api('GET /v1/orders/{orderKey}', { path }));
+      }),
+    );
+
+const addList = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('list')
+    .description('list orders, newest first')
+    .option('--state <state>', 'only orders in this state, such as signed')
+    .option('--contract-id <id>', 'only orders with exactly this reference')
+    .option('--search <text>', "a company's name or CNPJ, or the start of a contract id")
+    .option('--updated-since <time>', 'only orders changed since this day or RFC 3339 time', instantOption)
+    .option('--limit <n>', 'maximum number of orders', integerOption(1, 10_000), 20)
+    .addHelpText('after', '\nExamples:\n  lastro order list --state signed')
+    .action((options: ListOptions) =>
+      withApi(context, options, async ({ api }) => {
+        const { area: areaId, search: q, state, contractId, updatedSince, limit } = options;
+        const filter = { areaId, q, state, contractId, updatedSince };
+
+        const found: OrderPage = { items: [], next: null };
+        do {
+          const page = {
+            cursor: found.next ?? undefined,
+            limit: Math.min(maxPage, limit - found.items.length),
+          };
+          const { items, next } = await api('GET /v1/orders', { query: { ...filter, ...page } });
+          found.items.push(...items);
+          found.next = next;
+        } while (found.next && found.items.length < limit);
+
+        await writeOutput(context, options.json, found, pageText(found));
+      }),
+    );
+
+const addSign = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('sign')
+    .description('report who signed; exit code 1 if a signature does not count')
+    .argument(...orderArgument)
+    .argument('<cpf...>', 'the people who signed')
+    .option('--at <time>', 'when they signed, in RFC 3339 (default: now)')
+    .option('--reference <id>', "the signing platform's id for the signatures")
+    .addHelpText('after', '\nExamples:\n  lastro order sign CCB-1 90000000094 90000000175')
+    .action((name: string, people: string[], options: Options & { at?: string; reference?: string }) =>
+      withApi(context, options, async ({ api }) => {
+        const { at: signedAt = new Date().toISOString(), reference } = options;
+        const signatures = people.map((cpf) => ({ document: plainDocument(cpf), signedAt, reference }));
+
+        const path = await pathOf(api, name, options);
+        const order = await api('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
+        await printOrder(context, options, order);
+
+        const counted = order.signing?.signatures
+          .filter(({ counts }) => counts)
+          .map(({ document }) => document);
+        if (!signatures.every(({ document }) => counted?.includes(document))) process.exitCode = 1;
+      }),
+    );
+
+const addWithdraw = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('withdraw')
+    .description('withdraw an order, or cancel it if it is not decided yet')
+    .argument(...orderArgument)
+    .requiredOption('--reason <text>', 'why; it is not sent to the signers')
+    .addHelpText('after', '\nExamples:\n  lastro order withdraw CCB-1 --reason "O cliente desistiu"')
+    .action((name: string, options: Options & { reason: string }) =>
+      withApi(context, options, async ({ api }) => {
+        const path = await pathOf(api, name, options);
+        const body = { reason: options.reason };
+
+        const order = await api('POST /v1/orders/{orderKey}/withdraw', { path, body }).catch(
+          (error: unknown) => {
+            if (!(error instanceof ApiError && error.reason === 'not_decided')) throw error;
+            return api('POST /v1/orders/{orderKey}/cancel', { path });
+          },
+        );
+        await printOrder(context, options, order);
+      }),
+    );
+
+/** `lastro order`: a client of the HTTP API. It never opens the database. */
+export const register: RegisterCommands = (program, context) => {
+  const parent = program.command('order').description('place, show, list, sign and withdraw orders');
+
+  for (const add of [addPlace, addShow, addList, addSign, addWithdraw])
+    add(parent, context)
+      .option('--area <id>', 'the area of the order')
+      .option('--url <url>', 'address of the API (default: LASTRO_URL, or the local `lastro up`)')
+      .option('--token <token>', 'access token (default: LASTRO_TOKEN; the local sandbox needs none)')
+      .addOption(
+        new Option('--language <language>', 'language of the explanations')
+          .choices(['pt-BR', 'en'])
+          .default('pt-BR'),
+      )
+      .option(...jsonOption);
+};
