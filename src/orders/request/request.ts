@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { optional, withDefault } from '../../platform/http/optional.ts';
 import { type FieldViolation, maxViolations } from '../../platform/http/problem.ts';
 import { isCnpj, isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
+import { optional, withDefault } from '../../shared/optional-field.ts';
 import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { sha256Parameter } from '../../mandates/mandates.ts';
-import { optional } from '../../platform/http/optional.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
+import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import type { Actor } from '../model.ts';
