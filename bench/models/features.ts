@@ -98,9 +98,7 @@ for (const [name, sql] of Object.entries(tables)) {
   );
 }
 const { version } = await trainModel(deps, model, { reason: 'bench' });
-await transaction(pool, (tx) =>
-  promote(deps, tx, version, { by: 'bench', reason: 'bench', at: new Date(), despiteObjections: true }),
-);
+await transaction(pool, (tx) => promote(deps, tx, version, { by: 'bench', reason: 'bench', at: new Date() }));
 
 const read = {
   clientes: ['id', 'cpf'],

@@ -112,7 +112,7 @@ const decisions = async (): Promise<void> => {
       reason: 'bench',
     });
     await transaction(desk.db, (tx) =>
-      promote(outbox, tx, version, { by: 'bench', reason: 'bench', at: clock(), despiteObjections: true }),
+      promote(outbox, tx, version, { by: 'bench', reason: 'bench', at: clock() }),
     );
     const body = JSON.stringify({
       applicationId: 'p-1',

@@ -13,6 +13,8 @@ const asOf = ['--as-of <day>', 'use only data known on this day (default: today)
 const reason = ['--reason <text>', 'reason, recorded in the audit trail'] as const;
 const versionHelp = 'version number or hash prefix';
 
+const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value];
+
 const cutOffArgument = (text: string): number | { probability: number } => {
   if (/^\d+[.,]\d+$/.test(text))
     throw new InvalidArgumentError('expected whole points, or a probability with its sign, such as 12.5%');
@@ -51,7 +53,12 @@ Examples:
     .argument('<name>', 'model name: lower-case letters, digits and _')
     .option('--from <table>', 'a lake table with one row per application')
     .option('--target <column>', 'column that marks defaults')
-    .option('--bad <value>', "the target's value for a default; needed unless the target is 0/1 or boolean")
+    .option(
+      '--bad <value>',
+      "the target's value for a default, unless it is 1 or true (repeatable)",
+      repeated,
+    )
+    .option('--good <value>', 'its value for a repaid loan (repeatable; default: all others)', repeated)
     .option('--id <column>', 'unique key column (default: id, if it exists)')
     .option('--date <column>', 'the application date, for out-of-time evaluation and monthly metrics')
     .option('--months <n>', 'outcome window of the target, in months', integerOption(1, 60), 12)
@@ -104,7 +111,11 @@ const addTraining = (model: Command, context: CliContext): void => {
       '--at <instant>',
       'compute features as they were known then, such as 2026-12-01T09:00:00-03:00 (default: now)',
     )
-    .option('--key <column>', 'the unique key of the source', 'proposta_id')
+    .option(
+      '--key <column>',
+      'the unique key of the source; without it, an identifier column or the row number',
+      'proposta_id',
+    )
     .option(...jsonOption)
     .action(async (name, version, options) =>
       (await outputs()).scoreCommand(context, name, version, options),
@@ -149,7 +160,12 @@ const addChanges = (model: Command, context: CliContext): void => {
     .argument('<name>', 'model name')
     .argument('<version>', versionHelp)
     .requiredOption(...reason)
-    .option('--despite-objections', 'promote even if the version failed the promotion gate')
+    .option(
+      '--overrule <id>',
+      'overrule one objection of the gate, such as fairness:sexo (repeatable)',
+      repeated,
+    )
+    .option('--despite-objections', 'overrule all objections')
     .option(...jsonOption)
     .action(async (name, version, options) =>
       (await changes()).promoteCommand(context, name, version, options),

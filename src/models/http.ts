@@ -245,21 +245,30 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       operationId: 'promoteModel',
       response: { 200: modelSchema },
       body: z
-        .strictObject({ version: z.int(), reason: words, despiteObjections: z.boolean().default(false) })
+        .strictObject({
+          version: z.int(),
+          reason: words,
+          overrule: z
+            .array(z.string().max(200))
+            .max(500)
+            .optional()
+            .describe('The `objectionIds` to overrule.'),
+          despiteObjections: z.boolean().default(false).describe('Overrules all objections.'),
+        })
         .meta({ title: 'Promotion', examples: [{ version: 8, reason: 'Comitê de 16/12' }] }),
       problems: ['conflict'],
       summary: 'Promote a version to champion',
       description: twoPeople,
     }),
     async (request) => {
-      const [principal, { model }, { reason, despiteObjections }] = [
+      const [principal, { model }, { reason, overrule, despiteObjections }] = [
         principalOf(request),
         request.params,
         request.body,
       ];
       const version = await visibleVersion(db, principal, model, request.body.version);
       return changeModel(deps, principal, { model, reason }, (tx, by) =>
-        requestPromotion(deps, tx, version, { ...by, despiteObjections }),
+        requestPromotion(deps, tx, version, { ...by, overrule, despiteObjections }),
       );
     },
   );
@@ -290,7 +299,7 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       const version = await visibleVersion(db, principalOf(request), model, number);
       // A former champion needs neither the promotion gate nor a second approver.
       return changeModel(deps, principalOf(request), { model, reason }, (tx, { by, at }) =>
-        promote(deps, tx, version, { by, at, reason, from, despiteObjections: true }),
+        promote(deps, tx, version, { by, at, reason, from }),
       );
     },
   );

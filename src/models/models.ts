@@ -3,8 +3,8 @@ import { mayUseArea, type Principal, visibleAreas } from '../platform/http/auth.
 import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { cutOffWarnings } from './gate/fairness.ts';
-import { judge } from './gate/objections.ts';
-import { objectionWords } from './gate/wording.ts';
+import { judge, verdictJson } from './gate/objections.ts';
+import { objectionText, objectionWords } from './gate/wording.ts';
 import { currentReports } from './monitoring/current-reports.ts';
 import { readMonitoringResult } from './monitoring/monitor.ts';
 import { rate, reportSchema } from './monitoring/report.ts';
@@ -168,6 +168,8 @@ export const versionsSchema = z
         objections: z
           .array(z.string())
           .describe('The gate’s objections to promoting it now, over the current champion.'),
+        objectionIds: z.array(z.string()).describe('Their ids, for `overrule`.'),
+        notices: z.array(z.string()).describe('Findings that do not prevent a promotion.'),
         objectionWords: z.array(z.string()).describe('The same objections in Portuguese.'),
         evaluation: z
           .looseObject({
@@ -196,6 +198,8 @@ export const versionsSchema = z
             role: 'champion' as const,
             objections: [],
             objectionWords: [],
+            objectionIds: [],
+            notices: [],
             trainedAt: '2026-08-01T12:00:00.000Z',
             trainedBy: 'lastro',
             asOf: '2026-08-01',
@@ -240,11 +244,11 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
   const { area, months, approve } = await loadWithCutOff(db, model, shown);
   const warningsAt = async (cutOff: number | undefined) => {
     const warnings = cutOff === undefined ? [] : await cutOffWarnings(db, { model, number: shown }, cutOff);
-    return { warnings, warningWords: warnings.map(objectionWords) };
+    return { warnings: warnings.map(objectionText), warningWords: warnings.map(objectionWords) };
   };
   const pending = (await pendingChanges(db, model)).map(async (each) => ({
     ...each,
-    overruled: [...each.overruled],
+    overruled: each.overruled.map(objectionText),
     overruledWords: each.overruled.map(objectionWords),
     requestedAt: each.requestedAt.toISOString(),
     ...(await warningsAt(each.change === 'cut_off' ? each.value : undefined)),
@@ -295,11 +299,11 @@ export const versionsView = async (
   const held = (await roleHistory(db, model)).filter(({ to }) => to === null);
   const items: z.output<typeof versionsSchema>['items'] = [];
   for (const version of versions) {
-    const { objections } = await judge(db, version);
+    const verdict = await judge(db, version);
     items.push({
       ...version,
-      objections,
-      objectionWords: objections.map(objectionWords),
+      ...verdictJson(verdict),
+      objectionWords: verdict.objections.map(objectionWords),
       trainedAt: version.trainedAt.toISOString(),
       role: held.find((each) => each.number === version.number)?.role ?? null,
     });

@@ -13,9 +13,9 @@
     model_versions:
       kept: declaration trained_by
       plain: model version_id area_id artefact snapshots evaluation objections run_id
-    model_roles: { kept: given_by reason, text: reason, plain: model role overruled }
+    model_roles: { kept: given_by reason, text: reason, plain: model role overruled overruled_details }
     model_comparisons: { plain: model result }
     model_reports: { plain: model report retrain }
     model_cut_offs: { kept: changed_by reason, text: reason, plain: model }
-    model_change_requests: { kept: requested_by reason, text: reason, plain: model change overruled }
+    model_change_requests: { kept: requested_by reason, text: reason, plain: model change overruled overruled_details }
     model_validations: { plain: model counts }

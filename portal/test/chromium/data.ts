@@ -17,7 +17,7 @@ const trainTwo = async (): Promise<void> => {
   const lake = await creditLake(desk.db, { from: '2024-12-01', to: '2025-12-31' });
   const deps = { ...lake, pool: desk.db, clock: () => new Date(), jobs: desk.parts.jobs };
   const { version } = await trainModel(deps, model, { asOf: '2025-10-01', reason: 'teste' });
-  const given = { by: 'ana', reason: 'primeira', at: new Date(), despiteObjections: true };
+  const given = { by: 'ana', reason: 'primeira', at: new Date() };
   await transaction(desk.db, (tx) => promote(deps, tx, version, given));
   await trainModel(deps, model, { asOf: '2025-12-01', reason: 'teste' });
   await lake.close();

@@ -24,7 +24,8 @@ import { type QueryResult, readQuery, readWithKey, requireColumns } from '../tra
 import { scoresOf } from '../training/scores.ts';
 import type { TrainDeps } from '../training/train.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
-import type { Version } from '../versions/versions.ts';
+import { readProvenance, type Version } from '../versions/versions.ts';
+import { type CopiedColumn, copiedColumns, keyOf, withNumbers } from './source-rows.ts';
 
 export const scoreKind = 'model_score';
 
@@ -45,7 +46,13 @@ export type BatchRequest = {
   readonly signal?: AbortSignal;
 };
 
-export type BatchResult = { readonly rows: number; readonly approved: number; readonly referred: number };
+export type BatchResult = {
+  readonly rows: number;
+  readonly approved: number;
+  readonly referred: number;
+  /** The source column that `proposta_id` holds, or null if the rows were numbered. */
+  readonly key: string | null;
+};
 
 const columns = [
   { name: 'proposta_id', type: 'string', required: true },
@@ -133,7 +140,12 @@ const scoresPeople = ({ customer, features }: Artefact): boolean =>
  * Opens or creates the output table, and adds any columns that an earlier Lastro release or model version did
  * not write.
  */
-const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact): Promise<Table> => {
+const openOutput = async (
+  { lake }: TrainDeps,
+  name: string,
+  artefact: Artefact,
+  copied: readonly CopiedColumn[],
+): Promise<{ table: Table; copies: CopiedColumn[] }> => {
   const wanted = [
     ...columns,
     ...evidenceColumns(artefact).map(({ column }) => column),
@@ -146,8 +158,19 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
   };
   // Never take over a lake table that this model does not own, because its rows would be replaced.
   const found = await ensureTable(lake, name, definition, () => false);
-  const present = currentSchema(found.metadata).fields.map((field) => field.name);
-  const added = wanted.filter((column) => !present.includes(column.name));
+  const { fields } = currentSchema(found.metadata);
+  const present = fields.map((field) => field.name);
+
+  // A copy gets a suffix if a score column has its name, or if an earlier batch gave that name another type.
+  const copies = copied.map((each) => {
+    const isTaken =
+      wanted.some((column) => column.name === each.name) ||
+      fields.some((field) => field.name === each.name && field.type !== each.type);
+    return isTaken ? { ...each, name: `${each.name}_${each.type}` } : each;
+  });
+  const added = [...wanted, ...copies.map((each) => ({ name: each.name, type: each.type }))].filter(
+    (column) => !present.includes(column.name),
+  );
   const table =
     added.length === 0
       ? found
@@ -156,12 +179,15 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
           name,
           added.map((add) => ({ add })),
         );
-  const evidence = [...present, ...added.map((column) => column.name)].filter(
-    (each) => each === personColumn.name || /^(valor|categoria)_/.test(each),
-  );
-  return evidence.length === 0
-    ? table
-    : declarePersonal(lake, table, Object.fromEntries(evidence.map((each) => [each, 'hidden' as const])));
+
+  // The model's area may read the scores, but not necessarily the source that the other columns come from.
+  const hidden = [...present, ...added.map((column) => column.name)]
+    .filter((each) => !columns.some((column) => column.name === each))
+    .map((each) => [each, 'hidden'] as const);
+  return {
+    copies,
+    table: hidden.length === 0 ? table : await declarePersonal(lake, table, Object.fromEntries(hidden)),
+  };
 };
 
 /**
@@ -193,40 +219,22 @@ const readRows = async (
     : { ...rows, snapshots };
 };
 
-/**
- * Returns the relation with blank text in numeric variables replaced by null, as in an API request.
- * @throws ExpectedError if a numeric variable has non-blank text that is not a number
- */
-const readNumbers = async (
-  { session }: TrainDeps,
-  { card }: Artefact,
-  { relation, columns }: QueryResult,
-): Promise<string> => {
-  const read: string[] = [];
-  for (const { variable, kind } of card.characteristics) {
-    if (kind !== 'number' || columns.get(variable) !== 'VARCHAR') continue;
-    const text = `nullif(trim(${quoteName(variable)}), '')`;
-    const [row] = await allRows(
-      session.connection,
-      `SELECT count(${text}) - count(TRY_CAST(${text} AS DOUBLE)) AS erradas FROM ${relation}`,
-    );
-    if (Number(row?.['erradas']) > 0)
-      throw new ExpectedError(
-        `--from: expected ${variable} to be a number, found other text in ${row?.['erradas']} rows. Correct or exclude them.`,
-      );
-    read.push(`${text} AS ${quoteName(variable)}`);
-  }
-  return read.length === 0 ? relation : `(SELECT * REPLACE (${read.join(', ')}) FROM ${relation})`;
-};
-
 const gatherRows = async (
   deps: TrainDeps,
   artefact: Artefact,
   source: QueryResult,
-  { key, personIdKey }: BatchRequest,
+  {
+    key,
+    copied,
+    personIdKey,
+  }: { key: string | undefined; copied: readonly CopiedColumn[]; personIdKey: Uint8Array },
 ): Promise<void> => {
   const { characteristics } = artefact.card;
-  requireColumns('--from', source.columns, [key, ...characteristics.map(({ variable }) => variable)]);
+  requireColumns(
+    '--from',
+    source.columns,
+    characteristics.map(({ variable }) => variable),
+  );
   requireExactCategories(
     { variables: Object.fromEntries(characteristics.map((each) => [each.variable, each])) },
     source.columns,
@@ -237,9 +245,12 @@ const gatherRows = async (
   values.push(`${artefact.customer === undefined ? 'false' : lacksKey} AS ${lacksKey}`);
   const id = scoresPeople(artefact) ? personIdSql(`lpad(_cpf::VARCHAR, 11, '0')`, personIdKey) : undefined;
   if (id) values.push(`CASE WHEN ${isValidKeySql('_cpf', {})} THEN ${id.sql} END AS _pessoa`);
+  values.push(...copied.map(({ sql, alias }) => `${sql} AS ${alias}`));
+
+  const keyValue = key === undefined ? '(row_number() OVER ())' : quoteName(key);
   const { connection } = deps.session;
   await connection.run(
-    `CREATE OR REPLACE TABLE ${people} AS SELECT ${quoteName(key)}::VARCHAR AS _chave, ${values.join(', ')} FROM ${await readNumbers(deps, artefact, source)}`,
+    `CREATE OR REPLACE TABLE ${people} AS SELECT ${keyValue}::VARCHAR AS _chave, ${values.join(', ')} FROM ${await withNumbers(deps.session, artefact.card, source)}`,
     id?.parameters,
   );
   const [keys] = await allRows(
@@ -270,18 +281,25 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       const { approve, calibration } = artefact;
       const at = request.at ?? run.at;
       const source = await readRows(deps, artefact, { ...request, at }, run.signal);
-      await gatherRows(deps, artefact, source, request);
+      const { declaration } = await readProvenance(pool, version);
+      const key = await keyOf(session, source, declaration, request.key);
+      const copied = key === undefined ? copiedColumns(source) : [];
+      await gatherRows(deps, artefact, source, { ...request, key, copied });
+
+      const { table, copies } = await openOutput(deps, name, artefact, copied);
       const evidence = evidenceColumns(artefact).map(
         ({ variable, column }) => `${quoteName(variable)} AS ${quoteName(column.name)}, `,
       );
       if (scoresPeople(artefact)) evidence.push(`_pessoa AS ${personColumn.name}, `);
+      evidence.push(...copies.map((each) => `${each.alias} AS ${quoteName(each.name)}, `));
+
       const { score, card } = await scoresOf(deps, artefact);
       const spelled = { ...artefact, card };
       await session.connection.run(`CREATE OR REPLACE TABLE pontuadas AS
       SELECT _chave AS proposta_id, ${evidence.join('')} _pontos::INT AS pontuacao,
         1 / (1 + exp(-${doubleSql(calibration.intercept)} - ${doubleSql(calibration.slope)} * _pontos)) AS probabilidade,
         _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas,
-        CASE WHEN ${lacksKey} OR ${referralSql(spelled)} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
+        CASE WHEN ${lacksKey} OR ${referralSql(spelled, '_pontos')} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
       FROM ${scoredSql(spelled, score)}`);
       const [row] = await allRows(
         session.connection,
@@ -293,7 +311,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         approved: Number(row?.['aprovadas']),
         referred: Number(row?.['encaminhadas']),
       };
-      const table = await openOutput(deps, name, artefact);
+
       const files = await writeDataFiles(
         deps,
         table,
@@ -307,7 +325,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         (tx) =>
           run.finish(tx, { counts, details: { at: at.toISOString(), snapshots: source.snapshots ?? {} } }),
       );
-      return counts;
+      return { ...counts, key: key ?? null };
     },
   );
 };

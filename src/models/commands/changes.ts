@@ -4,13 +4,14 @@ import { runOrigin } from '../../platform/jobs/runs.ts';
 import { openCommandOutbox } from '../../platform/messaging/command-outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { cutOffWarnings } from '../gate/fairness.ts';
+import { objectionText } from '../gate/wording.ts';
 import { pendingChanges } from '../versions/approvals.ts';
-import { type Requester, requestCutOff, requestPromotion } from '../versions/changes.ts';
+import { type Overruling, type Requester, requestCutOff, requestPromotion } from '../versions/changes.ts';
 import { currentRoles, formerChampion, promote } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
 import { compareWithChampion, cutOffMeaning, showCutOff } from './gate.ts';
 
-export type ChangeOptions = { reason: string; despiteObjections?: boolean; json?: boolean };
+export type ChangeOptions = Overruling & { reason: string; json?: boolean };
 
 const requester = (reason: string): Requester => ({ by: runOrigin().startedBy, reason, at: new Date() });
 
@@ -27,12 +28,22 @@ export const promoteCommand = async (
   const pool = await context.postgres();
   const version = await findVersion(pool, name, named);
   await compareWithChampion(context, version);
-  const request = { ...requester(options.reason), despiteObjections: options.despiteObjections };
+  const request = {
+    ...requester(options.reason),
+    overrule: options.overrule,
+    despiteObjections: options.despiteObjections,
+  };
+  const former = (await currentRoles(pool, name)).champion;
+
   const status = await withOpened(openCommandOutbox(context), (outbox) =>
     transaction(pool, (tx) => requestPromotion(outbox, tx, version, request)),
   );
   const { champion } = await currentRoles(pool, name);
   const meaning = await cutOffMeaning(pool, name, version.number);
+  const before =
+    former === undefined || former === version.number
+      ? ''
+      : `\nversion ${former} ${showCutOff(await cutOffMeaning(pool, name, former))}`;
   const text =
     status === 'applied'
       ? `version ${version.number} of ${name} is the champion\nit ${showCutOff(meaning)}`
@@ -41,7 +52,7 @@ export const promoteCommand = async (
     context,
     options.json,
     { model: name, champion, status, ...(status === 'applied' && meaning) },
-    text,
+    text + before,
   );
 };
 
@@ -57,7 +68,7 @@ export const rollbackCommand = async (
   if (former === undefined) throw new ExpectedError(`model ${name} has no previous champion`, 1);
   const version = await findVersion(pool, name, String(former));
   // A former champion needs neither the promotion gate nor a second approver.
-  const change = { ...requester(reason), from, despiteObjections: true };
+  const change = { ...requester(reason), from };
   await withOpened(openCommandOutbox(context), (outbox) =>
     transaction(pool, (tx) => promote(outbox, tx, version, change)),
   );
@@ -84,7 +95,7 @@ export const cutOffCommand = async (
   const pending = status === 'requested' ? await pendingChanges(pool, name) : [];
   const cutOff = pending.find(({ change }) => change === 'cut_off')?.value ?? meaning.cutOff;
   for (const warning of await cutOffWarnings(pool, { model: name, number: champion }, cutOff))
-    context.stderr.write(`warning: at ${cutOff} points, ${warning}\n`);
+    context.stderr.write(`warning: at ${cutOff} points, ${objectionText(warning)}\n`);
   const stated = typeof wanted === 'number' ? wanted : `${Number((wanted.probability * 100).toFixed(4))}%`;
   const text =
     status === 'applied' ? `${name} ${showCutOff(meaning)}` : `cut-off ${stated} ${awaitsSecondPerson}`;

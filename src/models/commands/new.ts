@@ -37,15 +37,21 @@ const propose = async (context: CliContext, options: NewOptions): Promise<Propos
   });
 };
 
-const describe = ({ rows, defaultRate, variables, skipped, proxies }: Proposal): string[] => {
+const describe = ({ rows, defaultRate, variables, skipped, proxies, outcome, codes }: Proposal): string[] => {
   const protectedNames = variables.filter(({ isProtected }) => isProtected).map(({ name }) => name);
   return [
     `${rows} rows, default rate ${(defaultRate * 100).toFixed(1)} %, ${variables.length - protectedNames.length} variables`,
+    ...(outcome.bad.length + outcome.good.length > 2
+      ? [`defaulted: ${outcome.bad.join(', ')}; repaid: ${outcome.good.join(', ')} (--good chooses these)`]
+      : []),
     protectedNames.length > 0
       ? `protected attributes, compared but not trained on: ${protectedNames.join(', ')}`
       : 'no protected attribute was recognised by its name: check the variables',
     ...(proxies.length > 0
       ? [`check before use, since they can stand in for a protected attribute: ${proxies.join(', ')}`]
+      : []),
+    ...(codes.length > 0
+      ? [`if these numbers are codes, set their kind to 'category': ${codes.join(', ')}`]
       : []),
     ...Object.entries(skipped).map(([column, reason]) => `excluded ${column}: ${reason}`),
   ];

@@ -72,11 +72,16 @@ export const scoreCommand = async (
       at: at === undefined ? undefined : new Date(at),
       signal: context.signal,
     });
+
+    const keyNote =
+      counts.key === null
+        ? 'the source has no key, so its rows were numbered and its columns copied; --key names one'
+        : `proposta_id holds the source's ${counts.key}`;
     await writeOutput(
       context,
       json,
       { model: name, version: version.number, table, ...counts },
-      `${table}: ${counts.rows} rows scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value`,
+      `${table}: ${counts.rows} rows scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value${counts.key === key ? '' : `\n${keyNote}`}`,
     );
   });
 };

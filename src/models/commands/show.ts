@@ -3,7 +3,8 @@ import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { findDecision } from '../decisions/decisions.ts';
 import { loadModels } from '../definition/registry.ts';
-import { judge } from '../gate/objections.ts';
+import { judge, type Verdict, verdictJson } from '../gate/objections.ts';
+import { objectionLine, objectionText } from '../gate/wording.ts';
 import { readMonitoringResult } from '../monitoring/monitor.ts';
 import { binLabel } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -29,14 +30,17 @@ const showPending = ({
   ...(maxProbability === null
     ? []
     : [`    stated as a default probability of ${Number((maxProbability * 100).toFixed(4))}%`]),
-  ...overruled.map((objection) => `    overrules: ${objection}`),
+  ...overruled.map((objection) => `    overrules: ${objectionText(objection)}`),
 ];
 
 const figures = ({ auc, aucError, ks }: Pick<Evaluation, 'auc' | 'aucError' | 'ks'>): string =>
   `AUC ${auc?.toFixed(3) ?? 'unknown'} ± ${aucError?.toFixed(3) ?? '?'}, KS ${ks?.toFixed(3) ?? 'unknown'}`;
 
 /** Formats a short summary of a version and its evaluation. */
-export const showVersion = ({ model, number, versionId, asOf, evaluation, objections }: Version): string => {
+export const showVersion = (
+  { model, number, versionId, asOf, evaluation }: Version,
+  { objections, notices }: Pick<Verdict, 'objections' | 'notices'>,
+): string => {
   const { people, bad, unripe, outOfTime, recent } = evaluation;
   return [
     `${model} version ${number} (${versionId.slice(0, 12)}), as of ${asOf}`,
@@ -46,7 +50,8 @@ export const showVersion = ({ model, number, versionId, asOf, evaluation, object
     ...(outOfTime && recent
       ? [`  back-test: ${Math.round(recent.expected)} defaults predicted, ${recent.real} actual`]
       : []),
-    ...objections.map((objection) => `  objection: ${objection}`),
+    ...objections.map((objection) => `  objection: ${objectionLine(objection)}`),
+    ...notices.map((notice) => `  notice: ${objectionText(notice)}`),
   ].join('\n');
 };
 
@@ -111,7 +116,8 @@ export const showCommand = async (
   const pool = await context.postgres();
   if (named !== undefined) {
     const stored = await findVersion(pool, name, named);
-    const version = { ...stored, objections: (await judge(pool, stored)).objections };
+    const verdict = await judge(pool, stored);
+    const version = { ...stored, ...verdictJson(verdict) };
     const meaning = await cutOffMeaning(pool, name, version.number);
     const artefact = await loadArtefact(pool, name, version.number);
     const cutOffs = version.evaluation.cutOffs.map(
@@ -119,7 +125,7 @@ export const showCommand = async (
         `    from ${score}${probability === undefined ? '' : ` (PD ${percent(probability)})`}: ${percent(approvalRate)} approved, ${percent(defaultRate)} of them default`,
     );
     const text = [
-      showVersion(version),
+      showVersion(version, verdict),
       `  it ${showCutOff(meaning)}`,
       version.evaluation.diagnostics
         ? '  cut-offs, on the newest matured months and at the current default level:'
@@ -135,7 +141,7 @@ export const showCommand = async (
   const history = await roleHistory(pool, name);
   const roles = history.map(
     ({ role, number, from, to, by, reason, overruled }) =>
-      `  ${from.toISOString()} to ${to?.toISOString() ?? 'now'}: version ${number} ${role} (${by}: ${reason})${overruled.map((each) => `\n    overruled: ${each}`).join('')}`,
+      `  ${from.toISOString()} to ${to?.toISOString() ?? 'now'}: version ${number} ${role} (${by}: ${reason})${overruled.map((each) => `\n    overruled: ${objectionText(each)}`).join('')}`,
   );
   const [cutOffs, pending] = [await cutOffHistory(pool, name), await pendingChanges(pool, name)];
   const champion = history.find(({ role, to }) => role === 'champion' && to === null)?.number;
@@ -149,11 +155,19 @@ export const showCommand = async (
     ),
     ...pending.flatMap(showPending),
   ];
+
+  const summaries: string[] = [];
+  for (const version of versions) summaries.push(showVersion(version, await judge(pool, version)));
+
+  const inEnglish = (change: Pick<ChangeRequest, 'overruled'>) => ({
+    ...change,
+    overruled: change.overruled.map(objectionText),
+  });
   await writeOutput(
     context,
     json,
-    { versions, history, cutOffs, pending },
-    [...versions.map(showVersion), ...roles, ...changes].join('\n'),
+    { versions, history: history.map(inEnglish), cutOffs, pending: pending.map(inEnglish) },
+    [...summaries, ...roles, ...changes].join('\n'),
   );
 };
 

@@ -4,6 +4,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { configuredServiceNow, reportOutcome } from '../../platform/jobs/incidents.ts';
 import { modelNamed } from '../definition/registry.ts';
 import { openModelDeps } from '../dependencies.ts';
+import { judge, verdictJson } from '../gate/objections.ts';
 import { monitorModel } from '../monitoring/monitor.ts';
 import { reproduceVersion, trainModel } from '../training/train.ts';
 import { NoChampionError } from '../versions/changes.ts';
@@ -36,6 +37,8 @@ export const trainCommand = async (
     const { signal } = context;
     const { champion } = await currentRoles(deps.pool, name);
     const { version, isNew, role } = await trainModel(deps, model, { asOf, reason, signal });
+    const verdict = await judge(deps.pool, version, { isAutomatic: model.promote === 'gate' });
+
     const next = {
       champion: 'it is now the champion',
       challenger: `it is the challenger; next: lastro model promote ${name} ${version.number} --reason …`,
@@ -43,14 +46,21 @@ export const trainCommand = async (
     }[role ?? 'none'];
     const outcome = !isNew
       ? 'unchanged: identical to an existing version'
-      : version.objections.length > 0
-        ? 'it did not pass the gate'
+      : verdict.objections.length > 0
+        ? 'it did not pass the gate: correct the definition, or promote it with --overrule and the id in brackets'
         : next;
     const meaning = await cutOffMeaning(deps.pool, name, version.number);
-    const lines = [showVersion(version), `  it ${showCutOff(meaning)}`];
+    const lines = [showVersion(version, verdict), `  it ${showCutOff(meaning)}`];
+    const leftOut = Object.keys(version.evaluation.left);
+    if (leftOut.length > 0) lines.push(`  left out, since they add nothing: ${leftOut.join(', ')}`);
     if (champion !== undefined && champion !== version.number)
       lines.push(`  version ${champion} ${showCutOff(await cutOffMeaning(deps.pool, name, champion))}`);
-    await writeOutput(context, json, { ...version, isNew, role, ...meaning }, [...lines, outcome].join('\n'));
+    await writeOutput(
+      context,
+      json,
+      { ...version, ...verdictJson(verdict), isNew, role, ...meaning },
+      [...lines, outcome].join('\n'),
+    );
   });
 };
 

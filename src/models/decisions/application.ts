@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
+import { readNumber } from '../../shared/written/number.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import { readPerson } from '../scorecard/spelling.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -53,12 +54,21 @@ export const readVariables = ({ card }: Pick<Artefact, 'card'>, variables: Perso
     const given = variables[variable];
     const pointer = `/variables/${variable}`;
     if (given === undefined) return [{ pointer, message: 'required; send null if the value is unknown' }];
-    if (person[variable] === null || kind === 'category' || typeof given === 'number') return [];
-    return [{ pointer, message: `expected a number or null, found a ${typeof given}` }];
+    if (person[variable] === null || kind === 'category' || typeof person[variable] === 'number') return [];
+
+    const isAmbiguous = typeof given === 'string' && readNumber(given.trim()) !== undefined;
+    const found = isAmbiguous
+      ? 'text whose separator may mark thousands or decimals; send a JSON number'
+      : `a ${typeof given}`;
+    return [{ pointer, message: `expected a number or null, found ${found}` }];
   });
   if (violations.length > 0)
-    throw new Problem('validation-failed', 'The application lacks variables that the model needs.', {
-      violations,
-    });
+    throw new Problem(
+      'validation-failed',
+      'The application lacks variables that the model needs, or has unreadable ones.',
+      {
+        violations,
+      },
+    );
   return person;
 };

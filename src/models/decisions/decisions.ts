@@ -19,7 +19,7 @@ import { type Application, readVariables } from './application.ts';
 import { cpfOfCustomer, type LookupDeps, withFeatures } from './by-customer.ts';
 import { decide } from './decide.ts';
 import { insertReview, newReview } from './open-review.ts';
-import { needsReferral } from './referral.ts';
+import { needsReferral, referralCause } from './referral.ts';
 import { type DecisionView, decisionView, type StoredDecision, selectDecisions } from './view.ts';
 
 export type DecisionDeps = OutboxDeps & {
@@ -143,7 +143,7 @@ export const decideApplication = async (
   const { score } = scored;
   const referred = needsReferral(artefact, variables);
   const { isApproved, isExplored, propensity, probability } = decide(artefact, application, score, referred);
-  const review = referred ? newReview(at, 'Faltam dados para uma decisão automática.') : null;
+  const review = referred ? newReview(at, referralCause(artefact, variables)) : null;
   const shadow =
     challenger === undefined
       ? null

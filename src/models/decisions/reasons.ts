@@ -17,6 +17,10 @@ type Wording = Artefact['variables'][string];
 
 const number = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 4 });
 
+export const lacksData = 'Faltam dados para uma decisão automática.';
+
+export const unrecognised = (label: string): string => `A informação sobre “${label}” não foi reconhecida.`;
+
 const rangeSentence = (
   characteristic: Characteristic,
   value: number,
@@ -28,15 +32,9 @@ const rangeSentence = (
   if (!bin || !('upTo' in bin)) return `A situação registrada em “${reason}” indica um risco maior.`;
   const isSafer = (other: (typeof bins)[number]): boolean => 'upTo' in other && other.woe > bin.woe;
   const isLow = before === undefined || (bins.slice(at).some(isSafer) && !bins.slice(0, at).some(isSafer));
-  if (isLow)
-    return (
-      reasons?.low ??
-      `O valor de “${reason}” é baixo${bin.upTo === null ? '' : ` (até ${number.format(bin.upTo)})`}.`
-    );
-  return (
-    reasons?.high ??
-    `O valor de “${reason}” é alto (acima de ${number.format('upTo' in before ? (before.upTo ?? 0) : 0)}).`
-  );
+
+  const declared = isLow ? reasons?.low : reasons?.high;
+  return declared ?? `O valor de “${reason}” é ${isLow ? 'baixo' : 'alto'} (${number.format(value)}).`;
 };
 
 const sentenceOf = (characteristic: Characteristic, value: Person[string], wording: Wording): string => {
@@ -46,8 +44,7 @@ const sentenceOf = (characteristic: Characteristic, value: Person[string], wordi
   const text = String(value);
   const declared = Object.entries(reasons?.values ?? {}).find(([category]) => fold(category) === fold(text));
   if (declared) return declared[1];
-  if (characteristic.unknown && isUnknown(characteristic, value))
-    return `A informação sobre “${reason}” não foi reconhecida.`;
+  if (characteristic.unknown && isUnknown(characteristic, value)) return unrecognised(reason);
   if (characteristic.kind === 'number') return rangeSentence(characteristic, Number(value), wording);
   if (text === 'true' || text === 'false') return `${text === 'true' ? 'Consta' : 'Não consta'} “${reason}”.`;
   return `A informação sobre “${reason}” (${text}) indica um risco maior.`;
@@ -90,10 +87,9 @@ export const outcomeOf = ({ isApproved, isReferred, reviewed }: Course): Outcome
 };
 
 /** The outcome in words for the applicant (Lei 12.414/2011, art. 5, IV; LGPD, art. 20, § 1). */
-export const explain = (course: Course, reasons: readonly Reason[]): string => {
+export const explain = (course: Course, reasons: readonly Reason[], referralCause = lacksData): string => {
   const outcome = outcomeOf(course);
-  if (outcome === 'pending')
-    return 'Faltam dados para uma decisão automática. O pedido será analisado por uma pessoa.';
+  if (outcome === 'pending') return `${referralCause} O pedido será analisado por uma pessoa.`;
   const result = `O pedido foi ${outcome === 'approved' ? 'aprovado' : 'recusado'}${course.reviewed ? ' após a análise de uma pessoa' : ''}.`;
   // Give the model's reasons only if the model itself refused the application.
   if (outcome === 'approved' || course.isApproved || course.isReferred) return result;

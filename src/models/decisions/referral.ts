@@ -1,4 +1,4 @@
-import { peopleOf, totalOf } from '../scorecard/counts.ts';
+import { peopleOf, sum, totalOf } from '../scorecard/counts.ts';
 import { missingSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
   binOf,
@@ -6,9 +6,11 @@ import {
   isMeasured,
   isUnknown,
   type Person,
+  scoreOf,
   type UnknownPolicy,
 } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
+import { lacksData, unrecognised } from './reasons.ts';
 
 /** An application is referred to a person if more than `maxMissing` of these variables have no value. */
 type ReferralRule = { readonly variables: readonly Characteristic[]; readonly maxMissing: number };
@@ -52,16 +54,36 @@ export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person):
       return { variable: each.variable, value, treatment: each.unknown ?? undeclaredTreatment(each, value) };
     });
 
+type Rules = Pick<Artefact, 'card' | 'approve' | 'algorithm' | 'onnx'>;
+
+/** An imported model has no points that bound a value's effect, and earlier algorithms did not use them. */
+const refersEveryUnknown = ({ algorithm = 1, onnx }: Rules): boolean => algorithm < 4 || onnx !== undefined;
+
+const referable = ({ card }: Rules): Characteristic[] =>
+  card.characteristics.filter(({ unknown }) => unknown === 'refer');
+
+type Bound = (characteristic: Characteristic) => number;
+
+// An unknown value has scored 0 points, so a bin's points are the change that it would make to the score.
+const worstPoints: Bound = ({ bins }) => Math.min(0, ...bins.map(({ points }) => points));
+const bestPoints: Bound = ({ bins }) => Math.max(0, ...bins.map(({ points }) => points));
+
 /**
- * Whether a person must decide the application: too many values are missing, or a value unseen in training
- * belongs to a variable with the policy `refer`.
+ * Whether a person must decide the application: too many values are missing, or the decision depends on the bins
+ * in which the unknown values with the policy `refer` belong.
  */
-export const needsReferral = (artefact: Pick<Artefact, 'card' | 'approve'>, person: Person): boolean => {
-  const { variables, maxMissing } = referralRule(artefact);
-  return (
-    variables.filter(({ variable }) => (person[variable] ?? null) === null).length > maxMissing ||
-    unknownValues(artefact, person).some(({ treatment }) => treatment === 'refer')
-  );
+export const needsReferral = (rules: Rules, person: Person): boolean => {
+  const { variables, maxMissing } = referralRule(rules);
+  if (variables.filter(({ variable }) => (person[variable] ?? null) === null).length > maxMissing)
+    return true;
+
+  const unknown = referable(rules).filter((each) => isUnknown(each, person[each.variable]));
+  if (unknown.length === 0) return false;
+  if (refersEveryUnknown(rules)) return true;
+
+  const { score } = scoreOf(rules.card, person);
+  const passes = (bound: Bound): boolean => score + sum(unknown.map(bound)) >= rules.approve.from;
+  return passes(bestPoints) && !passes(worstPoints);
 };
 
 /**
@@ -69,9 +91,26 @@ export const needsReferral = (artefact: Pick<Artefact, 'card' | 'approve'>, pers
  * variables as columns. The SQL equivalent of `needsReferral`. The scorecard must already map the category
  * spellings that occur in that relation.
  */
-export const referralSql = (artefact: Pick<Artefact, 'card' | 'approve'>): string => {
-  const { variables, maxMissing } = referralRule(artefact);
+export const referralSql = (rules: Rules, score: string): string => {
+  const { variables, maxMissing } = referralRule(rules);
   const missing = ['0', ...variables.map((each) => `${missingSql(each)}::INT`)].join(' + ');
-  const unknown = artefact.card.characteristics.filter((each) => each.unknown === 'refer').map(unknownSql);
-  return `(${[`${missing} > ${maxMissing}`, ...unknown].join(' OR ')})`;
+  const hasUnknown = ['false', ...referable(rules).map(unknownSql)].join(' OR ');
+
+  const passes = (bound: Bound): string => {
+    const changes = referable(rules).map((each) => `${unknownSql(each)}::INT * ${bound(each)}`);
+    return `(${[score, ...changes].join(' + ')} >= ${rules.approve.from})`;
+  };
+  const isDecisive = refersEveryUnknown(rules)
+    ? 'true'
+    : `${passes(bestPoints)} AND NOT ${passes(worstPoints)}`;
+
+  return `(${missing} > ${maxMissing} OR CASE WHEN ${hasUnknown} THEN ${isDecisive} ELSE false END)`;
+};
+
+/** Says in Portuguese why an application was referred. */
+export const referralCause = (artefact: Pick<Artefact, 'card' | 'variables'>, person: Person): string => {
+  const sentences = unknownValues(artefact, person)
+    .filter(({ value, treatment }) => value !== null && treatment === 'refer')
+    .map(({ variable }) => unrecognised(artefact.variables[variable]?.reason ?? variable));
+  return sentences.join(' ') || lacksData;
 };

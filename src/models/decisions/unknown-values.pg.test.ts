@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
@@ -50,11 +50,23 @@ test.each([
   ['atrasos', -1],
   ['atrasos', 9_999],
 ])(
-  'an application whose %s is %j, a value unseen in training, is referred and the value is reported',
+  'an application whose %s is %j, a value unseen in training, is referred only if the value could change the decision',
   async (variable, value) => {
+    const setCutOff = (points) => desk.model('cut-off', 'x', String(points), '--reason', 'x');
+    const { score, cutOff } = await apply({ renda: 9_000, [variable]: value });
+    onTestFinished(() => setCutOff(cutOff));
+
+    await setCutOff(score - 100);
+    expect(await apply({ renda: 9_000, [variable]: value })).toMatchObject({
+      outcome: 'approved',
+      unknown: [{ variable }],
+    });
+
+    await setCutOff(score);
     expect(await apply({ renda: 9_000, [variable]: value })).toMatchObject({
       decision: 'refused',
       outcome: 'pending',
+      explanation: expect.stringContaining(value === null ? 'Faltam dados' : 'não foi reconhecida'),
       referred: true,
       unknown: [{ variable, value, treatment: 'refer' }],
     });
@@ -239,11 +251,7 @@ test('a model that has separate bins for two spellings of a category scores a th
 test("refusal reasons describe the applicant's bin, and cover only the variables that lowered the score", async () => {
   const { explanation, reasons } = await apply({ renda: 1_600, atrasos: 5, restricao: true });
   expect(reasons.map(({ variable }) => variable).sort()).toEqual(['atrasos', 'renda', 'restricao']);
-  for (const sentence of [
-    /Consta “Restricao”\./,
-    /“Renda” é baixo \(até [\d.]+\)/,
-    /“Atrasos” é alto \(acima de \d\)/,
-  ])
+  for (const sentence of [/Consta “Restricao”\./, /“Renda” é baixo \(1\.600\)/, /“Atrasos” é alto \(5\)/])
     expect(explanation).toMatch(sentence);
   expect((await apply({ renda: 1_600, restricao: true, vinculo: null })).explanation).toContain(
     'Não há informação sobre “Vinculo”.',

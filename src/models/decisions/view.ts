@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Person, Scored } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { explain, outcomeOf, reasonsOf } from './reasons.ts';
-import { unknownValues } from './referral.ts';
+import { referralCause, unknownValues } from './referral.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 
@@ -193,6 +193,6 @@ export const decisionView = (
     outcome: outcomeOf(course),
     unknown: unknownValues(artefact, variables),
     reasons,
-    explanation: explain(course, reasons),
+    explanation: explain(course, reasons, referralCause(artefact, variables)),
   };
 };

@@ -18,10 +18,17 @@ export type Attribute = {
   readonly isBarred: boolean;
 };
 
+/** Abbreviations and particles that stay attached to the next word in a column's name: `TpSexo` loads as `tpsexo`. */
+const prefixes =
+  'tp|tip|tipo|cd|co|cod|code|ds|dsc|des|desc|fl|flg|flag|ic|in|ind|id|is|nm|no|nr|nu|num|sg|st|tx|dt|qt|vl|de|da|do|of';
+
 const rule = (kind: Attribute['kind'], isBarred: boolean, words: string) => ({
   kind,
   isBarred,
-  pattern: new RegExp(`(?:^|_)(${words.trim().split(/\s+/).join('|')})(?:_|$)`),
+  pattern: new RegExp(
+    `(?:^|_)(?!stage|decor)(${prefixes})??(${words.trim().split(/\s+/).join('|')})(?=_|$)`,
+    'g',
+  ),
 });
 
 const rules = [
@@ -47,11 +54,15 @@ const rules = [
 ];
 
 export const attributeOf = (name: string): Attribute | undefined => {
-  for (const { kind, isBarred, pattern } of rules) {
-    const word = pattern.exec(name)?.[1];
-    if (word !== undefined) return { kind, word, isBarred };
-  }
-  return undefined;
+  // A word behind a prefix is less certain, so it never makes a definition invalid.
+  const matches = rules.flatMap(({ kind, isBarred, pattern }) =>
+    [...name.matchAll(pattern)].map(([, prefix, word = '']) => ({
+      kind,
+      word,
+      isBarred: isBarred && prefix === undefined,
+    })),
+  );
+  return matches.find(({ isBarred }) => isBarred) ?? matches[0];
 };
 
 /**
@@ -68,7 +79,11 @@ export const numberProfileSql = (value: string): string =>
   `{'count': count(${value})::DOUBLE, 'distinct': count(DISTINCT ${value})::DOUBLE,
     'span': CASE WHEN bool_and(${value} = floor(${value})) THEN max(${value}) - min(${value}) + 1 END}`;
 
-const identifierName = /^(id|numero|num|nr|nro|codigo|cod|cd|protocolo|matricula|seq|chave)(_|$)|_id$/;
+/** Whether a column is named like a key: `id`, `nr_contrato`, `idcliente`, `sk_id_curr`. */
+export const hasIdentifierName = (name: string): boolean =>
+  /^(id|numero|num|nr|nro|codigo|cod|cd|protocolo|matricula|seq|chave)(cliente|contrato|proposta)?(_|$)|_id(_|$)|^(contrato|proposta)$/.test(
+    name,
+  );
 
 /**
  * Whether an integer column looks like an identifier: it has an id-like name and mostly distinct values, or
@@ -76,7 +91,7 @@ const identifierName = /^(id|numero|num|nr|nro|codigo|cod|cd|protocolo|matricula
  */
 export const isIdentifier = (name: string, { count, distinct, span }: NumberProfile): boolean => {
   if (span === null) return false;
-  if (identifierName.test(name)) return distinct > count / 2 && distinct > 20;
+  if (hasIdentifierName(name)) return distinct > count / 2 && distinct > 20;
   const repeatsByChance = count ** 2 / (2 * span);
   return distinct >= 0.99 * count && repeatsByChance >= 10 && count - distinct <= repeatsByChance / 20;
 };

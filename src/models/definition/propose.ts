@@ -1,16 +1,12 @@
+import { columnName, titleKey } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { pointsOfOdds, type VariableKind } from '../scorecard/scorecard.ts';
+import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import type { VariableKind } from '../scorecard/scorecard.ts';
 import type { QueryResult } from '../training/queries.ts';
 import { attributeOf, isIdentifier, type NumberProfile, numberProfileSql } from './attributes.ts';
+import { readTarget, type Target, type TargetOptions } from './target.ts';
 
-export type ProposalOptions = {
-  readonly target: string;
-  /**
-   * The value of the target column that marks a defaulted loan. If omitted: 1 or true, provided that the
-   * other value is 0 or false.
-   */
-  readonly bad?: string | undefined;
+export type ProposalOptions = TargetOptions & {
   readonly id?: string | undefined;
   readonly date?: string | undefined;
 };
@@ -30,8 +26,9 @@ export type Proposal = {
   readonly proxies: readonly string[];
   readonly rows: number;
   readonly defaultRate: number;
-  /** A cut-off that approves applicants who are safer than the average. */
-  readonly cutOff: number;
+  readonly outcome: Target;
+  /** Numeric variables with a few consecutive integers, which may be codes of categories. */
+  readonly codes: readonly string[];
   /**
    * The variable values of one row of the source table, from which the example credit application is written.
    */
@@ -53,34 +50,23 @@ const reserved = [
 const isInteger = (type: string): boolean => /^U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)$/.test(type);
 const isNumber = (type: string): boolean => isInteger(type) || /^(DOUBLE|FLOAT|DECIMAL)/.test(type);
 
-/**
- * Returns the SQL condition that a borrower defaulted.
- * @throws ExpectedError if the target column is not binary, or it is unclear which value means default
- */
-const defaultSql = async (
-  { connection }: DuckSession,
-  relation: string,
-  { target, bad }: ProposalOptions,
-): Promise<string> => {
-  const text = `CAST(${quoteName(target)} AS VARCHAR)`;
-  const rows = await allRows(
-    connection,
-    `SELECT DISTINCT ${text} AS valor FROM ${relation} WHERE valor IS NOT NULL ORDER BY 1 LIMIT 3`,
-  );
-  const values = rows.map((row) => String(row['valor']));
-  if (values.length !== 2)
-    throw new ExpectedError(
-      `--target: expected ${target} to have two values, found ${values.length > 2 ? 'more' : values.length}`,
-    );
-  const isZeroOne = /^(0(\.0*)?,1(\.0*)?|false,true)$/.test(values.join());
-  const value = bad ?? (isZeroOne ? values[1] : undefined);
-  if (value !== undefined && values.includes(value)) return `${text} = ${quoteText(value)}`;
-  throw new ExpectedError(
-    `${target} has the values ${values.join(' and ')}. Say which one means a default: --bad ${values[1]}`,
-  );
+/** Finds the column that an option names, by its name in the table or its title in the file. */
+const columnFor = (columns: QueryResult['columns'], option: string, given: string): string => {
+  const names = [...columns.keys()];
+  const found = columns.has(given)
+    ? given
+    : names.find((name) => titleKey(name) === titleKey(columnName(given)));
+  if (found !== undefined) return found;
+
+  throw new ExpectedError(`--${option}: there is no column ${given}. The columns are ${names.join(', ')}.`);
 };
 
 type Profile = NumberProfile & { readonly name: string; readonly type: string };
+
+const countName = /\d|(^|_)(n|num|number|count|cnt|qt[a-z]*|quantidade|numero|total)(_|$)/;
+
+const mayBeCode = ({ name, distinct, span }: Profile): boolean =>
+  distinct > 2 && distinct <= 8 && span === distinct && !countName.test(name);
 
 const skipReason = (profile: Profile, rows: number): string | undefined => {
   const { name, type, distinct } = profile;
@@ -106,17 +92,13 @@ export const proposeModel = async (
   { relation, columns }: QueryResult,
   options: ProposalOptions,
 ): Promise<Proposal> => {
-  const { target, date } = options;
-  for (const option of ['target', 'id', 'date'] as const) {
-    const name = options[option];
-    if (name !== undefined && !columns.has(name))
-      throw new ExpectedError(
-        `--${option}: there is no column ${name}. The columns are ${[...columns.keys()].join(', ')}.`,
-      );
-  }
+  const target = columnFor(columns, 'target', options.target);
+  const date = options.date && columnFor(columns, 'date', options.date);
   if (date !== undefined && !/^(DATE|TIMESTAMP)/.test(columns.get(date) ?? ''))
     throw new ExpectedError(`--date: expected ${date} to be a date, found ${columns.get(date)}`);
-  const isBad = await defaultSql(session, relation, options);
+
+  const outcome = await readTarget(session, relation, { ...options, target });
+  const isBad = outcome.sql;
   const names = [...columns.keys()].filter((name) => !name.startsWith('_'));
   const [counts = {}] = await allRows(
     session.connection,
@@ -128,8 +110,10 @@ export const proposeModel = async (
     type: columns.get(name) ?? '',
     ...((counts['valores'] as unknown[])[at] as NumberProfile),
   }));
-  const id =
-    options.id ?? profiles.find(({ name, distinct }) => idName.test(name) && distinct === rows)?.name;
+  const id = options.id
+    ? columnFor(columns, 'id', options.id)
+    : profiles.find(({ name, distinct }) => idName.test(name) && distinct === rows)?.name;
+
   const skipped: Record<string, string> = {};
   const variables: ProposedVariable[] = [];
   for (const profile of profiles.filter(
@@ -142,6 +126,7 @@ export const proposeModel = async (
     if (reason) skipped[name] = reason;
     else variables.push({ name, isProtected, kind: isNumber(type) && !isCoded ? 'number' : 'category' });
   }
+
   const inputs = variables.filter(({ isProtected }) => !isProtected);
   if (inputs.length === 0) throw new ExpectedError('The table has no column that could be a variable.');
   const values = inputs.map(
@@ -152,6 +137,7 @@ export const proposeModel = async (
     session.connection,
     `SELECT ${values.join(', ')} FROM ${relation} LIMIT 1`,
   );
+
   const selected = [
     ...(id ? [`${quoteName(id)} AS proposta_id`] : []),
     ...(date ? [`${quoteName(date)} AS data_proposta`] : []),
@@ -166,6 +152,10 @@ export const proposeModel = async (
     rows,
     defaultRate,
     sample,
-    cutOff: pointsOfOdds(Math.log(defaultRate / (1 - defaultRate))),
+    outcome,
+    codes: profiles
+      .filter(mayBeCode)
+      .map(({ name }) => name)
+      .filter((name) => inputs.some((each) => each.name === name)),
   };
 };

@@ -18,7 +18,7 @@ export const exampleDefinition = (
 // docs/data/models.md describes every field. Replace the two queries, which generate rows, with queries over your tables.
 export default defineModel({
   name: '${name}',
-  about: 'Example model on generated applications',
+  about: 'Modelo de exemplo, com propostas geradas',
   // Tokens need this area to request or read decisions.
   area: ${literal(area)},
   // One row per application, as known on its day: proposta_id, data_proposta, the variables and the groups.
@@ -48,19 +48,14 @@ export default defineModel({
 
 export const exampleVariables = { renda: 8_500, setor: 'servicos' };
 
-/**
- * Turns a column name made of plain words into a label. A code such as `pay_0` is left unchanged, so the gate
- * will ask for a label.
- */
-const labelOf = (name: string): string =>
-  /^[a-z]+(_([a-z]+|\d+[a-z]+))*$/.test(name)
-    ? name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ')
-    : name;
+/** The label that a proposed definition gives a column, until the modeller writes one. */
+export const labelOf = (name: string): string =>
+  name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
 
 /** The definition that `lastro model new --from` writes. */
 export const proposedDefinition = (
   { name, area, table, months }: { name: string; area: string; table: string; months: number },
-  { selected, variables, skipped, proxies, cutOff }: Proposal,
+  { selected, variables, skipped, proxies, defaultRate }: Proposal,
 ): string => {
   const columns = [...selected, ...variables.map((each) => quoteName(each.name))];
   const lines = variables.map(
@@ -78,7 +73,7 @@ export const proposedDefinition = (
 // - write each \`reason\` for customers, and name its real \`source\`.
 export default defineModel({
   name: '${name}',
-  about: ${literal(`Probability of default, from ${table}`)},
+  about: ${literal(`Probabilidade de inadimplência, a partir de ${table}`)},
   area: ${literal(area)},
   applications: \`SELECT
       ${templateText(columns.join(',\n      '))}
@@ -88,7 +83,7 @@ export default defineModel({
   variables: {
 ${[...lines, ...notes].join('')}  },
   // Approves applicants who are safer than the average. \`lastro model show\` compares cut-offs.
-  approve: { from: ${cutOff} },
+  approve: { maxProbability: ${Number(defaultRate.toPrecision(3))} },
 });
 `;
 };

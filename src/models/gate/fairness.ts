@@ -1,6 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { applicationsOf, approvalRate } from '../report/statistics.ts';
-import { otherSegment, readValidation, type Segment, type Validation } from '../training/validation.ts';
+import { readValidation, type Segment, type Validation } from '../training/validation.ts';
+import type { Objection } from './wording.ts';
 
 /**
  * The minimum applications in a segment. Below this, its approval rate is too uncertain to be the reference
@@ -39,16 +40,19 @@ export const approvalBySegment = (segments: readonly Segment[], cutOff: number):
 };
 
 /** One objection for each group in which a cut-off has an adverse impact, naming the segment that fares worst. */
-export const fairnessObjections = ({ groups }: Validation, cutOff: number): string[] =>
+export const fairnessObjections = ({ groups }: Validation, cutOff: number): Objection[] =>
   groups.flatMap(({ group, segments }) =>
     approvalBySegment(segments, cutOff)
       .filter(({ isAdverse }) => isAdverse)
       .sort((one, next) => one.rate - next.rate)
       .slice(0, 1)
-      .map(
-        ({ name, ratio = 0 }) =>
-          `applicants whose ${group} is ${name === otherSegment ? 'rare' : (name ?? 'missing')} are approved ${ratio.toFixed(2)} times as often as the most approved group; at least ${minRatio.toFixed(2)} is required`,
-      ),
+      .map(({ name, ratio = 0 }) => ({
+        code: 'fairness',
+        subject: group,
+        segment: name,
+        ratio,
+        min: minRatio,
+      })),
   );
 
 /** Returns the fairness objections to a stored version at a cut-off. They do not prevent the cut-off from being set. */
@@ -56,7 +60,7 @@ export const cutOffWarnings = async (
   db: Db,
   version: { readonly model: string; readonly number: number },
   cutOff: number,
-): Promise<string[]> => {
+): Promise<Objection[]> => {
   const validation = await readValidation(db, version);
   return validation ? fairnessObjections(validation, cutOff) : [];
 };

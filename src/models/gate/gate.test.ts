@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { smallEvaluation } from '../../../test/models/given-version.ts';
 import { gate } from './gate.ts';
+import { objectionText } from './wording.ts';
 
 const evaluation = { ...smallEvaluation, recent: { expected: 100, real: 104, error: 9 } };
 const better = { auc: [0.74, 0.78], difference: 0.04, error: 0.01 } as const;
@@ -13,7 +14,7 @@ test('the promotion gate passes a model version that is significantly better tha
 test.each([
   [
     'no better than chance',
-    { againstChampion: { ...better, difference: 0.015 } },
+    { isAutomatic: true, againstChampion: { ...better, difference: 0.015 } },
     /beyond chance: AUC 0.780 against 0.740/,
   ],
   ['nobody to compare on', { againstChampion: undefined }, /no good or no bad outcomes/],
@@ -38,6 +39,18 @@ test.each([
   (_, change, words) => {
     const found = gate({ evaluation, againstChampion: better, ...change });
     expect(found).toHaveLength(1);
-    expect(found[0]).toMatch(words);
+    expect(objectionText(found[0])).toMatch(words);
   },
 );
+
+test.each([
+  [0, 0, []],
+  [-0.003, 0.001, []],
+  [-0.015, 0.01, []],
+  [-0.01, 0.002, ['worse']],
+  [-0.03, 0.02, ['worse']],
+])('if a person promotes, an AUC difference of %d ± %d raises %j', (difference, error, codes) => {
+  expect(
+    gate({ evaluation, againstChampion: { ...better, difference, error } }).map(({ code }) => code),
+  ).toEqual(codes);
+});

@@ -1,5 +1,6 @@
 import type { Comparison } from '../scorecard/compare.ts';
 import type { Backtest, Evaluation } from '../training/evaluation.ts';
+import type { Objection } from './wording.ts';
 
 /** The minimum number of defaults to train on. It is a judgement call, not derived from theory. */
 const minBad = 200;
@@ -10,9 +11,14 @@ const minBad = 200;
  */
 const aucMargin = 0.02;
 
+/** A drop in AUC up to this does no harm, even if a large sample makes it significant. */
+const negligibleLoss = 0.005;
+
 const roundingError = 1e-12;
 
 export type Trial = {
+  /** Whether the gate itself would promote the version, which then has to be better than the champion. */
+  readonly isAutomatic?: boolean | undefined;
   readonly evaluation: Evaluation;
   /**
    * The comparison of champion (first) and candidate (second) on the same applicants of the newest matured
@@ -29,8 +35,6 @@ export type Trial = {
   readonly candidateBacktest?: Backtest | null | undefined;
 };
 
-const shown = (share: number): string => share.toFixed(3);
-
 /**
  * Whether the champion's predicted default level is significantly wrong and the candidate's is clearly
  * closer.
@@ -41,45 +45,47 @@ const isBetterCalibrated = (candidate: Backtest, champion: Backtest): boolean =>
 };
 
 const comparisonObjection = ({
+  isAutomatic,
   evaluation,
   againstChampion,
   championBacktest,
   candidateBacktest: recent = evaluation.recent,
-}: Trial): string[] => {
+}: Trial): Objection[] => {
   if (againstChampion === null) return [];
-  if (againstChampion === undefined) return ['the newest matured months have no good or no bad outcomes'];
+  if (againstChampion === undefined) return [{ code: 'incomparable' }];
+
   const { auc, difference, error } = againstChampion;
-  const ranksAsWell = difference >= -Math.min(2 * error, aucMargin) - roundingError;
+  const figures = { auc: auc[1], champion: auc[0], error };
+  const byChance = Math.min(2 * error, aucMargin) + roundingError;
   if (difference > 2 * error) return [];
-  if (ranksAsWell && recent && championBacktest && isBetterCalibrated(recent, championBacktest)) return [];
-  const calibration = ranksAsWell ? ', and it is not better calibrated' : '';
-  return [
-    `it is not better than the champion beyond chance: AUC ${shown(auc[1])} against ${shown(auc[0])} (± ${shown(error)})${calibration}`,
-  ];
+  if (-difference > Math.max(byChance, negligibleLoss)) return [{ code: 'worse', ...figures }];
+
+  if (recent && championBacktest) {
+    if (isBetterCalibrated(championBacktest, recent)) return [{ code: 'worse-calibration' }];
+    if (-difference <= byChance && isBetterCalibrated(recent, championBacktest)) return [];
+  }
+  return isAutomatic ? [{ code: 'not-better', ...figures }] : [];
 };
 
 /**
- * Returns the objections to a version becoming the champion; an empty list means that it passes. It must rank
- * better than the champion, or equally well with a better calibration. The two are compared on all
+ * Returns the objections to a version becoming the champion; an empty list means that it passes. A person may
+ * promote a version that is no worse than the champion. The two are compared on all
  * applicants: among approved ones alone, a scorecard trained on them looks better than the scorecard that
  * approved them, even when it is worse.
  */
-export const gate = (trial: Trial): string[] => {
+export const gate = (trial: Trial): Objection[] => {
   const { bad, unexplained, recent, blind } = trial.evaluation;
-  const objections: string[] = [];
-  if (bad < minBad) objections.push(`it was trained on ${bad} bad outcomes; at least ${minBad} are required`);
-  if (blind)
-    objections.push(
-      'no refused applicants were explored, so its performance on them is unknown: add `propensao` to `applications`',
-    );
-  for (const variable of unexplained)
-    objections.push(
-      `applicants without ${variable} default far more often than others: ` +
-        'explain in `missing` why it is missing, or remove the variable',
-    );
+
+  const objections: Objection[] = [];
+  if (bad < minBad) objections.push({ code: 'few-defaults', found: bad, min: minBad });
+  if (blind) objections.push({ code: 'unexplored' });
+  for (const subject of unexplained) objections.push({ code: 'missing', subject });
   if (recent && Math.abs(recent.real - recent.expected) > 3 * recent.error)
-    objections.push(
-      `in the newest matured months it predicts ${Math.round(recent.expected)} defaults, but there were ${Math.round(recent.real)}`,
-    );
+    objections.push({
+      code: 'backtest',
+      expected: Math.round(recent.expected),
+      real: Math.round(recent.real),
+    });
+
   return [...objections, ...comparisonObjection(trial)];
 };

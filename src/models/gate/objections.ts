@@ -10,10 +10,11 @@ import { roleHistory } from '../versions/roles.ts';
 import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections } from './fairness.ts';
-import { gate } from './gate.ts';
-import { variableObjections } from './variables.ts';
+import { gate, type Trial } from './gate.ts';
+import { variableNotices, variableObjections } from './variables.ts';
+import { type Objection, objectionId, objectionText } from './wording.ts';
 
-export type Candidacy = {
+export type Candidacy = Pick<Trial, 'isAutomatic'> & {
   /** The candidate model, with the cut-off that it would use. */
   readonly artefact: Artefact;
   readonly declaration: ModelDeclaration;
@@ -25,12 +26,8 @@ export type Candidacy = {
   readonly pairing: Pairing | undefined;
 };
 
-const cutOffObjections = ({ approve: { from, maxProbability } }: Artefact): string[] =>
-  maxProbability === undefined && looksLikePercentage(from)
-    ? [
-        `its cut-off of ${from} points approves everybody: for ${from} %, write \`maxProbability: ${from / 100}\` instead of \`from\``,
-      ]
-    : [];
+const cutOffObjections = ({ approve: { from, maxProbability } }: Artefact): Objection[] =>
+  maxProbability === undefined && looksLikePercentage(from) ? [{ code: 'cut-off', points: from }] : [];
 
 /** Returns all of the promotion gate's objections to a version. An empty list means that it passes. */
 export const objectionsTo = ({
@@ -39,11 +36,13 @@ export const objectionsTo = ({
   evaluation,
   validation,
   pairing,
-}: Candidacy): string[] => [
+  isAutomatic,
+}: Candidacy): Objection[] => [
   ...variableObjections(artefact, declaration, evaluation),
   ...cutOffObjections(artefact),
   ...(validation ? fairnessObjections(validation, artefact.approve.from) : []),
   ...gate({
+    isAutomatic,
     evaluation,
     againstChampion: pairing ? (pairing.ranking ?? undefined) : null,
     championBacktest: pairing?.backtests[0],
@@ -52,7 +51,9 @@ export const objectionsTo = ({
 ];
 
 export type Verdict = {
-  readonly objections: string[];
+  readonly objections: Objection[];
+  /** Findings that do not prevent a promotion. */
+  readonly notices: Objection[];
   /** The champion that the version would replace, if there is one. */
   readonly champion: number | undefined;
   readonly pairing: Pairing | undefined;
@@ -67,28 +68,41 @@ export type Verdict = {
 const comparisonWording = /than the champion|no good or no bad/;
 
 /** Evaluates the gate now, against the current champion. It reads only the database. */
-export const judge = async (db: Db, version: Version): Promise<Verdict> => {
+export const judge = async (db: Db, version: Version, { isAutomatic = false } = {}): Promise<Verdict> => {
   const { model, number, evaluation, trainedAt } = version;
   const champions = (await roleHistory(db, model)).filter(({ role }) => role === 'champion');
   const current = champions.find(({ to }) => to === null)?.number;
   const champion = current === number ? undefined : current;
   const pairing = champion === undefined ? undefined : await readPairing(db, model, champion, number);
   const { declaration } = await readProvenance(db, version);
+  const artefact = await loadWithCutOff(db, model, number);
+
+  const notices = variableNotices(artefact, declaration, evaluation);
   const objections = objectionsTo({
-    artefact: await loadWithCutOff(db, model, number),
+    isAutomatic,
+    artefact,
     declaration,
     evaluation,
     validation: await readValidation(db, version),
     pairing,
   });
-  if (champion === undefined || pairing) return { objections, champion, pairing, lacksComparison: false };
+  if (champion === undefined || pairing)
+    return { objections, notices, champion, pairing, lacksComparison: false };
+
   const lacksComparison =
     champions.find(({ from }) => from <= trainedAt)?.number !== champion ||
     redefinedFeatures(await loadArtefact(db, model, champion), declaration).length > 0;
-  const compared = lacksComparison
-    ? [
-        `it has not been compared with the champion, version ${champion}; \`lastro model report ${model} ${number}\` compares them`,
-      ]
-    : version.objections.filter((each) => comparisonWording.test(each));
-  return { objections: [...objections, ...compared], champion, pairing, lacksComparison };
+  const compared: Objection[] = lacksComparison
+    ? [{ code: 'not-compared', champion, command: `lastro model report ${model} ${number}` }]
+    : version.objections
+        .filter((each) => comparisonWording.test(each))
+        .map((text) => ({ code: 'recorded', text }));
+  return { objections: [...objections, ...compared], notices, champion, pairing, lacksComparison };
 };
+
+/** A verdict as the command line and the API return it. */
+export const verdictJson = ({ objections, notices }: Verdict) => ({
+  objections: objections.map(objectionText),
+  objectionIds: objections.map(objectionId),
+  notices: notices.map(objectionText),
+});

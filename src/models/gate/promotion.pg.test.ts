@@ -101,12 +101,44 @@ describe('the variables of a version', () => {
     ).not.toContainEqual(expect.stringContaining('too well'));
   });
 
+  test('duplicate, empty and unlabelled variables are notices, which do not stop an automatic promotion', async () => {
+    await desk.define(
+      definition(
+        'avisos',
+        'c.base',
+        { renda: { reason: 'renda' }, salario: { reason: 'Salario' }, vazia: {} },
+        { promote: 'gate' },
+      ),
+    );
+    expect(await desk.model('train', 'avisos')).toMatchObject({
+      role: 'champion',
+      notices: [/^renda and salario are duplicates/, /^vazia is empty/, /`reason` of renda, salario$/].map(
+        (text) => expect.stringMatching(text),
+      ),
+    });
+  });
+
+  test('overruling one objection leaves the others standing', async () => {
+    await objectionsTo(definition('duas', 'c.base', { renda: {}, sexo: {} }, { approve: { from: 12 } }));
+    const promote = (...more) =>
+      desk.model('promote', 'duas', '1', '--reason', 'x', '--overrule', 'cut-off', ...more);
+
+    await expect(promote()).rejects.toThrow(/add --overrule protected:sexo$/);
+    expect(await promote('--overrule', 'protected:sexo')).toMatchObject({ champion: 1 });
+    expect(await report('duas', '1')).toMatch(
+      /apesar desta objeção: sexo parece um atributo protegido.*2\. Dados/s,
+    );
+
+    // Earlier releases stored only the text.
+    await desk.db.query("UPDATE model_roles SET overruled_details = NULL WHERE model = 'duas'");
+    expect((await desk.model('show', 'duas')).history[0].overruled[0]).toMatch(/^sexo looks like/);
+  });
+
   test.each([
     ['a serial number', { column_1: {} }, /^column_1 looks like an identifier/],
-    ['duplicates', { renda: {}, salario: {} }, /^renda and salario are duplicates/],
+
     ['a protected attribute', { renda: {}, sexo: {} }, /^sexo looks like a protected attribute/],
-    ['a failed join', { renda: {}, vazia: {} }, /^vazia is empty in every row/],
-    ['a column name as the reason', { renda: { reason: 'renda' } }, /write the `reason` of renda$/],
+
     [
       'an adverse impact',
       { restricao: {}, sexo: { kind: 'category', protected: true } },
@@ -166,7 +198,7 @@ describe('versions of one model', () => {
   });
 
   test('a version is compared with whichever version is champion at the time of its promotion', async () => {
-    const worse = /not better than the champion beyond chance: AUC 0\.6\d+ against 0\.7\d+/;
+    const worse = /worse than the champion: AUC 0\.6\d+ against 0\.7\d+/;
     expect((await post('promote', { version: 2 })).body.detail).toMatch(
       /not been compared with the champion, version 1/,
     );
@@ -221,7 +253,7 @@ describe('versions of one model', () => {
       expect(third.cutOff).toBeGreaterThan(first.cutOff + 15);
       for (const { maxProbability } of [first, third])
         expect(maxProbability).toSatisfy((chance) => chance > 0.15 && chance <= 0.16);
-      await expect(change('promote', '1')).rejects.toThrow('not better than the champion');
+      await expect(change('promote', '1')).rejects.toThrow('worse than the champion');
       expect(await train(all, { maxProbability: 0.1 }, '2025-06-30')).toMatch(
         /it approves from \d+ points, a default probability of up to (9\.\d|10\.0) %/,
       );

@@ -1,21 +1,20 @@
 import { attributeOf } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { labelOf } from '../definition/scaffold.ts';
 import { type Features, featureNames, featuresFor, valueColumns } from '../features/declaration.ts';
 import { peopleOf } from '../scorecard/counts.ts';
 import type { Characteristic } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
+import type { Objection } from './wording.ts';
 
 // These limits are judgement calls, set well above the values that credit application data usually reach.
 const maxInformationValue = 2;
 const maxAuc = 0.97;
 const maxCorrelation = 0.95;
 
-const leakEvidence = ({ value, bins }: Characteristic): string | undefined => {
-  if (value > maxInformationValue) return `IV ${value.toFixed(1)}`;
-  const isCertain = bins.some((bin) => bin.bad >= 30 && bin.bad / peopleOf(bin) >= 0.97);
-  return isCertain ? 'nearly everybody in one bin defaulted' : undefined;
-};
+const mayLeak = ({ value, bins }: Characteristic): boolean =>
+  value > maxInformationValue || bins.some((bin) => bin.bad >= 30 && bin.bad / peopleOf(bin) >= 0.97);
 
 /**
  * Whether the name of a variable, or of a column that it is computed from, suggests a protected attribute.
@@ -27,54 +26,55 @@ const looksProtected = (variable: string, features: readonly Features[]): boolea
 
 /**
  * Returns the gate's objections to a version's variables: those that leak the outcome, identify people, or
- * are duplicated, protected, empty or unlabelled.
+ * are protected, and features that match no row.
  */
 export const variableObjections = (
-  { card, algorithm = 1 }: Artefact,
+  { card }: Artefact,
   { variables, features = [] }: Pick<ModelDeclaration, 'variables' | 'features'>,
   { auc, diagnostics, candidates = [] }: Evaluation,
-): string[] => {
-  const objections: string[] = [];
+): Objection[] => {
+  const objections: Objection[] = [];
   for (const each of card.characteristics) {
-    const { variable } = each;
-    const declared = variables[variable];
+    const { variable: subject, value } = each;
+    const declared = variables[subject];
     const isJustified = declared?.justification !== undefined;
-    const leak = leakEvidence(each);
-    if (diagnostics?.identifiers.includes(variable) && !isJustified)
-      objections.push(`${variable} looks like an identifier: remove it, or give a \`justification\``);
-    else if (leak && !isJustified)
-      objections.push(
-        `${variable} predicts too well (${leak}), as a column filled in after the default does: remove it, or give a \`justification\``,
-      );
-    if (looksProtected(variable, features) && !(isJustified && declared.protected === false))
-      objections.push(
-        `${variable} looks like a protected attribute: set \`protected: true\`, or \`protected: false\` and a \`justification\``,
-      );
+
+    if (diagnostics?.identifiers.includes(subject) && !isJustified)
+      objections.push({ code: 'identifier', subject });
+    else if (mayLeak(each) && !isJustified)
+      objections.push({ code: 'leak', subject, iv: value > maxInformationValue ? value : null });
+    if (looksProtected(subject, features) && !(isJustified && declared.protected === false))
+      objections.push({ code: 'protected', subject });
   }
-  if (auc !== null && auc > maxAuc && !card.characteristics.some(leakEvidence))
-    objections.push(
-      `its AUC of ${auc.toFixed(3)} is too high for a credit model: check the variables for leakage`,
-    );
+
+  if (auc !== null && auc > maxAuc && !card.characteristics.some(mayLeak))
+    objections.push({ code: 'high-auc', auc });
+
+  // A count or sum that matches no row is zero rather than null, so a join on the wrong key may also give a constant.
+  for (const { variable: subject, excluded } of candidates)
+    if ((excluded === 'empty' || excluded === 'constant') && featureNames(features).includes(subject))
+      objections.push({ code: excluded, subject });
+
+  return objections;
+};
+
+/** Returns what deserves a look but does not prevent a promotion: duplicate, empty and unlabelled variables. */
+export const variableNotices = (
+  { card }: Artefact,
+  { variables, features }: Pick<ModelDeclaration, 'variables' | 'features'>,
+  { diagnostics, candidates = [] }: Evaluation,
+): Objection[] => {
+  const notices: Objection[] = [];
   for (const { variables: pair, value } of diagnostics?.regression?.correlations ?? [])
     if (Math.abs(value) > maxCorrelation)
-      objections.push(
-        `${pair.join(' and ')} are duplicates (correlation ${value.toFixed(2)}): remove one of them`,
-      );
-  for (const { variable, excluded } of candidates)
-    if (excluded === 'empty')
-      objections.push(`${variable} is empty in every row: check the keys of its join, or remove it`);
-    // A count or sum feature that matches no row is zero rather than null, so a join on the wrong key shows
-    // up as a constant variable.
-    else if (excluded === 'constant' && featureNames(features).includes(variable))
-      objections.push(
-        `${variable} has the same value in every row: check its key, dates and \`where\`, or remove it`,
-      );
+      notices.push({ code: 'duplicates', variables: pair, correlation: value });
+
+  for (const { variable: subject, excluded } of candidates)
+    if (excluded === 'empty' && !featureNames(features).includes(subject))
+      notices.push({ code: 'empty', subject });
+
   const unlabelled = card.characteristics
     .map(({ variable }) => variable)
-    .filter((name) => variables[name]?.reason === name);
-  if (algorithm > 2 && unlabelled.length > 0)
-    objections.push(
-      `applicants would be given column names as reasons: write the \`reason\` of ${unlabelled.join(', ')}`,
-    );
-  return objections;
+    .filter((name) => [name, labelOf(name)].includes(variables[name]?.reason ?? ''));
+  return unlabelled.length > 0 ? [...notices, { code: 'labels', variables: unlabelled }] : notices;
 };

@@ -1,76 +1,134 @@
-/** Replaces the decimal point with a comma in a number quoted from a promotion gate objection. */
-const comma = (number = ''): string => number.replace('.', ',');
+import { decimal } from '../monitoring/wording.ts';
+import { otherSegment } from '../training/validation.ts';
 
 /**
- * Portuguese translations of the gate's objections. The patterns also match older wordings, because stored
- * versions keep the text of their release.
+ * What the promotion gate found in a version. `subject` is the variable or group concerned. These objects are stored with
+ * the promotions that overrule them, so codes and fields keep their names.
  */
-const patterns: readonly (readonly [RegExp, (...parts: string[]) => string])[] = [
-  [
-    /^it (?:saw|was trained on) (\d+) bad outcomes; (?:expected|at least) (\d+)/,
-    (found, least) => `Aprendeu com ${found} inadimplentes; são precisos ${least}.`,
-  ],
-  [
-    /^(?:people were refused and none of them was|no refused applicants were) explored/,
-    () => 'Ninguém que foi recusado teve crédito: não se sabe como o modelo acerta entre eles.',
-  ],
-  [
-    /^(?:people|applicants) without (\S+) (?:are far worse|default far more often)/,
-    (variable) => `Quem não tem ${variable} paga muito pior, e o modelo não diz por que falta.`,
-  ],
-  [
-    /^(?:of the newest ripe|in the newest matured) months it (?:expects|predicts) (\d+) (?:bad ones,|defaults, but) there were (\d+)/,
-    (expected, real) => `Nos últimos meses conhecidos esperava ${expected} inadimplentes; houve ${real}.`,
-  ],
-  [
-    /^the newest (?:ripe|matured) months have no good or no bad/,
-    () => 'Os últimos meses conhecidos não bastam para comparar as versões.',
-  ],
-  [
-    /^it is not better than the champion beyond chance: AUC (\S+) against (\S+)/,
-    (now, before) => `Não é melhor do que a versão que decide: AUC ${comma(now)}, contra ${comma(before)}.`,
-  ],
-  [
-    /^its cut-off of (\d+) points approves everybody/,
-    (points) => `O corte de ${points} pontos aprova todas as propostas.`,
-  ],
-  [/^(\S+) looks like an identifier/, (variable) => `${variable} parece um identificador.`],
-  [
-    /^(\S+) predicts too well/,
-    (variable) => `${variable} prevê bem demais: pode ter sido preenchida depois da inadimplência.`,
-  ],
-  [
-    /^its AUC of (\S+) is too high/,
-    (auc) => `A AUC de ${comma(auc)} é alta demais: alguma variável pode revelar o resultado.`,
-  ],
-  [/^(\S+) looks like a protected attribute/, (variable) => `${variable} parece um atributo protegido.`],
-  [/^(\S+) and (\S+) are duplicates/, (one, other) => `${one} e ${other} repetem a mesma informação.`],
-  [/^(\S+) is empty in every row/, (variable) => `${variable} está vazia em todas as linhas.`],
-  [
-    /^(\S+) has the same value in every row/,
-    (variable) => `${variable} tem o mesmo valor em todas as linhas.`,
-  ],
-  [
-    /^applicants would be given column names as reasons: write the `reason` of (.+)/,
-    (names) => `Falta escrever o motivo que o cliente lê: ${names}.`,
-  ],
-  [
-    /^applicants whose (\S+) is (.+) are approved (\S+) times/,
-    (group, value, ratio) =>
-      `Quem tem ${group} = ${value} é aprovado ${comma(ratio)} vez o grupo mais aprovado; o mínimo é 0,80.`,
-  ],
-  [
-    /^it has not been compared with the champion, version (\d+); `(.+)`/,
-    (champion, command) =>
-      `Ainda não foi comparada com a versão ${champion}, que decide. Para comparar: ${command}`,
-  ],
+export type Objection =
+  | { readonly code: 'unexplored' | 'incomparable' | 'worse-calibration' }
+  | { readonly code: 'missing' | 'identifier' | 'protected' | 'constant' | 'empty'; readonly subject: string }
+  /** `iv` is null if the evidence is a bin in which nearly everybody defaulted. */
+  | { readonly code: 'leak'; readonly subject: string; readonly iv: number | null }
+  | {
+      readonly code: 'fairness';
+      readonly subject: string;
+      readonly segment: string | null;
+      readonly ratio: number;
+      readonly min: number;
+    }
+  | { readonly code: 'few-defaults'; readonly found: number; readonly min: number }
+  | { readonly code: 'backtest'; readonly expected: number; readonly real: number }
+  | {
+      readonly code: 'worse' | 'not-better';
+      readonly auc: number;
+      readonly champion: number;
+      readonly error: number;
+    }
+  | { readonly code: 'high-auc'; readonly auc: number }
+  | { readonly code: 'cut-off'; readonly points: number }
+  | { readonly code: 'not-compared'; readonly champion: number; readonly command: string }
+  | { readonly code: 'duplicates'; readonly variables: readonly string[]; readonly correlation: number }
+  | { readonly code: 'labels'; readonly variables: readonly string[] }
+  /** An objection of which an earlier release stored only the English text. */
+  | { readonly code: 'recorded'; readonly text: string };
+
+type Code = Objection['code'];
+type Sentences = { readonly [Each in Code]: (objection: Objection & { code: Each }) => string };
+
+const english: Sentences = {
+  unexplored: () =>
+    'no refused applicants were explored, so its performance on them is unknown: add `propensao` to `applications`',
+  incomparable: () => 'the newest matured months have no good or no bad outcomes',
+  'worse-calibration': () => 'it predicts the number of recent defaults worse than the champion',
+  missing: ({ subject }) =>
+    `applicants without ${subject} default far more often than others: explain in \`missing\` why it is missing, or remove the variable`,
+  identifier: ({ subject }) => `${subject} looks like an identifier: remove it, or give a \`justification\``,
+  protected: ({ subject }) =>
+    `${subject} looks like a protected attribute: set \`protected: true\`, or \`protected: false\` and a \`justification\``,
+  constant: ({ subject }) =>
+    `${subject} has the same value in every row: check its key, dates and \`where\`, or remove it`,
+  empty: ({ subject }) => `${subject} is empty in every row: check the keys of its join, or remove it`,
+  leak: ({ subject, iv }) =>
+    `${subject} predicts too well (${iv === null ? 'nearly everybody in one bin defaulted' : `IV ${iv.toFixed(1)}`}), as a column filled in after the default does: remove it, or give a \`justification\``,
+  fairness: ({ subject, segment, ratio, min }) =>
+    `applicants whose ${subject} is ${segment === otherSegment ? 'rare' : (segment ?? 'missing')} are approved ${ratio.toFixed(2)} times as often as the most approved group; at least ${min.toFixed(2)} is required`,
+  'few-defaults': ({ found, min }) => `it was trained on ${found} bad outcomes; at least ${min} are required`,
+  backtest: ({ expected, real }) =>
+    `in the newest matured months it predicts ${expected} defaults, but there were ${real}`,
+  worse: ({ auc, champion, error }) =>
+    `it is worse than the champion: AUC ${auc.toFixed(3)} against ${champion.toFixed(3)} (± ${error.toFixed(3)})`,
+  'not-better': ({ auc, champion, error }) =>
+    `it is not better than the champion beyond chance: AUC ${auc.toFixed(3)} against ${champion.toFixed(3)} (± ${error.toFixed(3)}), so only a person can promote it`,
+  'high-auc': ({ auc }) =>
+    `its AUC of ${auc.toFixed(3)} is too high for a credit model: check the variables for leakage`,
+  'cut-off': ({ points }) =>
+    `its cut-off of ${points} points approves everybody: for ${points} %, write \`maxProbability: ${points / 100}\` instead of \`from\``,
+  'not-compared': ({ champion, command }) =>
+    `it has not been compared with the champion, version ${champion}; \`${command}\` compares them`,
+  duplicates: ({ variables, correlation }) =>
+    `${variables.join(' and ')} are duplicates (correlation ${correlation.toFixed(2)}): remove one of them`,
+  labels: ({ variables }) =>
+    `applicants would be given column names as reasons: write the \`reason\` of ${variables.join(', ')}`,
+  recorded: ({ text }) => text,
+};
+
+const portuguese: Sentences = {
+  unexplored: () => 'Ninguém que foi recusado teve crédito: não se sabe como o modelo acerta entre eles.',
+  incomparable: () => 'Os últimos meses conhecidos não bastam para comparar as versões.',
+  'worse-calibration': () => 'Prevê a inadimplência recente pior do que a versão que decide.',
+  missing: ({ subject }) => `Quem não tem ${subject} paga muito pior, e o modelo não diz por que falta.`,
+  identifier: ({ subject }) => `${subject} parece um identificador.`,
+  protected: ({ subject }) => `${subject} parece um atributo protegido.`,
+  constant: ({ subject }) => `${subject} tem o mesmo valor em todas as linhas.`,
+  empty: ({ subject }) => `${subject} está vazia em todas as linhas.`,
+  leak: ({ subject }) => `${subject} prevê bem demais: pode ter sido preenchida depois da inadimplência.`,
+  fairness: ({ subject, segment, ratio, min }) =>
+    `Quem tem ${subject} = ${segment === otherSegment ? 'valor raro' : (segment ?? 'sem valor')} é aprovado ${decimal(ratio)} vez o grupo mais aprovado; o mínimo é ${decimal(min)}.`,
+  'few-defaults': ({ found, min }) => `Aprendeu com ${found} inadimplentes; são precisos ${min}.`,
+  backtest: ({ expected, real }) =>
+    `Nos últimos meses conhecidos esperava ${expected} inadimplentes; houve ${real}.`,
+  worse: ({ auc, champion }) =>
+    `É pior do que a versão que decide: AUC ${decimal(auc, 3)}, contra ${decimal(champion, 3)}.`,
+  'not-better': ({ auc, champion }) =>
+    `Não é melhor do que a versão que decide: AUC ${decimal(auc, 3)}, contra ${decimal(champion, 3)}.`,
+  'high-auc': ({ auc }) =>
+    `A AUC de ${decimal(auc, 3)} é alta demais: alguma variável pode revelar o resultado.`,
+  'cut-off': ({ points }) => `O corte de ${points} pontos aprova todas as propostas.`,
+  'not-compared': ({ champion, command }) =>
+    `Ainda não foi comparada com a versão ${champion}, que decide. Para comparar: ${command}`,
+  duplicates: ({ variables }) => `${variables.join(' e ')} repetem a mesma informação.`,
+  labels: ({ variables }) => `O cliente lê o nome da coluna como motivo: ${variables.join(', ')}.`,
+  recorded: ({ text }) => text,
+};
+
+const sentence = <Each extends Code>(
+  sentences: Sentences,
+  code: Each,
+  objection: Objection & { code: Each },
+): string => sentences[code](objection);
+
+/** An objection in English, for the command line, the API and the audit trail. */
+export const objectionText = (objection: Objection): string => sentence(english, objection.code, objection);
+
+/** An objection in Portuguese, for the portal and the validation report. */
+export const objectionWords = (objection: Objection): string =>
+  sentence(portuguese, objection.code, objection);
+
+/** The name by which a person overrules an objection: `backtest`, `fairness:sexo`. */
+export const objectionId = (objection: Objection): string =>
+  'subject' in objection ? `${objection.code}:${objection.subject}` : objection.code;
+
+/** An objection in English, followed by its id. */
+export const objectionLine = (objection: Objection): string =>
+  `${objectionText(objection)} [${objectionId(objection)}]`;
+
+/** The values of the columns `overruled` and `overruled_details`. Earlier releases read and write only the first. */
+export const overruledColumns = (overruled: readonly Objection[]): string[] => [
+  JSON.stringify(overruled.map(objectionText)),
+  JSON.stringify(overruled),
 ];
 
-/** Translates an objection into Portuguese. An unrecognised one is returned unchanged. */
-export const objectionWords = (objection: string): string => {
-  for (const [pattern, words] of patterns) {
-    const found = pattern.exec(objection);
-    if (found) return words(...found.slice(1));
-  }
-  return objection;
-};
+/** Reads those two columns as a list of objections. */
+export const overruledSql = `coalesce(overruled_details,
+  (SELECT jsonb_agg(jsonb_build_object('code', 'recorded', 'text', value)) FROM jsonb_array_elements(overruled)), '[]') AS overruled`;

@@ -10,12 +10,17 @@ type MaturedMonth = MonthFigures & {
 const isMatured = (month: MonthFigures): month is MaturedMonth =>
   month.expected !== null && month.real !== null;
 
+/** The predicted AUC assumes a perfect calibration, so even on the training population it is off by about this much. */
+const aucTolerance = 0.01;
+
 /**
  * The significance thresholds: an AUC two standard errors below its prediction, or a default rate three
  * standard errors away from its prediction.
  */
 const ranksWorse = ({ expected, real }: MaturedMonth): boolean =>
-  expected.auc !== null && real.auc !== null && real.auc < expected.auc - 2 * (real.aucError ?? Infinity);
+  expected.auc !== null &&
+  real.auc !== null &&
+  real.auc < expected.auc - aucTolerance - 2 * (real.aucError ?? Infinity);
 const defaultRateDeviates = ({ expected, real }: MaturedMonth): boolean =>
   Math.abs(real.defaultRate - expected.defaultRate) > 3 * real.defaultError;
 

@@ -95,10 +95,19 @@ const realOf = (people: readonly ScoredPeople[], { approve, calibration }: Artef
   };
 };
 
-/** Computes the monitoring figures of a set of applicants, such as one month's, from their counts. */
-export const figuresOf = (people: readonly ScoredPeople[], artefact: Artefact): Figures => {
+/**
+ * Computes the monitoring figures of a set of applicants, such as one month's, from their counts.
+ * In a labelled data set, a row without an outcome says nothing about its approval or its contract.
+ */
+export const figuresOf = (
+  people: readonly ScoredPeople[],
+  artefact: Artefact,
+  { hasContracts = true, hasApprovals = true } = {},
+): Figures => {
   const count = (some: readonly ScoredPeople[]): number => sum(some.map((one) => one.people));
-  const approved = people.filter(({ isApproved }) => isApproved);
+  const approved = people.filter(({ isApproved, score }) =>
+    hasApprovals ? isApproved : score >= artefact.approve.from,
+  );
   const contracts = people.filter(({ outcome }) => outcome !== null);
   const fresh = contracts.filter(({ isFresh }) => isFresh);
   const isMatured = fresh.length > 0 && contracts.every(({ outcome }) => outcome !== 'imaturo');
@@ -111,9 +120,9 @@ export const figuresOf = (people: readonly ScoredPeople[], artefact: Artefact): 
   return {
     applications: count(people),
     approvalRate: count(approved) / count(people),
-    conversion: share(count(contracts), count(approved)),
+    conversion: hasContracts ? share(count(contracts), count(approved)) : null,
     amount: sum(people.map(({ amount }) => amount)),
-    granted: sum(contracts.map(({ amount }) => amount)),
+    ...((hasContracts || contracts.length > 0) && { granted: sum(contracts.map(({ amount }) => amount)) }),
     result: sum(contracts.map(({ result }) => result)),
     ...scorePsi(people, artefact),
     contractsBad:

@@ -84,7 +84,7 @@ const expectedApproval = async (
   const { artefact } = watched;
   const [row] = await allRows(
     session.connection,
-    `SELECT avg((${score} >= ${artefact.approve.from} AND NOT ${referralSql({ ...artefact, card })})::INT) AS taxa
+    `SELECT avg((${score} >= ${artefact.approve.from} AND NOT ${referralSql({ ...artefact, card }, score)})::INT) AS taxa
      FROM ${people} WHERE _mes < ${firstUnseenMonth(watched)}`,
   );
   return (row?.['taxa'] as number | null) ?? null;

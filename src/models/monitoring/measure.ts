@@ -136,11 +136,22 @@ export const measure = async (
     isFresh: artefact.onnx ? isFresh : `(${isFresh} OR _mes >= ${firstUnseenMonth(champion)})`,
   };
   const months = await countBy(deps, '_mes', scores, `_mes > ${undatedMonth}`);
-  const figures = [...months].map(([month, some]) => ({ month: month ?? '', ...figuresOf(some, artefact) }));
+  const hasContracts = declaration.contracts !== undefined;
+  const refusals = await allRows(
+    deps.session.connection,
+    `SELECT 1 FROM ${people} WHERE NOT _aprovada LIMIT 1`,
+  );
+  const hasApprovals = hasContracts || refusals.length > 0;
+  const recorded = { hasContracts, hasApprovals };
+
+  const figures = [...months].map(([month, some]) => ({
+    month: month ?? '',
+    ...figuresOf(some, artefact, recorded),
+  }));
   const groups: Report['groups'] = [];
   for (const group of groupsOf(declaration)) {
     for (const [value, some] of await countBy(deps, quoteName(group), scores, newestMaturedSql))
-      groups.push({ group, value, ...figuresOf(some, artefact) });
+      groups.push({ group, value, ...figuresOf(some, artefact, recorded) });
   }
   const drift = await driftOf(
     deps,
@@ -149,5 +160,5 @@ export const measure = async (
   );
   const comparison = rival ? await compareVersions(deps, artefact, rival) : null;
   const alerts = [...alertsOf(figures, drift), ...portfolioAlerts(figures, asOf)];
-  return { scores, report: { asOf, alerts, figures, drift, groups, comparison } };
+  return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups, comparison } };
 };

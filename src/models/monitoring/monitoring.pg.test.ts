@@ -72,9 +72,9 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   await watch.close();
 
   // The retrained version ranks applicants only as well as the champion, which is already well calibrated, so
-  // the promotion gate objects.
+  // a person may promote it.
   const third = await desk.model('train', 'nivel', '--as-of', '2025-09-01');
-  expect(third.objections).toEqual([expect.stringContaining('not better calibrated')]);
+  expect(third.objections).toEqual([]);
 });
 
 longTest(
@@ -218,7 +218,7 @@ longTest(
     const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
     await desk.define(declaration);
     await desk.model('train', 'dupla', '--as-of', '2025-06-01');
-    const as = (by) => ({ by, reason: `by ${by}`, at: new Date(), despiteObjections: true });
+    const as = (by) => ({ by, reason: `by ${by}`, at: new Date() });
     const promote = async (number, by) => {
       const version = await findVersion(desk.db, 'dupla', String(number));
       return transaction(desk.db, (tx) => requestPromotion(desk.parts.orders, tx, version, as(by)));

@@ -111,6 +111,12 @@ export const reportSchema = {
     .describe(
       'False if there was no application or decision to measure, so that the absence of alerts says nothing.',
     ),
+  hasApprovals: z
+    .boolean()
+    .optional()
+    .describe(
+      'False if the data record neither contracts nor refusals. `approvalRate` is then the share at or above the cut-off.',
+    ),
   alerts: z.array(alert),
   figures: z.array(z.object({ month: z.string(), ...figures.shape })),
   drift: z.array(drift),

@@ -5,6 +5,7 @@ import { probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Validation } from '../training/validation.ts';
+import type { RoleAssignment } from '../versions/roles.ts';
 import { type Html, html, table } from './html.ts';
 
 /**
@@ -12,16 +13,20 @@ import { type Html, html, table } from './html.ts';
  * probability at its cut-off.
  */
 export const conclusion = (
-  { objections }: Verdict,
+  { objections, notices }: Verdict,
   { auc, aucError, people, bad, recent }: Evaluation,
   { approve, calibration }: Artefact,
   validation: Validation | undefined,
+  promotions: readonly RoleAssignment[],
 ): Html =>
   html`${
     objections.length === 0
       ? html`<p><b>A versão atende aos critérios automáticos de promoção.</b></p>`
       : html`<p class="bad"><b>A versão não atende aos critérios automáticos de promoção:</b></p><ul class="bad">${objections.map((each) => html`<li>${objectionWords(each)}</li>`)}</ul>`
   }<ul>${[
+    ...promotions.flatMap(({ by, overruled }) =>
+      overruled.map((each) => `Foi promovida por ${by} apesar desta objeção: ${objectionWords(each)}`),
+    ),
     auc !== null &&
       `A AUC fora do treino é ${decimal(auc, 3)} ± ${decimal(aucError ?? 0, 3)}. A base tem ${formatInteger(people)} contratos maturados, ${formatInteger(bad)} deles inadimplentes.`,
     `O corte de ${approve.from} pontos aprova propostas com PD de até ${percent(probabilityOf(calibration, approve.from))}.`,
@@ -29,6 +34,7 @@ export const conclusion = (
       ? `No backtest, previu ${formatInteger(recent.expected)} inadimplentes, e houve ${formatInteger(recent.real)}.`
       : 'Não foi feito backtest: faltam meses posteriores ao treino.',
     !validation?.groups.length && 'A equidade não foi verificada: nenhum grupo foi comparado.',
+    ...notices.map(objectionWords),
   ].map((line) => line && html`<li>${line}</li>`)}</ul>`;
 
 export const championComparison = ({ champion, pairing }: Verdict): Html => {

@@ -114,7 +114,14 @@ const variables = ({ evaluation }: Version, { card }: Artefact, declaration: Mod
   );
 };
 
-const binWords = { missing: 'sem valor', others: 'outras', special: 'código', all: 'qualquer valor' };
+const binWords = {
+  missing: 'sem valor',
+  others: 'outras',
+  special: 'código',
+  all: 'qualquer valor',
+  number: new Intl.NumberFormat('pt-BR', { maximumSignificantDigits: 15 }).format,
+  and: ' e ',
+};
 
 const bins = ({ card, onnx }: Artefact): Html => {
   const maxWoe = Math.max(
@@ -195,8 +202,10 @@ export const validationReport = async (db: Db, version: Version, now: Date): Pro
       ? section(validation)
       : html`<p>Esta versão foi treinada sem estas medidas. <code>lastro model report ${model} ${number}</code> as calcula.</p>`;
   const verdict = await judge(db, version);
+  const promotions = (await roleHistory(db, model)).filter((each) => each.number === number);
+
   const sections: [string, Html][] = [
-    ['Conclusão', conclusion(verdict, version.evaluation, artefact, validation)],
+    ['Conclusão', conclusion(verdict, version.evaluation, artefact, validation, promotions)],
     ['Dados', data(version, artefact, declaration, moment)],
     ['Variáveis', variables(version, artefact, declaration)],
     ['Coeficientes', coefficients(artefact, version.evaluation)],

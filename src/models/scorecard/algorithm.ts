@@ -9,7 +9,9 @@
  *    the newest months that have the same level of defaults.
  * 3. Merges spellings of a category, treats blank text as missing, adds a policy for unknown values, and uses
  *    São Paulo dates.
+ * 4. Keeps a variable only if it passes cross-validation, and detects filler codes at any count. An unknown value
+ *    scores as the average, and is referred only if it could change the decision.
  */
-export type Algorithm = 1 | 2 | 3;
+export type Algorithm = 1 | 2 | 3 | 4;
 
-export const currentAlgorithm: Algorithm = 3;
+export const currentAlgorithm: Algorithm = 4;

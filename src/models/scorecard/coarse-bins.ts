@@ -1,6 +1,7 @@
 import type { Algorithm } from './algorithm.ts';
 import { type BinningRules, bestBins } from './binning.ts';
 import { type Band, divergence, expectedDivergence, peopleOf, sum, totalOf, woe } from './counts.ts';
+import { outOfFoldEvidence } from './cross-validation.ts';
 import type { BinnedVariable, FineBands } from './fine-bands.ts';
 import type { Bin, BinRange, Characteristic } from './scorecard.ts';
 
@@ -94,8 +95,27 @@ const areCategoriesNoise = ({ bands, missing }: FineBands, people: Band): boolea
   return distance < limit * expectedDivergence(2, people.good, people.bad);
 };
 
+/** The z statistic that a variable must reach in cross-validation. */
+const minEvidence = 2.2;
+
+const passesCrossValidation = (variable: BinnedVariable, fine: FineBands, context: Context): boolean => {
+  const all = [...fine.bands, ...fine.special, fine.missing];
+  const rules = { trend: variable.trend, ...rulesOf(fine, totalOf(all), context) };
+  const ranges = fine.bands.length;
+  const unmerged = [...all.keys()];
+
+  // Categories stay unmerged, because their order was chosen by the outcomes of all folds.
+  const chooseBins = (bands: readonly Band[]): number[] =>
+    variable.kind === 'category' || variable.bins
+      ? unmerged
+      : [...bestBins(bands.slice(0, ranges), totalOf(bands), rules).starts, ...unmerged.slice(ranges)];
+
+  return outOfFoldEvidence(all, context.people, chooseBins) >= minEvidence;
+};
+
 /** Why a variable is left out before the regression; null if it is kept. */
 export const exclusionOf = (
+  variable: BinnedVariable,
   { kind, bins, value }: BinnedCharacteristic,
   fine: FineBands,
   { people, algorithm }: Context,
@@ -109,5 +129,11 @@ export const exclusionOf = (
     return 'constant';
   const weighted = bins.filter((bin) => bin.woe !== 0).length;
   if (weighted < 2 || isNoise(weighted)) return 'noise';
-  return kind === 'category' && areCategoriesNoise(fine, people) ? 'noise' : null;
+  if (kind === 'category' && areCategoriesNoise(fine, people)) return 'noise';
+
+  // Cross-validation bins a variable twenty times, so it is skipped far beyond what any binning gains by chance.
+  const isEvident = !isNoise(fine.bands.length + 20);
+  return algorithm < 4 || isEvident || passesCrossValidation(variable, fine, { people, algorithm })
+    ? null
+    : 'noise';
 };

@@ -3,7 +3,7 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import type { Algorithm } from './algorithm.ts';
 import type { Trend } from './binning.ts';
 import { type Band, peopleOf, sum, totalOf } from './counts.ts';
-import { doubleSql, valueSql } from './score-sql.ts';
+import { doubleSql, isFillerSql, valueSql } from './score-sql.ts';
 import type { BinRange, Characteristic, VariableKind } from './scorecard.ts';
 import { fold } from './spelling.ts';
 
@@ -108,6 +108,30 @@ const detectCodes = async ({ connection, relation }: Sample, value: string): Pro
   ];
 };
 
+/** Detects filler codes, however rare: runs of nines beyond twice the magnitude of every other value. */
+const detectFillers = async ({ connection, relation }: Sample, value: string): Promise<number[]> => {
+  const [row] = await allRows(
+    connection,
+    `SELECT list(DISTINCT valor) FILTER (noves) AS codigos, max(abs(valor)) FILTER (NOT noves) AS maior
+     FROM (SELECT valor, ${isFillerSql('valor')} AS noves FROM (SELECT ${value} AS valor FROM ${relation}))`,
+  );
+  const largest = Number(row?.['maior'] ?? Infinity);
+  return ((row?.['codigos'] ?? []) as number[]).filter((code) => Math.abs(code) > 2 * largest);
+};
+
+const specialCodes = async (
+  sample: Sample,
+  { name, special, bins }: BinnedVariable,
+  algorithm: Algorithm,
+): Promise<readonly number[]> => {
+  if (special) return special;
+
+  const value = valueSql(name, 'number');
+  const frequent = algorithm > 1 && bins === undefined ? await detectCodes(sample, value) : [];
+  const fillers = algorithm > 3 ? await detectFillers(sample, value) : [];
+  return [...new Set([...frequent, ...fillers])].sort((one, next) => one - next);
+};
+
 /**
  * Returns band edges at exact quantiles, because approximate ones differ between runs. A frequent value, such
  * as zero, gets its own band.
@@ -158,8 +182,7 @@ const bandsOfNumbers = async (
   algorithm: Algorithm,
 ): Promise<FineBands> => {
   const value = valueSql(variable.name, 'number');
-  const detects = algorithm > 1 && variable.bins === undefined;
-  const codes = variable.special ?? (detects ? await detectCodes(sample, value) : []);
+  const codes = await specialCodes(sample, variable, algorithm);
   const isCode = `coalesce(${value} IN (${codes.map(doubleSql).join(', ')}), false)`;
   const ordinary =
     codes.length === 0 ? sample : { ...sample, relation: `(FROM ${sample.relation} WHERE NOT ${isCode})` };

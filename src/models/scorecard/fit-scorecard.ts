@@ -110,7 +110,7 @@ export const fitScorecard = async (
   for (const variable of variables) {
     const fine = await fineBands(sample, variable, algorithm);
     const binned = coarseBins(variable, fine, context);
-    const excluded = exclusionOf(binned, fine, context);
+    const excluded = exclusionOf(variable, binned, fine, context);
     candidates.push({ variable: variable.name, iv: binned.value, excluded });
     if (excluded === null) chosen.push(binned);
   }

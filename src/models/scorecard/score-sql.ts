@@ -25,7 +25,14 @@ export const valueSql = (column: string, kind: VariableKind): string => {
     : `CASE WHEN isfinite(CAST(${name} AS DOUBLE)) THEN CAST(${name} AS DOUBLE) END`;
 };
 
-type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'range' | 'spellings'>;
+type Binned = Pick<
+  Characteristic,
+  'variable' | 'kind' | 'bins' | 'rare' | 'range' | 'spellings' | 'algorithm'
+>;
+
+/** Returns a SQL condition that a number is a run of nines, such as 9999 or -999. */
+export const isFillerSql = (value: string): string =>
+  `list_contains([${fillerCodes.join(', ')}]::DOUBLE[], abs(${value}))`;
 
 /**
  * The result that a variable's generated SQL gives for each kind of input: a value in a bin (by bin index), a
@@ -44,11 +51,14 @@ type Results = {
  * see. The SQL equivalent of `isOfUnseenKind`.
  */
 const unseenKindSql = (characteristic: Binned, value: string): string => {
-  const { negative, positive, codesAbove } = unseenKinds(characteristic);
-  const isCode = `abs(${value}) > ${doubleSql(codesAbove)} AND list_contains([${fillerCodes.join(', ')}]::DOUBLE[], abs(${value}))`;
-  return [...(negative ? [`${value} < 0`] : []), ...(positive ? [`${value} > 0`] : []), `(${isCode})`].join(
-    ' OR ',
-  );
+  const { negative, positive, codesAbove, percentagesAbove } = unseenKinds(characteristic);
+  const isCode = `abs(${value}) > ${doubleSql(codesAbove)} AND ${isFillerSql(value)}`;
+  return [
+    ...(negative ? [`${value} < 0`] : []),
+    ...(positive ? [`${value} > 0`] : []),
+    ...(percentagesAbove === undefined ? [] : [`${value} > ${doubleSql(percentagesAbove)}`]),
+    `(${isCode})`,
+  ].join(' OR ');
 };
 
 const numberSql = (characteristic: Binned, { bin: give, unseen }: Results): string => {

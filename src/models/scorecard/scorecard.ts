@@ -1,3 +1,4 @@
+import type { Algorithm } from './algorithm.ts';
 import { type Band, peopleOf } from './counts.ts';
 import { isOfUnseenKind } from './unseen-numbers.ts';
 
@@ -35,6 +36,8 @@ export type Characteristic = {
    * training algorithm, where an unknown category scores as the rare ones do, or else as the average.
    */
   readonly unknown?: UnknownPolicy;
+  /** The revision of the training algorithm, which decides how unknown values score. Absent before revision 4. */
+  readonly algorithm?: Algorithm;
   /**
    * The rare categories: those that occur in the training data but are not listed in any bin. Absent in
    * scorecards from revisions 1 and 2 of the training algorithm.
@@ -121,9 +124,9 @@ export const isUnknown = (characteristic: Characteristic, value: Person[string])
  * The points that the variable's policy gives an unknown value; undefined if the value gets the points of the
  * bin that it falls in.
  */
-export const unknownPoints = ({ unknown, bins }: Characteristic): number | undefined => {
+export const unknownPoints = ({ unknown, bins, algorithm }: Characteristic): number | undefined => {
   if (unknown === 'worst') return Math.min(...bins.map(({ points }) => points));
-  return unknown === 'average' ? 0 : undefined;
+  return unknown === 'average' || algorithm !== undefined ? 0 : undefined;
 };
 
 export const pointsOf = (characteristic: Characteristic, value: Person[string]): number => {
@@ -146,6 +149,9 @@ export type BinWords = {
   readonly others: string;
   readonly special: string;
   readonly all: string;
+  readonly number?: (value: number) => string;
+  /** What separates the two limits of a range. */
+  readonly and?: string;
 };
 
 /** The range of the bin `at` as text, such as `> 10, ≤ 20`. */
@@ -154,9 +160,11 @@ export const binLabel = (bins: readonly Bin[], at: number, words: BinWords): str
   if (bin === undefined || 'missing' in bin) return words.missing;
   if ('special' in bin) return `${words.special} ${bin.special}`;
   if ('values' in bin) return bin.values.map((value) => value ?? `(${words.others})`).join(', ');
+
+  const { number = String, and = ', ' } = words;
   const limits = [
-    ...(before && 'upTo' in before ? [`> ${before.upTo}`] : []),
-    ...(bin.upTo === null ? [] : [`≤ ${bin.upTo}`]),
+    ...(before && 'upTo' in before ? [`> ${number(before.upTo ?? 0)}`] : []),
+    ...(bin.upTo === null ? [] : [`≤ ${number(bin.upTo)}`]),
   ];
-  return limits.join(', ') || words.all;
+  return limits.join(and) || words.all;
 };

@@ -1,6 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { cleanText, readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { readNumber } from '../../shared/written/number.ts';
 import { type Characteristic, namedCategories, type Person, pointsOf, type Scorecard } from './scorecard.ts';
 
 /**
@@ -47,6 +48,18 @@ const newReader = (characteristic: Characteristic): CategoryReader => {
   };
 };
 
+/**
+ * Reads a number as `lastro load` does: `9.40%`, `0,094`, `R$ 1.250,00`. Blank text is null. Returns the text itself if it
+ * is no number, or has two readings, like `1.250`.
+ */
+export const readNumeric = (text: string): number | string | null => {
+  if (fold(text) === '') return null;
+
+  const written = readNumber(text.trim());
+  const [value, other] = new Set([written?.['.'] ?? [], written?.[','] ?? []].flat().map(Number));
+  return value !== undefined && Number.isFinite(value) && other === undefined ? value : text;
+};
+
 const readers = new WeakMap<Characteristic, CategoryReader>();
 
 /**
@@ -58,7 +71,7 @@ const readValue = (
   value: Person[string],
 ): NonNullable<Person[string]> | null => {
   if (value === null || value === undefined) return null;
-  if (characteristic.kind === 'number') return typeof value === 'string' && fold(value) === '' ? null : value;
+  if (characteristic.kind === 'number') return typeof value === 'string' ? readNumeric(value) : value;
   const read = readers.get(characteristic) ?? newReader(characteristic);
   readers.set(characteristic, read);
   const category = read(String(value));

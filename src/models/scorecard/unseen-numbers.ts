@@ -1,3 +1,4 @@
+import type { Algorithm } from './algorithm.ts';
 import type { Band } from './counts.ts';
 
 /** The filler codes that source systems write for "no record": 999, 9999 and so on, with either sign. */
@@ -12,22 +13,29 @@ export type UnseenKinds = {
   readonly positive: boolean;
   /** A filler code such as 9999 counts as unseen in training if its magnitude exceeds this. */
   readonly codesAbove: number;
+  /** If training saw only fractions, a value above this is probably a percentage: 9.4 sent for 0.094. */
+  readonly percentagesAbove: number | undefined;
 };
 
 /** A numeric scorecard variable: its bins, and its minimum and maximum in the training data. */
 type Ranged = {
   readonly bins: readonly (Band & { readonly upTo?: number | null })[];
   readonly range?: readonly [min: number, max: number];
+  readonly algorithm?: Algorithm;
 };
 
-export const unseenKinds = ({ bins, range }: Ranged): UnseenKinds => {
+export const unseenKinds = ({ bins, range, algorithm }: Ranged): UnseenKinds => {
   // If the scorecard does not record the variable's minimum and maximum, the bin edges are all that is known
   // of the training values.
   const seen = range ?? bins.flatMap(({ upTo }) => upTo ?? []);
+  const isFraction =
+    seen.every((value) => Math.abs(value) <= 1.5) && bins.some(({ upTo }) => !Number.isInteger(upTo ?? 0));
+
   return {
     negative: seen.every((value) => value >= 0),
     positive: range !== undefined && range[1] <= 0,
     codesAbove: 2 * Math.max(0, ...seen.map(Math.abs)),
+    percentagesAbove: algorithm !== undefined && isFraction ? 3 : undefined,
   };
 };
 
@@ -36,9 +44,12 @@ export const unseenKinds = ({ bins, range }: Ranged): UnseenKinds => {
  * first exclude the variable's special codes.
  */
 export const isOfUnseenKind = (characteristic: Ranged, value: number): boolean => {
-  const { negative, positive, codesAbove } = unseenKinds(characteristic);
+  const { negative, positive, codesAbove, percentagesAbove = Infinity } = unseenKinds(characteristic);
   const size = Math.abs(value);
   return (
-    (negative && value < 0) || (positive && value > 0) || (size > codesAbove && fillerCodes.includes(size))
+    (negative && value < 0) ||
+    (positive && value > 0) ||
+    value > percentagesAbove ||
+    (size > codesAbove && fillerCodes.includes(size))
   );
 };

@@ -38,7 +38,7 @@ test('the gate rejects a scorecard that beats the champion only among the applic
     };
     expect(gate({ evaluation: smallEvaluation, againstChampion: await compare('cash >= 50') })).toEqual([]);
     const [objection] = gate({ evaluation: smallEvaluation, againstChampion: await compare('true') });
-    expect(objection).toMatch(/not better than the champion/);
+    expect(objection).toMatchObject({ code: 'worse' });
   } finally {
     await session.close();
   }

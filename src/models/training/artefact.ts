@@ -21,9 +21,9 @@ export type Population = {
 export type Artefact = {
   /**
    * The format number, so that a release can reject an artefact that it would score wrongly. Format 2 adds
-   * special codes, and 3 adds policies for unknown values.
+   * special codes, 3 adds policies for unknown values, and 4 refers only those that could change the decision.
    */
-  readonly format: 1 | 2 | 3;
+  readonly format: 1 | 2 | 3 | 4;
   /** The revision of the training algorithm that produced this model version. Absent for revision 1. */
   readonly algorithm?: Algorithm;
   readonly periods?: Periods;
@@ -74,7 +74,7 @@ export const definitionHash = ({
     .update(canonicalJson(JSON.parse(JSON.stringify(declaration))))
     .digest('hex');
 
-const formatOnly = z.looseObject({ format: z.literal([1, 2, 3]) });
+const formatOnly = z.looseObject({ format: z.literal([1, 2, 3, 4]) });
 
 /**
  * Parses the text written by `writeArtefact`.

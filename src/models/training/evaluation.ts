@@ -4,7 +4,7 @@ import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
 import { ks, peopleOf, type ScoredBand, sum, totalOf } from '../scorecard/counts.ts';
 import type { Candidate, Regression } from '../scorecard/fit-scorecard.ts';
-import type { Bin, Characteristic } from '../scorecard/scorecard.ts';
+import { type Bin, type Characteristic, isMeasured } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
@@ -179,12 +179,16 @@ const cutOffsOf = (bands: readonly ScoredBand[], calibration: Calibration): CutO
 
 /**
  * Whether applicants without a value have at least ten defaults and more than twice the default rate of the
- * others.
+ * others. If they are too few to get points, nothing can leak.
  */
 const isSuspicious = ({ bins }: Characteristic): boolean => {
   const known = totalOf(bins.slice(0, -1));
   const missing = bins.at(-1) as Bin;
-  return missing.bad >= 10 && missing.bad / peopleOf(missing) > (2 * known.bad) / peopleOf(known);
+  return (
+    isMeasured(missing) &&
+    missing.bad >= 10 &&
+    missing.bad / peopleOf(missing) > (2 * known.bad) / peopleOf(known)
+  );
 };
 
 /**

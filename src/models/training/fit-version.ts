@@ -14,7 +14,7 @@ import { describeOnnx, type ImportedModel } from './imported-model.ts';
 import { gatherPeople, maturedSql, type PeopleDeps, people, type TrainingAsOf } from './people.ts';
 import { dateSql, splitPeriods } from './periods.ts';
 import { describePopulation } from './population.ts';
-import { scoresOf } from './scores.ts';
+import { type Scores, scoresOf } from './scores.ts';
 
 export type FittedVersion = WrittenArtefact & {
   readonly artefact: Artefact;
@@ -50,11 +50,27 @@ const countOutcomes = async (
   );
 };
 
-const withPolicies = (card: Scorecard, { variables }: ModelDeclaration): Scorecard => ({
+/** An imported model can be evaluated only on outcomes that it has not learned from. */
+const requireLaterOutcomes = async (
+  { session }: PeopleDeps,
+  { isFresh }: Scores,
+  learnedUntil: string,
+): Promise<void> => {
+  const rows = await allRows(session.connection, `SELECT 1 FROM ${maturedSql} WHERE ${isFresh} LIMIT 1`);
+  if (rows.length > 0) return;
+
+  throw new ExpectedError(
+    `No application with an outcome is from a month after \`learnedUntil\` (${learnedUntil}), so the model cannot be evaluated. Load later applications.`,
+    1,
+  );
+};
+
+const withPolicies = (card: Scorecard, { variables }: ModelDeclaration, algorithm: Algorithm): Scorecard => ({
   ...card,
   characteristics: card.characteristics.map((each) => ({
     ...each,
     unknown: variables[each.variable]?.unknown ?? 'refer',
+    ...(algorithm > 3 && { algorithm }),
   })),
 });
 
@@ -108,7 +124,7 @@ export const fitVersion = async (
   const variables = inputsOf(declaration).sort((one, next) => (one.name < next.name ? -1 : 1));
   const fitted = await (imported ? describeVariables : fitScorecard)(sample, variables, algorithm);
   const { candidates, regression } = fitted;
-  const card = algorithm > 2 ? withPolicies(fitted.card, declaration) : fitted.card;
+  const card = algorithm > 2 ? withPolicies(fitted.card, declaration, algorithm) : fitted.card;
   const left = candidates.flatMap(({ variable, excluded }) =>
     excluded ? [[variable, exclusionText[excluded]] as const] : [],
   );
@@ -119,6 +135,8 @@ export const fitVersion = async (
   signal?.throwIfAborted();
   const scorer = imported ? { card, onnx: await describeOnnx(sample, declaration, imported) } : { card };
   const scores = await scoresOf(deps, { ...scorer, periods }, { exact: algorithm < 3 });
+  if (declaration.onnx) await requireLaterOutcomes(deps, scores, declaration.onnx.learnedUntil);
+
   const { name, area, months, approve } = declaration;
   const calibration = await calibrateVersion(deps, scores, { ...periods, algorithm });
   const artefact: Artefact = {

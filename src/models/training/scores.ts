@@ -5,7 +5,7 @@ import { scoreSql } from '../scorecard/score-sql.ts';
 import type { Person, Scorecard } from '../scorecard/scorecard.ts';
 import { readPerson, withSpellings } from '../scorecard/spelling.ts';
 import type { Artefact } from './artefact.ts';
-import { type PeopleDeps, people } from './people.ts';
+import { type PeopleDeps, people, undatedMonth } from './people.ts';
 import { dateSql } from './periods.ts';
 
 /** SQL expressions that apply a model version to the rows of the applicants table `pessoas`. */
@@ -64,6 +64,7 @@ export const scoresOf = async (
   return {
     card,
     score: `(SELECT pontos FROM ${table} WHERE chave = _chave)`,
-    isFresh: `(_mes > ${dateSql(onnx.learnedUntil)})`,
+    // Rows without dates are taken to be the ones that the modeller held out.
+    isFresh: `(_mes > ${dateSql(onnx.learnedUntil)} OR _mes = ${undatedMonth})`,
   };
 };

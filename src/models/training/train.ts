@@ -13,6 +13,7 @@ import { notifyArea } from '../events.ts';
 import { asRival } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
 import { judge, objectionsTo } from '../gate/objections.ts';
+import { objectionText } from '../gate/wording.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
 import { withInheritedCutOff } from '../versions/cut-off.ts';
 import { addChallenger, currentRoles, lockRoles, promote, type Role } from '../versions/roles.ts';
@@ -91,10 +92,12 @@ const assignRole = async (
   given: { by: string; reason: string; at: Date },
 ): Promise<Role | null> => {
   await lockRoles(tx, version.model);
-  const { objections, champion } = await judge(tx, version);
+  const isAutomatic = declaration.promote === 'gate';
+  const { objections, champion } = await judge(tx, version, { isAutomatic });
   if (objections.length > 0) return null;
-  if (declaration.promote === 'gate' && !(await needsTwoPeople(tx, version))) {
-    await promote(deps, tx, { ...version, objections }, given);
+
+  if (isAutomatic && !(await needsTwoPeople(tx, version))) {
+    await promote(deps, tx, version, given);
     return 'champion';
   }
   if (champion === undefined) return null;
@@ -133,12 +136,13 @@ export const trainModel = (
       const validation = await validate(deps, declaration, await scoresOf(deps, fitted.artefact));
       const pairings = await compareWithOthers(deps, fitted, { declaration, moment }, champion);
       const objections = objectionsTo({
+        isAutomatic: declaration.promote === 'gate',
         artefact: await withInheritedCutOff(pool, fitted.artefact, champion),
         declaration,
         evaluation: fitted.evaluation,
         validation,
         pairing: champion === undefined ? undefined : pairings.get(champion),
-      });
+      }).map(objectionText);
       const given = { by: runOrigin().startedBy, reason, at: run.at };
       return transaction(pool, async (tx) => {
         await assertFence(tx, run.fence);

@@ -48,8 +48,7 @@ const replayRollback = async (
   // Reinstate the former champions one at a time. Jumping straight to the intended one would make the next
   // rollback return to the champion that is being removed.
   const steps = target ? stack.slice(depthOf(target.versionId), -1).toReversed() : [];
-  for (const version of steps)
-    await promote(deps, tx, version, { ...change, at: deps.clock(), despiteObjections: true });
+  for (const version of steps) await promote(deps, tx, version, { ...change, at: deps.clock() });
   return (steps.at(-1) ?? stack.at(-1))?.versionId;
 };
 

@@ -1,5 +1,6 @@
 import { isSamePerson } from '../../platform/identity/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { type Objection, objectionText, overruledColumns, overruledSql } from '../gate/wording.ts';
 
 /** A promotion or cut-off change, with its effects: the resulting cut-off and any overruled objections. */
 export type ModelChange = {
@@ -14,7 +15,7 @@ export type ModelChange = {
    */
   readonly maxProbability: number | null;
   /** The gate's objections that a promotion overrules. */
-  readonly overruled: readonly string[];
+  readonly overruled: readonly Objection[];
 };
 
 export type ChangeRequest = ModelChange & {
@@ -42,7 +43,7 @@ export const needsTwoPeople = async (
 /** The changes that wait for a second person. */
 export const pendingChanges = async (db: Db, model: string): Promise<ChangeRequest[]> => {
   const { rows } = await db.query<ChangeRequest>(
-    `SELECT change, value, cut_off AS "cutOff", probability AS "maxProbability", overruled,
+    `SELECT change, value, cut_off AS "cutOff", probability AS "maxProbability", ${overruledSql},
        requested_by AS "requestedBy", requested_at AS "requestedAt", reason
      FROM model_change_requests WHERE model = $1 ORDER BY change`,
     [model],
@@ -58,7 +59,7 @@ const covers = (open: ModelChange, now: ModelChange): boolean =>
   open.value === now.value &&
   (open.cutOff === null || open.cutOff === now.cutOff) &&
   open.maxProbability === now.maxProbability &&
-  now.overruled.every((objection) => open.overruled.includes(objection));
+  now.overruled.every((objection) => open.overruled.map(objectionText).includes(objectionText(objection)));
 
 /**
  * Records one person's approval of a promotion or cut-off change. If someone else has requested the same
@@ -83,9 +84,9 @@ export const approveChange = async (
   // own second approver.
   const by = same?.requestedBy ?? requestedBy;
   await tx.query(
-    `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, requested_by, requested_at, reason)
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-    [model, change, value, cutOff, maxProbability, JSON.stringify(overruled), by, requestedAt, reason],
+    `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, overruled_details, requested_by, requested_at, reason)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
+    [model, change, value, cutOff, maxProbability, ...overruledColumns(overruled), by, requestedAt, reason],
   );
   return undefined;
 };

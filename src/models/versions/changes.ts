@@ -3,10 +3,11 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { judge } from '../gate/objections.ts';
+import { objectionId, objectionText } from '../gate/wording.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
 import { approveChange, type ModelChange, needsTwoPeople } from './approvals.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
-import { currentRoles, lockRoles, ObjectionsError, type Promote, promote } from './roles.ts';
+import { currentRoles, lockRoles, ObjectionsError, promote } from './roles.ts';
 import { findVersion, type Version } from './versions.ts';
 
 /**
@@ -51,9 +52,15 @@ const authorize = async (
     areaId,
     action: 'model.change_request',
     resource: model,
-    detail: { ...change, reason },
+    detail: { ...change, overruled: change.overruled.map(objectionText), reason },
   });
   return undefined;
+};
+
+/** The objections that a person overrules: those with these ids, or all of them. */
+export type Overruling = {
+  readonly overrule?: readonly string[] | undefined;
+  readonly despiteObjections?: boolean | undefined;
 };
 
 /**
@@ -64,24 +71,24 @@ export const requestPromotion = async (
   deps: OutboxDeps,
   tx: Tx,
   version: Version,
-  request: Requester & Pick<Promote, 'despiteObjections'>,
+  request: Requester & Overruling,
 ): Promise<ChangeStatus> => {
   const { model, number } = version;
-  const { by, at, despiteObjections } = request;
+  const { by, at, despiteObjections, overrule = [] } = request;
   await lockRoles(tx, model);
   if ((await currentRoles(tx, model)).champion === number) return 'applied';
+
   const { objections } = await judge(tx, version);
-  if (objections.length > 0 && !despiteObjections) throw new ObjectionsError(model, number, objections);
+  const standing = despiteObjections
+    ? []
+    : objections.filter((each) => !overrule.includes(objectionId(each)));
+  if (standing.length > 0) throw new ObjectionsError(model, number, standing);
+
   const { from: cutOff, maxProbability = null } = (await loadWithCutOff(tx, model, number)).approve;
   const terms = { value: number, cutOff, maxProbability, overruled: objections };
   const reason = await authorize(tx, version, { change: 'promote', ...terms }, request);
   if (reason === undefined) return 'requested';
-  await promote(
-    deps,
-    tx,
-    { ...version, objections },
-    { by, at, reason, despiteObjections, overruled: objections },
-  );
+  await promote(deps, tx, version, { by, at, reason, overruled: objections });
   return 'applied';
 };
 

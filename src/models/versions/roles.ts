@@ -3,6 +3,13 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { notifyArea } from '../events.ts';
+import {
+  type Objection,
+  objectionId,
+  objectionText,
+  overruledColumns,
+  overruledSql,
+} from '../gate/wording.ts';
 import { dropChangeRequests } from './approvals.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
 import type { Version } from './versions.ts';
@@ -18,13 +25,13 @@ export type RoleAssignment = {
   readonly by: string;
   readonly reason: string;
   /** The gate's objections that this promotion overruled. */
-  readonly overruled: readonly string[];
+  readonly overruled: readonly Objection[];
 };
 
 /** Returns a model's role assignments, newest first. */
 export const roleHistory = async (db: Db, model: string): Promise<RoleAssignment[]> => {
   const { rows } = await db.query<RoleAssignment>(
-    `SELECT role, number, lower(during) AS "from", upper(during) AS "to", given_by AS "by", reason, overruled
+    `SELECT role, number, lower(during) AS "from", upper(during) AS "to", given_by AS "by", reason, ${overruledSql}
      FROM model_roles WHERE model = $1 ORDER BY lower(during) DESC, role`,
     [model],
   );
@@ -48,7 +55,7 @@ export const currentRoles = async (db: Db, model: string): Promise<Roles> => {
 export type RoleChange = {
   readonly by: string;
   readonly reason: string;
-  readonly overruled?: readonly string[];
+  readonly overruled?: readonly Objection[];
 };
 
 /** Takes a transaction-level advisory lock that serialises changes to a model's roles. */
@@ -77,9 +84,9 @@ const replaceHolder = async (
   );
   if (number === undefined) return;
   await tx.query(
-    `INSERT INTO model_roles (model, role, number, during, given_by, reason, overruled)
-     VALUES ($1, $2, $3, tstzrange($4, NULL), $5, $6, $7)`,
-    [model, role, number, now, by, reason, JSON.stringify(overruled)],
+    `INSERT INTO model_roles (model, role, number, during, given_by, reason, overruled, overruled_details)
+     VALUES ($1, $2, $3, tstzrange($4, NULL), $5, $6, $7, $8)`,
+    [model, role, number, now, by, reason, ...overruledColumns(overruled)],
   );
 };
 
@@ -95,23 +102,23 @@ export const addChallenger = async (
 
 export type Promote = RoleChange & {
   readonly at: Date;
-  readonly despiteObjections?: boolean | undefined;
+
   /** The expected current champion. If another version is champion, nothing changes. */
   readonly from?: number | undefined;
 };
 
 /**
  * Makes a version the champion, with its effective cut-off. `requestPromotion` evaluates the gate first.
- * @throws ObjectionsError the version has objections, and nobody overrules them
  */
 export const promote = async (
   deps: OutboxDeps,
   tx: Tx,
   version: Version,
-  { at, despiteObjections = false, from, ...given }: Promote,
+  { at, from, ...given }: Promote,
 ): Promise<void> => {
-  const { model, number, areaId, objections } = version;
-  if (objections.length > 0 && !despiteObjections) throw new ObjectionsError(model, number, objections);
+  const { model, number, areaId } = version;
+  const objections = given.overruled?.map(objectionText) ?? [];
+
   await lockRoles(tx, model);
   const { champion, challenger } = await currentRoles(tx, model);
   if (champion === number || (from !== undefined && champion !== from)) return;
@@ -144,9 +151,10 @@ export const promote = async (
 };
 
 export class ObjectionsError extends ExpectedError {
-  constructor(model: string, number: number, objections: readonly string[]) {
+  constructor(model: string, number: number, objections: readonly Objection[]) {
+    const flags = objections.map((each) => `--overrule ${objectionId(each)}`).join(' ');
     super(
-      `version ${number} of ${model} may not become the champion: ${objections.join('; ')}. To overrule the gate, pass --despite-objections and a reason`,
+      `version ${number} of ${model} may not become the champion: ${objections.map(objectionText).join('; ')}. To overrule the gate, add ${flags}`,
       1,
     );
     this.name = 'ObjectionsError';

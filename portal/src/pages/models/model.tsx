@@ -98,12 +98,14 @@ const Figures = ({ model }: { model: CreditModel }) => {
           line={lineOf(figures, ({ psi }) => psi)}
           words={(value) => decimal(value, 2)}
         />
-        <MonthChart
-          name="Aprovação"
-          about="das propostas"
-          line={lineOf(figures, ({ approvalRate }) => approvalRate)}
-          words={percent}
-        />
+        {model.hasApprovals !== false && (
+          <MonthChart
+            name="Aprovação"
+            about="das propostas"
+            line={lineOf(figures, ({ approvalRate }) => approvalRate)}
+            words={percent}
+          />
+        )}
         <MonthChart
           name="Inadimplência"
           about={`em ${months} meses`}
@@ -121,12 +123,14 @@ const Figures = ({ model }: { model: CreditModel }) => {
             words={(value) => count(Math.round(value))}
           />
         )}
-        <MonthChart
-          name="Conversão"
-          about="das aprovadas"
-          line={lineOf(figures, ({ conversion }) => conversion)}
-          words={percent}
-        />
+        {figures.some(({ conversion }) => conversion !== null) && (
+          <MonthChart
+            name="Conversão"
+            about="das aprovadas"
+            line={lineOf(figures, ({ conversion }) => conversion)}
+            words={percent}
+          />
+        )}
         {figures.some(({ result }) => result) && (
           <MonthChart
             name="Resultado"

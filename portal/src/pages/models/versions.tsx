@@ -115,14 +115,14 @@ const Change = ({
   // Send the champion that the user saw, so that retrying a rollback after a lost response does not roll back
   // twice.
   const [seen] = useState(champion);
-  const [despiteObjections, setDespite] = useState(false);
-  const objections = version?.objectionWords ?? [];
+  const [overrule, setOverrule] = useState<string[]>([]);
+  const objections = version?.objectionIds ?? [];
   const change = useChange(async () => {
     const path = { model };
     if (version)
       await call('POST /v1/models/{model}/promote', {
         path,
-        body: { version: version.number, reason, despiteObjections },
+        body: { version: version.number, reason, overrule },
       });
     else await call('POST /v1/models/{model}/rollback', { path, body: { reason, champion: seen } });
     close();
@@ -141,7 +141,7 @@ const Change = ({
             type="submit"
             onClick={() => void change.run()}
             loading={change.busy}
-            disabled={reason.trim() === '' || (objections.length > 0 && !despiteObjections)}
+            disabled={reason.trim() === '' || objections.some((id) => !overrule.includes(id))}
           >
             {version ? 'Promover' : 'Voltar'}
           </Button>
@@ -151,19 +151,15 @@ const Change = ({
       <div className="stack">
         <p>Ela decide as próximas propostas de {model}. As decisões já tomadas não mudam.</p>
         {objections.length > 0 && (
-          <>
-            <p>Ela não atende aos critérios:</p>
-            <ul className="dotted">
-              {objections.map((objection) => (
-                <li key={objection}>{objection}</li>
-              ))}
-            </ul>
-            <Checkbox
-              label="Promover mesmo assim; respondo por isso"
-              checked={despiteObjections}
-              onChange={({ currentTarget }) => setDespite(currentTarget.checked)}
-            />
-          </>
+          <Checkbox.Group
+            label="Ela não atende aos critérios. Marque cada objeção pela qual você responde:"
+            value={overrule}
+            onChange={setOverrule}
+          >
+            {objections.map((id, at) => (
+              <Checkbox key={id} value={id} label={version?.objectionWords[at]} mt="xs" />
+            ))}
+          </Checkbox.Group>
         )}
         <AreaField label="Por quê" required maxLength={2_000} value={reason} onChange={setReason} />
         {change.problem &&
