@@ -2609,6 +2609,7 @@ export type CreditModel = {
     months: { month: string; decisions: number; approved: number; referred: number; approvedCents: number }[];
   } | null;
   measured?: boolean;
+  hasApprovals?: boolean;
   alerts: {
     name: 'auc' | 'default_rate' | 'quality' | 'drift' | 'volume' | 'approval_rate' | 'portfolio';
     source?: 'decisions';
@@ -2693,6 +2694,8 @@ export type CreditModelVersions = {
     asOf: string;
     role: 'champion' | 'challenger' | null;
     objections: string[];
+    objectionIds: string[];
+    notices: string[];
     objectionWords: string[];
     evaluation: {
       people: number;
@@ -2706,7 +2709,7 @@ export type CreditModelVersions = {
   }[];
 };
 
-export type Promotion = { version: number; reason: string; despiteObjections?: boolean };
+export type Promotion = { version: number; reason: string; overrule?: string[]; despiteObjections?: boolean };
 
 export type Rollback = { reason: string; champion?: number };
 

@@ -136,7 +136,7 @@ describe('credit decisions', () => {
       explored: false,
       applicationId: 'p-1',
       explanation:
-        'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (acima de 0). O valor de “Uso do limite” é alto (acima de 0,5).',
+        'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (4). O valor de “Uso do limite” é alto (0,97).',
       parts: [
         { variable: 'atrasos', value: 4, points: -74, source: 'bureau' },
         { variable: 'uso', value: 0.97, points: -41 },

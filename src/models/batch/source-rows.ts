@@ -1,5 +1,5 @@
-import { titleKey } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';

@@ -1,5 +1,5 @@
-import { columnName, titleKey } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import type { VariableKind } from '../scorecard/scorecard.ts';
 import type { QueryResult } from '../training/queries.ts';

@@ -1,5 +1,5 @@
-import { readBooleanWord } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { fold } from '../scorecard/spelling.ts';
 
