@@ -59,7 +59,7 @@ test('raises a critical alert and asks for retraining once matured loans show a 
   openModelMetrics({ db: deps.pool, metrics, log: silentLog() });
   const watch = await openAlertWatch({ db: deps.pool, metrics });
   expect(await watch.notifiedWithinAMinute()).toContain(
-    'dora [Aviso] O modelo de crédito giro_pj precisa de atenção',
+    'dora [Crítico] O modelo de crédito giro_pj precisa de atenção',
   );
   await watch.close();
 });

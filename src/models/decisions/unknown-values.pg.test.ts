@@ -155,7 +155,8 @@ test('a number unlike any in training (a negative, a "no record" code) or in an 
     [3, -1, 'clt', 'renda', true],
     [3, 9_999_999, 'clt', 'renda', true],
     [3, 10_000_000, 'clt', null, false],
-    [3, 3_000, 'Estágio', 'vinculo', true],
+    // No bin of vinculo would get this applicant approved.
+    [3, 3_000, 'Estágio', 'vinculo', false],
   ] as const;
   const rows = cases.map(
     ([atrasos, renda, vinculo], id) => `(${id}, ${atrasos}, ${renda}, '${vinculo}', false)`,

@@ -21,7 +21,7 @@ const decisionExample = {
     {
       variable: 'atrasos_12m',
       points: -74,
-      text: 'O valor de “Atrasos nos últimos 12 meses” é alto (acima de 2).',
+      text: 'O valor de “Atrasos nos últimos 12 meses” é alto (3).',
     },
   ],
   referred: false,
@@ -39,7 +39,7 @@ const decisionExample = {
       points: -74,
     },
   ],
-  explanation: 'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (acima de 2).',
+  explanation: 'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (3).',
   review: null,
 };
 

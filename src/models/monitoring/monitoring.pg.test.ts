@@ -43,7 +43,7 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   // The default rate shifted in January, and the outcomes of two months since then have matured.
   const asOf = '2025-06-01';
   expect(await alertsOf('nivel', '--as-of', asOf)).toEqual(['lake default_rate pontuacao critical']);
-  expect(await watch.notifiedWithinAMinute()).toContainEqual(expect.stringMatching(/\[Aviso\].*nivel/));
+  expect(await watch.notifiedWithinAMinute()).toContainEqual(expect.stringMatching(/\[Crítico\].*nivel/));
   await transaction(desk.db, (tx) => monitorRun.onDone(tx, desk.parts.jobs, { model: 'nivel' }));
   const { rows } = await desk.db.query(
     `SELECT data -> 'input' AS input FROM pgboss.job WHERE name = 'model_train'`,
