@@ -6,6 +6,7 @@ import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts'
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
+import { decodeText } from '../../src/platform/files/text-file.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
 
@@ -51,9 +52,11 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
     .option(...jsonOption)
     .addHelpText('after', examples)
     .action(async (script: string, { port, json }: { port: number; json?: boolean }) => {
-      const text = await readFile(script, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      const bytes = await readFile(script).catch((error: NodeJS.ErrnoException) => {
         throw new ExpectedError(`Cannot read ${script}: ${error.message}`);
       });
+      const text = decodeText(bytes, script);
+
       const { startSqlServer } = await import('./database.ts');
       await emulateSqlServer(
         context,

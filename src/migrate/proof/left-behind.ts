@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { otherItems } from '../plan/finding.ts';
-import { nameOf, type SourceModel, type SourceTable } from '../plan/model.ts';
+import { nameOf, type SourceColumn, type SourceModel, type SourceTable } from '../plan/model.ts';
 import { maxNameBytes, quotedPath, storedName } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 
@@ -29,6 +29,10 @@ const readTargetTable = async (pool: Pool, { target }: PlanTable): Promise<Targe
   );
   return rows[0] ?? { columns: [], constraints: [], indexes: [] };
 };
+
+/** `DEFAULT NULL` means the same as no default, and PostgreSQL does not store it. */
+const hasDefault = (column: SourceColumn): boolean =>
+  column.default !== null && !/^\(*NULL\)*$/i.test(column.default);
 
 const missingIn = (source: SourceTable, table: PlanTable, target: TargetTable): LeftBehind[] => {
   const named = (kind: string, items: readonly { name: string }[]): LeftBehind[] =>
@@ -64,7 +68,7 @@ const missingIn = (source: SourceTable, table: PlanTable, target: TargetTable): 
     ),
     ...named(
       'default',
-      moved.filter((column) => column.default !== null && !columnOf(column.name)?.hasDefault),
+      moved.filter((column) => hasDefault(column) && !columnOf(column.name)?.hasDefault),
     ),
     ...named(
       'mask',
