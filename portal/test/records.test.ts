@@ -86,11 +86,11 @@ describe('unparseable text in a record form', () => {
 });
 
 describe('the paper signature form', () => {
-  const order = { createdAt: '2026-11-25T12:00:00Z', now: new Date('2026-11-26T12:00:00Z'), maxBytes: 3 };
+  const order = { today: '2026-11-26', maxBytes: 3 };
   const form = {
     chosen: [cpfNumber(1)],
     other: '',
-    signedAt: '2026-11-25T15:00:00Z',
+    signedOn: '2026-10-25',
     file: new File(['pdf'], 'a.pdf'),
   };
 
@@ -98,9 +98,9 @@ describe('the paper signature form', () => {
     [{}, []],
     [{ chosen: [] }, ['/chosen']],
     [{ other: '123' }, ['/other']],
-    [{ signedAt: '' }, ['/signedAt']],
-    [{ signedAt: '2026-11-24T15:00:00Z' }, ['/signedAt']],
-    [{ signedAt: '2026-11-27T15:00:00Z' }, ['/signedAt']],
+    [{ signedOn: '' }, ['/signedOn']],
+    [{ signedOn: '2016-11-24' }, ['/signedOn']],
+    [{ signedOn: '2026-11-27' }, ['/signedOn']],
     [{ file: null }, ['/file']],
     [{ file: new File(['large'], 'a.pdf') }, ['/file']],
   ])(

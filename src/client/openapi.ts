@@ -87,6 +87,8 @@ export type Signing = {
     document: string;
     signedAt: string;
     name: string | null;
+    signedOn?: string | null;
+    onPaper?: boolean;
     reference: string | null;
     counts: boolean;
     reason:
@@ -796,7 +798,13 @@ export type SignerContacts = {
 export type Withdrawal = { reason: string };
 
 export type SignatureReport = {
-  signatures: { document: string; signedAt: string; reference?: string | null; paper?: string | null }[];
+  signatures: {
+    document: string;
+    signedAt?: string | null;
+    signedOn?: string | null;
+    reference?: string | null;
+    paper?: string | null;
+  }[];
 };
 
 export type OrderCounts = {
@@ -3157,6 +3165,10 @@ export type PdfSignature = {
   undated?: true;
   revokedAt?: string;
   digest?: string;
+  doubts?: { code: 'weak_algorithm' | 'expired' | 'untrusted' | 'covered'; reason: string }[];
+  visible?: true;
+  covers?: { page: number; text: string }[];
+  ignored?: true;
   field: string;
   certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
 };
@@ -3172,6 +3184,9 @@ export type SignedDocument = {
   receivedAt: string;
   match: 'matches' | 'confirmed' | 'unconfirmed';
   confirmedBy: string | null;
+  rewritten: boolean;
+  reviewable: number[];
+  acceptances: { by: string; at: string; reason: string; evidence: string | null; signatures: number[] }[];
   otherOrders: (string | null)[];
   check: {
     status: 'valid' | 'invalid' | 'indeterminate';
@@ -3219,6 +3234,12 @@ export type SignedDocument = {
     | 'limit_not_reserved'
     | 'unconfirmed'
   )[];
+};
+
+export type DocumentComparison = {
+  comparable: boolean;
+  pages: { contract: number; signed: number } | null;
+  differences: { page: number; before: string; removed: string; added: string; after: string }[];
 };
 
 export type OrderWithSignedDocument = {
@@ -3307,6 +3328,8 @@ export type OrderWithSignedDocument = {
   timeline: { type: string; at: string; by: string; name: string | null; detail: Record<string, unknown> }[];
   signedDocument: SignedDocument;
 };
+
+export type DocumentAcceptance = { reason: string; evidence?: string; signatures?: number[] };
 
 export type SignatureCheck = {
   status: 'valid' | 'invalid' | 'indeterminate';
@@ -3784,7 +3807,13 @@ export type Api = {
   'GET /v1/orders/{orderKey}/signed-documents': {
     answer: { contract: MandateDocument | null; items: SignedDocument[] };
   };
+  'GET /v1/orders/{orderKey}/signed-documents/{sha256}/comparison': { answer: DocumentComparison };
+  'GET /v1/orders/{orderKey}/signed-documents/{sha256}/pdf': { answer: Response };
   'POST /v1/orders/{orderKey}/signed-documents/{sha256}/confirm': { answer: OrderWithSignedDocument };
+  'POST /v1/orders/{orderKey}/signed-documents/{sha256}/accept': {
+    body: DocumentAcceptance;
+    answer: OrderWithSignedDocument;
+  };
   'POST /v1/orders/{orderKey}/contract': { query: { name?: string }; body: Blob; answer: Order };
   'POST /v1/orders/{orderKey}/signed-document': {
     query: { name?: string };

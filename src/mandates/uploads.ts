@@ -49,9 +49,16 @@ export const withUploads = (app: App, register: (scope: App) => void): void =>
 
 export const bytesOf = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.alloc(0));
 
-/** Inspects an uploaded file. @throws Problem `validation-failed` if it is neither a PDF nor an image */
-export const checkDocument = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
-  const facts = inspectDocument(bytesOf(body), name);
+/**
+ * Inspects an uploaded file. `mediaType` is for another type that the caller has detected.
+ * @throws Problem `validation-failed` if it is neither a PDF nor an image
+ */
+export const checkDocument = (
+  name: string,
+  body: unknown,
+  mediaType?: string,
+): DocumentFacts & { bytes: Buffer } => {
+  const facts = inspectDocument(bytesOf(body), name, mediaType);
   if ('problem' in facts)
     throw new Problem('validation-failed', 'The file is not a supported document.', {
       violations: [{ pointer: '', message: facts.problem }],

@@ -14,6 +14,8 @@ export type ConflictReason =
   | 'notifications_disabled'
   | 'notified_recently'
   | 'other_contract'
+  | 'contract_missing'
+  | 'not_acceptable'
   | 'signing_started';
 
 /** A `conflict` problem with its machine-readable reason. */

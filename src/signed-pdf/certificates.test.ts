@@ -137,7 +137,8 @@ describe('signing time', () => {
       'expired',
       () => timestampPdf(signed(expired), stranger, inDays(-20)),
     ],
-    ["a stranger's timestamp", 'bad_timestamp', () => signed(helena, stamped(-20, stranger))],
+    ["a stranger's timestamp", 'valid', () => signed(helena, stamped(-20, stranger))],
+    ["a stranger's timestamp before expiry", 'expired', () => signed(expired, stamped(-20, stranger))],
     ["the signer's own timestamp", 'bad_timestamp', () => signed(helena, stamped(-20, helena))],
     ['a timestamp of the future', 'bad_timestamp', () => signed(helena, stamped(1))],
     [

@@ -122,6 +122,11 @@ it('a CRL is fetched only if configured, within the allowed networks, and for a 
   expect((await fetching(signPdf(contractPdf(), issue('Stranger', undefined, { crlUrl })))).code).toBe(
     'untrusted',
   );
+  const unknown = issue('AC Desconhecida', undefined, { ca: true });
+  const foreign = signPdf(contractPdf(), issue('Stranger', unknown, { crlUrl }), { chain: [unknown] });
+  expect((await fetching(foreign)).code).toBe('untrusted');
+  // Without a list of networks, only public addresses are reached, and this server's is not one.
+  expect((await checker({ revocation: {} })(pdf)).code).toBe('revocation_unknown');
   expect(server.requests).toEqual([]);
   expect([(await fetching(pdf)).code, (await fetching(pdf)).code]).toEqual(['revoked', 'revoked']);
   const withOlderCrls = withCrls(pdf, [

@@ -3,7 +3,13 @@ import type { Config } from '../platform/config.ts';
 import type { RunInThread } from '../platform/fair-threads.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { codeOf } from '../shared/errors.ts';
-import { type CheckOptions, type PdfCheck, pdfLimits, type TrustStore } from './contract.ts';
+import {
+  type CheckOptions,
+  type PdfCheck,
+  pdfLimits,
+  type TextComparison,
+  type TrustStore,
+} from './contract.ts';
 import { openCrlFetcher } from './crl-fetcher.ts';
 import type { Examination } from './examine.ts';
 import { outcome } from './refusal.ts';
@@ -15,7 +21,31 @@ import type { Task } from './worker.ts';
  */
 type Caller = { readonly caller?: string | undefined };
 
-let threads: Promise<RunInThread<Task, Examination>> | undefined;
+let threads: Promise<RunInThread<Task, unknown>> | undefined;
+
+/** Runs a task in a worker thread. `beyond` gives its result if it runs out of time or memory. */
+const inThread = async <Result>(
+  caller: string,
+  task: Task,
+  beyond: (reason: string) => Result,
+): Promise<Result> => {
+  threads ??= import('../platform/fair-threads.ts').then(({ openFairThreads }) =>
+    openFairThreads<Task, unknown>(new URL('./worker.ts', import.meta.url)),
+  );
+  const bytes = new Uint8Array(task.bytes);
+  const limits = { timeoutMs: pdfLimits.seconds * 1_000, transfer: [bytes.buffer] };
+
+  try {
+    return (await (
+      await threads
+    )(caller, { ...task, bytes }, limits)) as Result;
+  } catch (error) {
+    if (error instanceof Error && error.name === 'AbortError')
+      return beyond(`The check took more than ${pdfLimits.seconds} seconds.`);
+    if (codeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY') return beyond('The check needed too much memory.');
+    throw error;
+  }
+};
 
 const examine = async (
   bytes: Uint8Array,
@@ -32,18 +62,16 @@ const examine = async (
   });
   if (bytes.length > pdfLimits.bytes)
     return beyond(`The PDF is larger than ${pdfLimits.bytes / 1_048_576} MiB.`);
-  threads ??= import('../platform/fair-threads.ts').then(({ openFairThreads }) =>
-    openFairThreads<Task, Examination>(new URL('./worker.ts', import.meta.url)),
-  );
-  const copy = new Uint8Array(bytes);
-  const limits = { timeoutMs: pdfLimits.seconds * 1_000, transfer: [copy.buffer] };
-  return (await threads)(caller, { bytes: copy, options }, limits).catch((error: unknown) => {
-    if (error instanceof Error && error.name === 'AbortError')
-      return beyond(`The check took more than ${pdfLimits.seconds} seconds.`);
-    if (codeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY') return beyond('The check needed too much memory.');
-    throw error;
-  });
+  return inThread(caller, { kind: 'examine', bytes, options }, beyond);
 };
+
+/** Compares the text of a signed PDF or `.p7s` with a contract's. Null if either cannot be read within `pdfLimits`. */
+export const compareText = (contract: Uint8Array, signed: Uint8Array, caller = '') =>
+  inThread<TextComparison | null>(caller, { kind: 'compare', bytes: signed, contract }, () => null);
+
+/** Returns a PDF as it is, or the PDF inside a `.p7s`. Null if there is none. */
+export const extractPdf = (bytes: Uint8Array, caller = '') =>
+  inThread<Uint8Array | null>(caller, { kind: 'extract', bytes }, () => null);
 
 /**
  * Checks the signatures of a PDF in a worker thread, within `pdfLimits` and without network requests. Whatever is wrong

@@ -55,6 +55,12 @@ export type Holder = {
   name: string | null;
 };
 
+/** The causes of `indeterminate` that a person may be able to accept. */
+export const doubtCodes = ['weak_algorithm', 'expired', 'untrusted', 'covered'] as const;
+
+/** Something that keeps an intact signature from being `valid`, and that a reviewer can accept. */
+export type Doubt = { code: (typeof doubtCodes)[number]; reason: string };
+
 export type CheckedSignature = Outcome &
   Holder & {
     /** The earliest trusted timestamp, or else the time that the signer claims, if any. ISO 8601 in UTC. */
@@ -79,25 +85,42 @@ export type CheckedSignature = Outcome &
     field: string;
     certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
     caveats: string[];
+    /** Set if a reviewer can accept the signature: it is intact, and nothing but these doubts was found. */
+    doubts?: Doubt[] | undefined;
+    /** Set if the signature adds a stamp to the unsigned contract, or to a signed revision. */
+    visible?: true | undefined;
+    /** The text beneath the signature's stamp. */
+    covers?: { page: number; text: string }[] | undefined;
+    /** Set for a platform's invisible seal that cannot be validated. It does not affect the file's result. */
+    ignored?: true | undefined;
   };
 
 /**
  * Whether a PDF consists of a given unsigned contract plus only signatures and validation data. The result is
  * `differs` if the signing tool rewrote the contract. It is `unknown` if the file cannot be read, a
- * signature's visible stamp may hide part of the contract, or a signature that is not valid is visible on a
- * page.
+ * stamp may hide part of the contract, or a signature that nobody can accept has a stamp. A signature with
+ * `doubts` may have one: see `visible`.
  */
 export type OriginalMatch = 'matches' | 'differs' | 'unknown';
 
 /**
- * The result for a PDF. It is `valid` only if there is a signature and all are `valid`. Signatures are in
- * signing order.
+ * The result for a PDF. It is `valid` only if there is a signature and all are `valid` or `ignored`.
+ * Signatures are in signing order.
  */
 export type PdfCheck = Outcome & {
   caveats: string[];
   signatures: CheckedSignature[];
   /** The comparison with the unsigned contract. Present if the option `original` was given. */
   original?: OriginalMatch;
+};
+
+/** How the text of a signed PDF differs from that of the unsigned contract. */
+export type TextComparison = {
+  /** The share of the contract's words that the signed PDF has, from 0 to 1. Null if either has no text. */
+  kept: number | null;
+  pages: { contract: number; signed: number };
+  /** Each difference, with its page in the signed PDF and the words before and after it. */
+  differences: { page: number; before: string; removed: string; added: string; after: string }[];
 };
 
 /** The contents of SIGNATURE_TRUST, in DER. Self-signed certificates are the trust anchors. */

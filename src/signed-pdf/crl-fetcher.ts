@@ -6,11 +6,12 @@ const limits = { addresses: 16, bytes: 32 * 1_048_576, timeoutMs: 10_000, cached
 const keepMs = { found: 10 * 60_000, failed: 30_000 };
 
 const download = async (connection: RevocationConnection, url: string): Promise<Uint8Array[]> => {
-  const [{ openHttpClient }, { derValuesOf }] = await Promise.all([
+  const [{ openHttpClient }, { isPublicAddress }, { derValuesOf }] = await Promise.all([
     import('../platform/connections/http-client.ts'),
+    import('../platform/messaging/webhooks.ts'),
     import('./pki/trust-store.ts'),
   ]);
-  const client = openHttpClient(connection);
+  const client = openHttpClient(connection, { isAllowed: isPublicAddress });
   try {
     const { status, body } = await client.send({
       method: 'GET',

@@ -1,18 +1,29 @@
 import { hash } from 'node:crypto';
 import { PdfStream } from '@libpdf/core';
-import type { CheckedSignature, CheckOptions, OriginalMatch, Outcome, PdfCheck } from './contract.ts';
+import type { CheckedSignature, CheckOptions, Outcome, PdfCheck } from './contract.ts';
 import { type SignatureField, signaturesOf } from './document/fields.ts';
 import { type Update, updatesAfter } from './document/history.ts';
 import { loadRevision, type Revision } from './document/revision.ts';
 import { resetDecodingBudget } from './document/stream-decoding.ts';
+import { isP7s } from './file-type.ts';
+import { checkLaterChanges, matchOf, stampsOf, textBeneath } from './later-changes.ts';
 import { overall } from './overall.ts';
+import { openP7s } from './p7s.ts';
 import { bufferOf } from './pki/asn1.ts';
 import { type Certificate, isSelfSigned, readCertificate } from './pki/certificate.ts';
 import type { Validation } from './pki/chain.ts';
 import { readCrl } from './pki/crl.ts';
 import { trustTimestamp, verifyTimestamp } from './pki/timestamp.ts';
 import { attempt, outcome, Refusal, readable, refusalOf } from './refusal.ts';
-import { checkSignature, earliest, type Opened, openSignature, type Proof } from './signature.ts';
+import {
+  checkSignature,
+  earliest,
+  type Opened,
+  openCms,
+  openSignature,
+  type Proof,
+  p7s,
+} from './signature.ts';
 
 export type Examination = {
   readonly check: PdfCheck;
@@ -37,16 +48,19 @@ const parseStore = (certificates: readonly Uint8Array[]) => {
   return parsed;
 };
 
+/** Reads the certificates or the CRLs of a PDF's document security store. */
+const dssOf = ({ catalog, get, list }: Revision, key: string): Uint8Array[] =>
+  list(get(catalog, 'DSS'), key).flatMap((item) =>
+    item instanceof PdfStream ? [item.getDecodedData()] : [],
+  );
+
 const validationOf = (
-  { catalog, get, list }: Revision,
-  entries: readonly Entry[],
+  revision: Revision | undefined,
+  entries: readonly Pick<Entry, 'opened'>[],
   { trust, now, requireRevocation = false }: CheckOptions,
 ): Validation => {
   const stored = parseStore(trust?.certificates ?? []);
-  const inDss = (key: string): Uint8Array[] =>
-    list(get(catalog, 'DSS'), key).flatMap((item) =>
-      item instanceof PdfStream ? [item.getDecodedData()] : [],
-    );
+  const inDss = (key: string): Uint8Array[] => (revision ? dssOf(revision, key) : []);
   const embedded = entries.flatMap(({ opened }) =>
     opened instanceof Refusal ? [] : [opened.cms, ...opened.tokens],
   );
@@ -58,6 +72,7 @@ const validationOf = (
   const embeddedCrls = readable([...inDss('CRLs'), ...embedded.flatMap(({ crls }) => crls)], readCrl);
   return {
     anchors: new Set(stored.filter(({ isAnchor }) => isAnchor).map(({ certificate }) => certificate.sha256)),
+    stored: stored.map(({ certificate }) => certificate),
     certificates: [...new Map(certificates.map((one) => [one.sha256, one])).values()],
     crls: [...readable(trust?.crls ?? [], readCrl), ...embeddedCrls],
     embeddedCrls: new Set(embeddedCrls),
@@ -73,13 +88,23 @@ const validationOf = (
  */
 const checkEntries = (entries: readonly Entry[], updates: readonly Update[], validation: Validation) => {
   const signatures: CheckedSignature[] = [];
+  const signers = new Map<string, CheckedSignature>();
   const caveats: string[] = [];
   const proofs: (Proof & { end: number })[] = [];
   let broken: Outcome | undefined;
   for (const { field, opened } of entries.toReversed()) {
     const archived = earliest(proofs.filter(({ end }) => end > field.end));
     if (!field.isTimestamp) {
-      signatures.unshift(checkSignature(field, opened, { validation, updates, archived }));
+      const laterChanges = () => checkLaterChanges(field, updates, signers);
+      const signature = checkSignature(field, opened, { validation, laterChanges, archived });
+      const isShown = updates.some((update) => stampsOf(update).includes(field.name));
+      const covers = textBeneath(field, updates);
+      signatures.unshift({
+        ...signature,
+        ...(isShown && { visible: true }),
+        ...(covers.length > 0 && { covers }),
+      });
+      signers.set(field.name, signature);
       continue;
     }
     const timestamp =
@@ -94,22 +119,50 @@ const checkEntries = (entries: readonly Entry[], updates: readonly Update[], val
     if (trusted instanceof Refusal) caveats.push(`A document timestamp was ignored. ${trusted.message}`);
     else proofs.push({ at: timestamp.info.genTime, caveats: trusted, end: field.end });
   }
-  return { signatures, caveats, broken };
+  return { signatures, signers, caveats, broken };
 };
 
-/**
- * Decides whether a PDF still matches the unsigned contract, given the incremental updates that follow the
- * contract.
- * @param unproven the fields whose signatures are not valid, so that what they draw on a page cannot be
- * trusted
- */
-const matchOf = (updates: readonly Update[], unproven: ReadonlySet<string>): OriginalMatch => {
-  const codes = updates.flatMap(({ refusal }) => refusal?.code ?? []);
-  if (codes.includes('changed_after')) return 'differs';
-  const isMarked = updates.some(({ fields }) =>
-    fields.some(({ name, isVisible }) => isVisible && unproven.has(name)),
+/** Ignores a platform's seal that is in doubt, if it shows nothing and follows a person's valid signature. */
+const ignoreSeal = (
+  signature: CheckedSignature,
+  index: number,
+  all: readonly CheckedSignature[],
+): CheckedSignature => {
+  const { holder, visible, doubts, reason } = signature;
+  const followsPerson = all.slice(0, index).some((one) => one.holder === 'person' && one.status === 'valid');
+  if (holder === 'person' || visible || !doubts || !followsPerson) return signature;
+
+  return { ...signature, ignored: true, caveats: [`An invisible seal was ignored. ${reason}`] };
+};
+
+const resultOf = (
+  checked: readonly CheckedSignature[],
+  caveats: readonly string[],
+  broken?: Outcome,
+): PdfCheck => {
+  const signatures = checked.map(ignoreSeal);
+  return {
+    ...overall(signatures, broken),
+    caveats: [...new Set([...signatures.flatMap((signature) => signature.caveats), ...caveats])],
+    signatures,
+  };
+};
+
+const examineP7s = (file: Buffer, options: CheckOptions): Examination => {
+  const { pdf, signers, caveats } = openP7s(file);
+  const entries = signers.map((cms) => ({
+    opened: attempt('The signature', () => openCms(cms, [pdf], p7s)),
+  }));
+  const validation = validationOf(undefined, entries, options);
+
+  const field = { name: '', claimedAt: undefined };
+  const check = resultOf(
+    entries.map(({ opened }) => checkSignature(field, opened, { validation })),
+    caveats,
   );
-  return codes.length > 0 || isMarked ? 'unknown' : 'matches';
+  if (options.original)
+    check.original = hash('sha256', pdf) === options.original.sha256.toLowerCase() ? 'matches' : 'differs';
+  return { check, wantedCrls: [...validation.wantedCrls] };
 };
 
 const examineReadable = async (
@@ -117,7 +170,9 @@ const examineReadable = async (
   options: CheckOptions,
   originalEnd?: number,
 ): Promise<Examination> => {
+  if (isP7s(file)) return examineP7s(file, options);
   if (!file.subarray(0, 1_024).includes('%PDF-')) throw new Refusal('not_pdf', 'The file is not a PDF.');
+
   const whole = await loadRevision(file);
   const fields = signaturesOf(whole);
   const entries = fields.map((field) => ({
@@ -127,26 +182,23 @@ const examineReadable = async (
   const ends = entries.filter(({ opened }) => !(opened instanceof Refusal)).map(({ field }) => field.end);
   const firstEnd = Math.min(file.length, ...ends);
   const updates = await updatesAfter(file, firstEnd, fields);
+  const before =
+    originalEnd !== undefined && originalEnd < firstEnd
+      ? await updatesAfter(file.subarray(0, firstEnd), originalEnd, fields)
+      : [];
+
   const validation = validationOf(whole, entries, options);
-  const { signatures, caveats, broken } = checkEntries(entries, updates, validation);
-  const check: PdfCheck = {
-    ...overall(signatures, broken),
-    caveats: [...new Set([...signatures.flatMap((signature) => signature.caveats), ...caveats])],
-    signatures,
-  };
+  const { signatures, signers, caveats, broken } = checkEntries(entries, [...before, ...updates], validation);
+  const check = resultOf(signatures, caveats, broken);
+
   if (originalEnd !== undefined) {
-    const before =
-      originalEnd < firstEnd ? await updatesAfter(file.subarray(0, firstEnd), originalEnd, fields) : [];
     const after = originalEnd > firstEnd ? await updatesAfter(file, originalEnd, fields) : updates;
-    const unproven = fields
-      .filter(({ isTimestamp }) => !isTimestamp)
-      .filter((_, index) => signatures[index]?.status !== 'valid');
-    check.original = matchOf([...before, ...after], new Set(unproven.map(({ name }) => name)));
+    check.original = matchOf([...before, ...after], signers);
   }
   return { check, wantedCrls: [...validation.wantedCrls] };
 };
 
-/** Checks a PDF in this thread, without limits of time and memory. Other modules call `checkPdf`. */
+/** Checks a PDF or `.p7s` in this thread, without limits of time and memory. Other modules call `checkPdf`. */
 export const examinePdf = async (bytes: Uint8Array, options: CheckOptions): Promise<Examination> => {
   resetDecodingBudget();
   const file = bufferOf(bytes);

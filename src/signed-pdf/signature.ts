@@ -1,8 +1,8 @@
-import type { CheckedSignature, Holder } from './contract.ts';
+import type { CheckCode, CheckedSignature, Doubt, Holder, Outcome } from './contract.ts';
 import { signedPartsOf } from './document/byte-range.ts';
 import type { SignatureField } from './document/fields.ts';
-import type { Update } from './document/history.ts';
-import { digestOf } from './pki/algorithms.ts';
+import { storable } from './later-changes.ts';
+import { digestOf, doubtsOfWeakness } from './pki/algorithms.ts';
 import { encodingOf } from './pki/asn1.ts';
 import {
   allowsUsage,
@@ -12,7 +12,7 @@ import {
   pathLengthOf,
   purposesOf,
 } from './pki/certificate.ts';
-import { Revoked, type Validation, validateCertificate } from './pki/chain.ts';
+import { type Findings, Revoked, type Validation, validateCertificate } from './pki/chain.ts';
 import { attributeValues, type Cms, claimedTimeOf, cmsIds, readCms, signerOf, verifyCms } from './pki/cms.ts';
 import { clockSkewMs } from './pki/crl.ts';
 import { holderOf } from './pki/holder.ts';
@@ -24,9 +24,14 @@ import { attempt, outcome, Refusal } from './refusal.ts';
  */
 export type Opened = {
   readonly content: readonly Buffer[];
+  /** The PDF's `SubFilter`, or `p7s`. */
+  readonly format: string | typeof p7s;
   readonly cms: Cms;
   readonly tokens: readonly Cms[];
 };
+
+/** The format of a signature in a `.p7s` file. No PDF can name it. */
+export const p7s = Symbol('p7s');
 
 const maxTokens = 8;
 const detachedFormats = ['adbe.pkcs7.detached', 'ETSI.CAdES.detached', 'PBAD.PAdES'];
@@ -61,31 +66,38 @@ export const openSignature = (file: Buffer, field: SignatureField): Opened => {
       'bad_byte_range',
       'The bytes that the signature leaves out are not the signature itself.',
     );
-  const cms = readCms(signature);
+  return openCms(readCms(signature), content, field.subFilter ?? '');
+};
+
+/** @throws Refusal */
+export const openCms = (cms: Cms, content: Opened['content'], format: Opened['format']): Opened => {
   const tokens = attributeValues(cms.signer.unsignedAttrs, cmsIds.timestampToken);
   if (tokens.length > maxTokens)
     throw new Refusal('limit_exceeded', `The signature has more than ${maxTokens} timestamps.`);
-  return { content, cms, tokens: tokens.map((token) => readCms(encodingOf(token))) };
+  return { content, format, cms, tokens: tokens.map((token) => readCms(encodingOf(token))) };
 };
 
-const checkIntegrity = (
-  { subFilter = '' }: SignatureField,
-  { cms, content }: Opened,
-  signer: Certificate,
-): void => {
-  const weak = (what: string) =>
-    new Refusal(
-      'weak_algorithm',
-      `The signature uses ${what}, which can be forged. Ask for a new signature.`,
-    );
-  if (subFilter === 'adbe.pkcs7.sha1') throw weak('SHA-1');
-  if (!detachedFormats.includes(subFilter) || cms.content || cms.contentType !== cmsIds.data)
+const checkIntegrity = ({ cms, content, format }: Opened, signer: Certificate): Doubt[] => {
+  // In this older format, the CMS structure holds and signs the SHA-1 of the bytes (ISO 32000-1, 12.8.3.3).
+  const sha1 = format === 'adbe.pkcs7.sha1' ? cms.content : undefined;
+  const isKnown = format === p7s || sha1 || (detachedFormats.includes(format) && !cms.content);
+  if (!isKnown || cms.contentType !== cmsIds.data)
     throw new Refusal(
       'unsupported',
       `The signature is not in one of the formats ${detachedFormats.join(', ')}.`,
     );
-  const { weakness } = verifyCms(cms, signer, content);
-  if (weakness) throw weak(weakness);
+
+  if (sha1 && !digestOf('sha1', content).equals(sha1))
+    throw new Refusal('altered', 'The signed bytes were changed after signing.');
+  const { weakness } = verifyCms(cms, signer, sha1 ? [sha1] : content);
+  return doubtsOfWeakness('The signature', weakness ?? (sha1 && 'SHA-1'));
+};
+
+/** Identifies a signature. In a `.p7s`, the signing time is in the signed attributes, not in the content. */
+const signedDigestOf = ({ content, format, cms: { signer } }: Opened): string => {
+  const attributes =
+    format === p7s && signer.signedAttrs ? [new Uint8Array(signer.signedAttrs.encodedValue)] : [];
+  return digestOf('sha256', [...content, ...attributes]).toString('hex');
 };
 
 const checkUsage = (signer: Certificate): void => {
@@ -97,21 +109,6 @@ const checkUsage = (signer: Certificate): void => {
   if (!maySign) throw new Refusal('wrong_key_usage', 'The certificate was not issued for signing documents.');
 };
 
-const checkUpdates = (field: SignatureField, updates: readonly Update[]): string[] => {
-  const later = updates.filter(({ end }) => end > field.end);
-  const refusal = later.find((update) => update.refusal)?.refusal;
-  if (refusal) throw refusal;
-  const fields = later.flatMap((update) => update.fields);
-  if (fields.some(({ name, isTimestamp }) => !isTimestamp && field.forbids(name)))
-    throw new Refusal(
-      'change_forbidden',
-      'The signer locked the document or a field, and a later signature breaks the lock.',
-    );
-  return fields.some(({ isVisible }) => isVisible)
-    ? ['A later signature is visible. It lies in free space, but what it shows was not examined.']
-    : [];
-};
-
 /**
  * The time by which a signature is proven to have existed, according to a timestamp, with any warnings from
  * validating that timestamp.
@@ -121,38 +118,59 @@ export type Proof = { readonly at: Date; readonly caveats: readonly string[] };
 export const earliest = (proofs: readonly (Proof | undefined)[]): Proof | undefined =>
   proofs.filter((proof) => proof !== undefined).sort((one, other) => +one.at - +other.at)[0];
 
-const proofOf = (
+/** An intact timestamp with one of these results proves nothing, but is no sign of tampering either. */
+const ignorable: readonly CheckCode[] = ['untrusted', 'expired', 'weak_algorithm', 'unsupported'];
+
+/** Returns the time that a signature's timestamps prove, if any. @throws Refusal for a broken one */
+const checkTimestamps = (
   { cms, tokens }: Opened,
-  archived: Proof | undefined,
-  validation: Validation,
-): Proof | undefined => {
-  const proofs = tokens.map((token) => {
-    const proof = attempt('It', () => {
-      const timestamp = verifyTimestamp(token, [cms.signature], validation.certificates);
-      return { at: timestamp.info.genTime, caveats: trustTimestamp(timestamp, archived?.at, validation) };
-    });
-    if (proof instanceof Refusal)
-      throw new Refusal('bad_timestamp', `The signature's timestamp cannot be relied on. ${proof.message}`);
-    return proof;
-  });
-  return earliest([...proofs, archived]);
+  { archived, validation }: Surroundings,
+): { at: Date | undefined; caveats: string[] } => {
+  const broken = ({ message }: Refusal) =>
+    new Refusal('bad_timestamp', `The signature's timestamp cannot be relied on. ${message}`);
+  const proofs = [archived];
+  const ignored: string[] = [];
+
+  for (const token of tokens) {
+    const timestamp = attempt('It', () => verifyTimestamp(token, [cms.signature], validation.certificates));
+    if (timestamp instanceof Refusal) throw broken(timestamp);
+
+    const trusted = attempt('It', () => trustTimestamp(timestamp, archived?.at, validation));
+    if (!(trusted instanceof Refusal)) proofs.push({ at: timestamp.info.genTime, caveats: trusted });
+    else if (ignorable.includes(trusted.code))
+      ignored.push(`A signature's timestamp was ignored. ${trusted.message}`);
+    else throw broken(trusted);
+  }
+
+  const proof = earliest(proofs);
+  return { at: proof?.at, caveats: [...(proof?.caveats ?? []), ...ignored] };
 };
 
 const instant = (date: Date): string => date.toISOString().replace('.000Z', 'Z');
 
 export type Surroundings = {
   readonly validation: Validation;
-  readonly updates: readonly Update[];
+  /** Checks what was added to the file after the signature. */
+  readonly laterChanges?: () => Findings;
   /** The earliest trusted document timestamp that covers the signature. */
-  readonly archived: Proof | undefined;
+  readonly archived?: Proof | undefined;
 };
 
-/** Checks one signature. What was learned before a step fails, such as the holder, stays in the result. */
+const outcomeOf = ({ doubts = [], holder }: Pick<CheckedSignature, 'doubts' | 'holder'>): Outcome =>
+  doubts[0]
+    ? outcome(doubts[0].code, ['The signature is intact.', ...doubts.map(({ reason }) => reason)].join(' '))
+    : outcome('valid', validReasons[holder]);
+
+/**
+ * Checks one signature. What was learned before a step fails, such as the holder, stays in the result. A doubt
+ * does not end the check, so that it cannot hide a fault that nobody may accept.
+ */
 export const checkSignature = (
-  field: SignatureField,
+  field: Pick<SignatureField, 'name' | 'claimedAt'>,
   opened: Opened | Refusal,
-  { validation, updates, archived }: Surroundings,
+  surroundings: Surroundings,
 ): CheckedSignature => {
+  const { validation, laterChanges } = surroundings;
   const facts: Omit<CheckedSignature, 'status' | 'code' | 'reason'> = {
     holder: 'unknown',
     cpf: null,
@@ -160,35 +178,42 @@ export const checkSignature = (
     name: null,
     signedAt: null,
     timeSource: 'claimed',
-    // PostgreSQL cannot store NUL or half of a surrogate pair.
-    field: field.name.replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
+    field: storable(field.name),
     certificate: null,
     caveats: [],
   };
+
   const refusal = attempt('The signature', () => {
     if (opened instanceof Refusal) throw opened;
     const claimed = claimedTimeOf(opened.cms) ?? field.claimedAt;
     facts.signedAt = claimed ? instant(claimed) : null;
     if (!claimed) facts.undated = true;
-    facts.digest = digestOf('sha256', opened.content).toString('hex');
+    facts.digest = signedDigestOf(opened);
+
     const signer = signerOf(opened.cms, validation.certificates);
     const { sha256, fields, notAfter } = signer;
     facts.certificate = { sha256, issuer: commonName(fields.issuer), expiresAt: instant(notAfter) };
     Object.assign(facts, holderOf(signer));
-    checkIntegrity(field, opened, signer);
-    const proof = attempt('The timestamp', () => proofOf(opened, archived, validation));
-    const proven = proof instanceof Refusal ? undefined : proof;
-    if (proven) Object.assign(facts, { signedAt: instant(proven.at), timeSource: 'timestamp' });
-    if (proven && claimed && +claimed < +proven.at - clockSkewMs) facts.claimedAt = instant(claimed);
-    const caveats = validateCertificate(signer, { proven: proven?.at, claimed }, validation);
-    if (proof instanceof Refusal) throw proof;
+    const weaknesses = checkIntegrity(opened, signer);
+
+    const time = attempt('The timestamp', () => checkTimestamps(opened, surroundings));
+    const proven = time instanceof Refusal ? undefined : time.at;
+    if (proven) Object.assign(facts, { signedAt: instant(proven), timeSource: 'timestamp' });
+    if (proven && claimed && +claimed < +proven - clockSkewMs) facts.claimedAt = instant(claimed);
+
+    const chain = validateCertificate(signer, { proven, claimed }, validation);
+    if (time instanceof Refusal) throw time;
     checkUsage(signer);
-    facts.caveats = [...new Set([...caveats, ...(proven?.caveats ?? []), ...checkUpdates(field, updates)])];
+    const later = laterChanges?.() ?? { caveats: [], doubts: [] };
+
+    facts.caveats = [...new Set([...chain.caveats, ...time.caveats, ...later.caveats])];
+    const doubts = new Map([...weaknesses, ...chain.doubts, ...later.doubts].map((one) => [one.reason, one]));
+    if (doubts.size > 0) facts.doubts = [...doubts.values()];
   });
+
   if (refusal instanceof Revoked) facts.revokedAt = instant(refusal.at);
-  const result =
-    refusal instanceof Refusal
-      ? outcome(refusal.code, refusal.message)
-      : outcome('valid', validReasons[facts.holder]);
-  return { ...result, ...facts };
+  return {
+    ...(refusal instanceof Refusal ? outcome(refusal.code, refusal.message) : outcomeOf(facts)),
+    ...facts,
+  };
 };

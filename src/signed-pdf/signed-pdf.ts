@@ -3,8 +3,16 @@
  * the functions that need the PDF and PKI libraries load them on their first call.
  */
 
-export { forRequests, openPdfChecker, type PdfChecker } from './check-pdf.ts';
-export { type CheckCode, type CheckedSignature, type PdfCheck, pdfLimits, statusOfCode } from './contract.ts';
+export { compareText, extractPdf, forRequests, openPdfChecker, type PdfChecker } from './check-pdf.ts';
+export {
+  type CheckCode,
+  type CheckedSignature,
+  doubtCodes,
+  type PdfCheck,
+  pdfLimits,
+  statusOfCode,
+} from './contract.ts';
+export { isP7s } from './file-type.ts';
 export { overall } from './overall.ts';
 export { outcome } from './refusal.ts';
 export { certificateHash } from './signing/certificate-hash.ts';

@@ -233,6 +233,41 @@ const ceilingStep = (name: string, { fields, answer, shown }: Doubt): Step => ({
   },
 });
 
+const documentStep = (name: string, action: 'confirm' | 'accept'): Step => ({
+  name,
+  operationId: `${action}SignedDocument`,
+  request: async (bank) => {
+    const isDoubted = action === 'accept';
+    const found = isDoubted ? { doubts: [{ code: 'weak_algorithm' }] } : { status: 'valid' };
+    const body = isDoubted ? { reason: 'Conferido.' } : undefined;
+
+    const { cnpj } = await newCompany(bank);
+    const path = `/v1/orders/${await place(bank, cnpj, bank.author)}`;
+    const signer = bank.authority.person('DORA REIS', director.cpf);
+    const upload = async (text: string): Promise<string> => {
+      const pdf = signPdf(contractPdf([`${text} ${cnpj}`]), signer, {
+        digest: isDoubted ? 'sha1' : 'sha256',
+      });
+      await bank.desk.upload(`${path}/signed-document`, bank.author, pdf);
+      return hash('sha256', pdf);
+    };
+    const listed = async () => (await bank.get(`${path}/signed-documents`, bank.approver)).items;
+    const sha256 = await upload('CONTRATO');
+    let other = '';
+    return {
+      shown: await listed(),
+      changes: [{ sha256, otherOrders: [], check: { signatures: [{ cpf: director.cpf, ...found }] } }],
+      approve: (as) => bank.call('POST', `${path}/signed-documents/${sha256}/${action}`, as, body),
+      isInEffect: async () => (await bank.get(path, bank.system)).signingState === 'signed',
+      alter: async () => {
+        other = await upload('OUTRO');
+      },
+      isAlteredInEffect: async () =>
+        (await listed()).find((file: { sha256: string }) => file.sha256 === other).match !== 'unconfirmed',
+    };
+  },
+});
+
 const orderSteps: Step[] = [
   {
     name: 'the review of an order',
@@ -282,36 +317,8 @@ const orderSteps: Step[] = [
     }),
     shown: { outcome: 'does_not_apply', person: director.name },
   }),
-  {
-    name: "the confirmation of a signed PDF as an order's contract",
-    operationId: 'confirmSignedDocument',
-    request: async (bank) => {
-      const { cnpj } = await newCompany(bank);
-      const path = `/v1/orders/${await place(bank, cnpj, bank.author)}`;
-      const signer = bank.authority.person('DORA REIS', director.cpf);
-      const upload = async (text: string): Promise<string> => {
-        const pdf = signPdf(contractPdf([`${text} ${cnpj}`]), signer);
-        await bank.desk.upload(`${path}/signed-document`, bank.author, pdf);
-        return hash('sha256', pdf);
-      };
-      const listed = async () => (await bank.get(`${path}/signed-documents`, bank.approver)).items;
-      const sha256 = await upload('CONTRATO');
-      let other = '';
-      return {
-        shown: await listed(),
-        changes: [
-          { sha256, otherOrders: [], check: { signatures: [{ cpf: director.cpf, status: 'valid' }] } },
-        ],
-        approve: (as) => bank.call('POST', `${path}/signed-documents/${sha256}/confirm`, as),
-        isInEffect: async () => (await bank.get(path, bank.system)).signingState === 'signed',
-        alter: async () => {
-          other = await upload('OUTRO');
-        },
-        isAlteredInEffect: async () =>
-          (await listed()).find((file: { sha256: string }) => file.sha256 === other).match !== 'unconfirmed',
-      };
-    },
-  },
+  documentStep("the confirmation of a signed PDF as an order's contract", 'confirm'),
+  documentStep('the acceptance of a signature that is in doubt', 'accept'),
 ];
 
 export const deskSteps: readonly Step[] = [...mandateSteps, ...orderSteps];

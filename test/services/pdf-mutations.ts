@@ -73,6 +73,7 @@ export const runMutations = async (
     const about = JSON.stringify(mutations);
     counts[code] = (counts[code] ?? 0) + 1;
     expect(reason, about).not.toMatch(/seconds|memory/);
+    if (signatures.some(({ doubts }) => doubts)) expect(objectOf(pdf, 4), about).toBe(objectOf(contract, 4));
     for (const { cpf } of signatures.filter(({ status }) => status === 'valid')) {
       const original = signedBy[cpf ?? ''];
       expect(original && unsigned(pdf, original) === unsigned(original, original), about).toBe(true);

@@ -152,7 +152,10 @@ export const signPdf = (pdf: Buffer, signer: Identity, options: SignOptions = {}
     pdf,
     options,
     `/Type /Sig /SubFilter /${subFilter} /M (D:${time}) ${reference}`,
-    (content) => cmsOf(content, signer, options),
+    (content) =>
+      subFilter === 'adbe.pkcs7.sha1'
+        ? cmsOf(hash('sha1', content, 'buffer'), signer, { ...options, attached: true })
+        : cmsOf(content, signer, options),
   );
 };
 

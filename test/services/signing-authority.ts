@@ -164,6 +164,9 @@ export type CmsOptions = {
   timestamp?: { by: Identity; at: Date; over?: Buffer };
   /** Whether to use BER indefinite lengths, as gov.br does. */
   ber?: boolean;
+  /** Puts the content inside, as in a `.p7s` with its document. */
+  attached?: boolean;
+  signingTime?: Date;
 };
 
 const dataType = '1.2.840.113549.1.7.1';
@@ -174,12 +177,13 @@ export const cmsOf = (
   options: CmsOptions = {},
   type = dataType,
 ): Buffer => {
-  const { digest = 'sha256', chain = [], timestamp, ber } = options;
+  const { digest = 'sha256', chain = [], timestamp, ber, attached, signingTime } = options;
   const attribute = (id: string, value: Buffer) =>
     sequence(oid(`1.2.840.113549.1.9.${id}`), der(0x31, value));
   const attributes = [
     attribute('3', oid(type)),
     attribute('4', octets(hashOf(digest, content))),
+    ...(signingTime ? [attribute('5', generalizedTime(signingTime))] : []),
     attribute('16.2.47', sequence(sequence(sequence(octets(hashOf('sha256', signer.certificate)))))),
   ].sort(Buffer.compare);
   const signature = signWith(signer.key, digest, der(0x31, ...attributes));
@@ -200,7 +204,7 @@ export const cmsOf = (
     0x30,
     integer(type === dataType ? 1 : 3),
     der(0x31, sequence(oid(digestIds[digest]))),
-    sequence(oid(type), ...(type === dataType ? [] : [der(0xa0, octets(content))])),
+    sequence(oid(type), ...(type === dataType && !attached ? [] : [der(0xa0, octets(content))])),
     der(0xa0, ...[signer, ...chain].map(({ certificate }) => certificate)),
     der(0x31, info),
   );

@@ -1,4 +1,5 @@
 import type { Order } from '../../../src/client/openapi.ts';
+import { date } from '../format.ts';
 import { together } from './decision.ts';
 import { partner, rejectionWords, upperFirst } from './words.ts';
 
@@ -80,6 +81,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: 'Uma assinatura deixou de contar: o certificado foi revogado ou não é mais aceito' };
     case 'document_confirmed':
       return { at, text: `${who} confirmou que o PDF é o contrato da ordem` };
+    case 'document_accepted':
+      return { at, text: `${who} revisou e aceitou o PDF assinado` };
     case 'reminded':
       return { at, text: `${who} pediu um aviso` };
     default:
@@ -128,10 +131,13 @@ const notificationLines = ({ notifications, parties }: Order): Line[] => {
   });
 };
 
-const signatureLines = ({ signing }: Order): Line[] =>
-  (signing?.signatures ?? []).map(({ name, signedAt, reason }) => ({
-    at: signedAt,
-    text: `${name ?? 'Uma pessoa'} assinou`,
+const signatureLines = ({ signing, timeline }: Order): Line[] =>
+  (signing?.signatures ?? []).map(({ name, signedAt, signedOn, onPaper, reason }) => ({
+    // A signature without an hour is listed with the first report since its day.
+    at:
+      (signedOn && timeline.find(({ type, at }) => type === 'signatures_reported' && at >= signedAt)?.at) ||
+      signedAt,
+    text: `${name ?? 'Uma pessoa'} assinou${onPaper ? ' em papel' : ''}${signedOn ? `, em ${date(signedOn)}` : ''}`,
     ...(reason ? { reason: `Não conta: ${rejectionWords[reason]}` } : {}),
   }));
 

@@ -1,4 +1,5 @@
 import type { PdfSignature, SignatureCheck, SignedDocument } from '../../../src/client/openapi.ts';
+import { day } from '../format.ts';
 import { together } from './decision.ts';
 import type { Tone } from './order-state.ts';
 import { rejectionWords, upperFirst } from './words.ts';
@@ -19,7 +20,7 @@ const reasons: Record<PdfSignature['code'], string> = {
   unreadable: 'não foi possível ler o arquivo',
   encrypted: 'o PDF está protegido por senha',
   limit_exceeded: 'o arquivo passa dos limites da conferência',
-  unsupported: 'o formato da assinatura não é aceito',
+  unsupported: 'o formato da assinatura não é aceito; um .p7s precisa trazer o documento dentro',
   weak_algorithm: 'a assinatura usa um algoritmo que não é mais seguro',
   no_trust_store: 'as cadeias de certificação não foram configuradas; avise quem administra o Lastro',
   untrusted: 'o certificado não vem de uma autoridade reconhecida',
@@ -46,21 +47,55 @@ const exclusions: Record<Exclude<PdfStanding, 'counts' | 'not_valid' | 'awaits_c
   in_future: 'a hora declarada está no futuro',
 };
 
+/** Says what is in doubt about an intact signature, one sentence for each kind of doubt. */
+export const signatureDoubtWords = ({
+  doubts = [],
+  certificate,
+  signedAt,
+  claimedAt,
+}: PdfSignature): string[] => {
+  const claimed = claimedAt ?? signedAt;
+  const pages = new Set(doubts.flatMap(({ reason }) => / page (\d+)\.$/.exec(reason)?.[1] ?? []));
+  const sentences = {
+    weak_algorithm: 'Usa SHA-1, um algoritmo que não é mais seguro.',
+    expired: `O certificado venceu. Valia na data declarada${claimed ? `, ${day(claimed)}` : ''}, mas nenhum carimbo do tempo a prova.`,
+    untrusted: `A identidade não foi verificada: “${certificate?.issuer ?? 'sem nome'}” não é uma autoridade reconhecida.`,
+    covered: `O carimbo de uma assinatura posterior pode encobrir algo (página ${together([...pages])}).`,
+  };
+  return [...new Set(doubts.map(({ code }) => sentences[code]))];
+};
+
+/** Quotes the text beneath a signature's stamp, one sentence for each page. */
+export const coverWords = ({ covers = [] }: PdfSignature): string[] =>
+  [...Map.groupBy(covers, ({ page }) => page)].map(
+    ([page, lines]) => `O carimbo cobre, na página ${page}: “${lines.map(({ text }) => text).join(' / ')}”.`,
+  );
+
 /**
  * Returns the text that says whether a PDF's signature counts towards the order's quorum, and if not, why.
  */
 export const standingWords = (
   standing: PdfStanding,
-  { code, status }: PdfSignature,
+  signature: PdfSignature,
 ): { tone: Tone; label: string; text: string } => {
+  const { code, status, doubts } = signature;
+  const sound = doubts ? 'Assinatura aceita em revisão' : 'Assinatura válida';
+
   if (standing === 'counts')
-    return { tone: 'good', label: 'Conta', text: 'Assinatura válida, de quem tinha poderes.' };
+    return { tone: 'good', label: 'Conta', text: `${sound}, de quem tinha poderes.` };
   if (standing === 'awaits_confirmation')
-    return { tone: 'warn', label: 'Pendente', text: 'Assinatura válida. Ainda não conta.' };
+    return { tone: 'warn', label: 'Pendente', text: `${sound}. Ainda não conta.` };
   if (standing === 'unconfirmed')
-    return { tone: 'warn', label: 'Pendente', text: `Assinatura válida, mas ${exclusions.unconfirmed}.` };
+    return { tone: 'warn', label: 'Pendente', text: `${sound}, mas ${exclusions.unconfirmed}.` };
   if (standing !== 'not_valid')
     return { tone: 'off', label: 'Não conta', text: `Não conta: ${exclusions[standing]}.` };
+  if (doubts) {
+    const text = [
+      'Assinatura íntegra, que só conta se for aceita em revisão.',
+      ...signatureDoubtWords(signature),
+    ];
+    return { tone: 'warn', label: 'Pendente', text: text.join(' ') };
+  }
   return {
     tone: status === 'invalid' ? 'bad' : 'warn',
     label: 'Não conta',
@@ -78,6 +113,7 @@ export const doubtWords = ({
   const causes = [
     orders.size > 0 &&
       `Uma assinatura deste arquivo já foi usada ${together([...orders])}. Confirme só se o documento cobrir também este ato e este valor.`,
+    check.signatures.some(({ covers }) => covers) && 'Um carimbo cobre texto do documento.',
     check.signatures.some(({ undated }) => undated) &&
       'Uma assinatura não declara a data, e pode ser anterior à ordem.',
   ].filter(Boolean);
@@ -92,6 +128,12 @@ export const doubtWords = ({
 const knownCaveats = Object.entries({
   'Revocation was not checked': 'faltam listas de revogação, e um certificado pode ter sido revogado.',
   'A later signature is visible': 'o que uma assinatura visível mostra não foi examinado.',
+  "A stamp covers its own signer's": 'um carimbo cobre o nome, o CPF ou o cargo de quem o pôs.',
+  "A signature's timestamp was ignored":
+    'o carimbo do tempo de uma assinatura não é reconhecido, e foi ignorado.',
+  'An invisible seal was ignored':
+    'o selo invisível de uma plataforma não pôde ser validado, e foi ignorado.',
+  Countersignatures: 'contra-assinaturas e assinaturas do PDF dentro do .p7s não foram conferidas.',
   'A document timestamp was ignored': 'um carimbo do tempo do documento não pôde ser aceito.',
 });
 

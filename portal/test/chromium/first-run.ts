@@ -130,7 +130,7 @@ const recordSignatures = async (): Promise<void> => {
   await button('Registrar').click();
   await page.getByText('Corrija 3 pontos').waitFor();
   for (const name of [/^Helena/, /^Otávio/, /^Beatriz/]) await page.getByRole('checkbox', { name }).check();
-  await button('Foi agora').click();
+  await button('Foi hoje').click();
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles(pdf('cédula assinada.pdf'));
   expect(await inaccessible()).toEqual([]);
   await button('Registrar').click();

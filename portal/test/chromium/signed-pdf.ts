@@ -6,7 +6,7 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { orderOf } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../../test/services/signing-authority.ts';
+import { issue, testAuthority } from '../../../test/services/signing-authority.ts';
 import { as, button, desk, heading, inaccessible, link, page, trustFile, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 
@@ -100,6 +100,34 @@ export const signedPdfTests = (): void => {
       await button('Confirmar o documento').click();
       await button('É o contrato').click();
       await page.getByText('conferido por Bruno Tavares').waitFor();
+      expect(await stateOf(orderKey)).toBe('signed');
+    });
+
+    it('shows a reviewer what a platform changed, and asks for evidence about an unknown authority', async () => {
+      const sign = await signing();
+      const { orderKey } = await desk.decide(
+        orderOf('joint', { requester: { type: 'company', document: cnpj } }),
+      );
+      const notary = issue('AC Notarial', undefined, { ca: true });
+      const nuno = issue('NUNO FARIAS', notary, { serialNumber: cpfNumber(442) });
+      const rewritten = contractPdf(['Envelope 7F3A', 'CONTRATO DE TESTE', 'Valor: R$ 40000,00']);
+      await as('Bruno Tavares', `/ordens/${orderKey}`);
+      await page.getByText('Indicar o contrato, antes das assinaturas').click();
+      await drop('Contrato sem assinaturas', 'contrato.pdf', contract);
+      await link('contrato.pdf').waitFor();
+      await drop('PDF assinado', 'assinado.pdf', signPdf(sign(rewritten, 1), nuno));
+
+      await button('Revisar o documento').click();
+      await page.locator('del', { hasText: '40.000,00' }).waitFor();
+      await page.getByRole('dialog').getByText('A identidade não foi verificada').waitFor();
+      await button('Aceitar o documento').click();
+      await page.getByText('Corrija 2 pontos').waitFor();
+      expect(await inaccessible()).toEqual([]);
+
+      await page.getByLabel('Prova da identidade').fill('Confirmado com o cartório.');
+      await page.getByLabel('Motivo', { exact: true }).fill('Mesmo valor; a plataforma numerou o envelope.');
+      await button('Aceitar o documento').click();
+      await page.getByText('Aceito por Bruno Tavares').waitFor();
       expect(await stateOf(orderKey)).toBe('signed');
     });
 

@@ -48,7 +48,7 @@ export const checkTrustStore = async (config: Config, path: string, now = new Da
   const nothingPasses = lacksCrls && !hasClearedChain && config.SIGNATURE_REVOCATION === 'required';
   return (nothingPasses ? fail : warn)(
     found,
-    `${lacksCrls ? 'Add current CRLs to SIGNATURE_TRUST, or let Lastro fetch them.' : 'Signatures under these entries are indeterminate.'} ${docs}`,
+    `${lacksCrls ? 'Add current CRLs to SIGNATURE_TRUST, or let Lastro fetch them: put `signatures: { revocation: {} }` in the connections file.' : 'Signatures under these entries are indeterminate.'} ${docs}`,
   );
 };
 

@@ -69,13 +69,25 @@ const holderText = ({ holder, cpf, cnpj }: CheckedSignature): string =>
  */
 const printable = (line: string): string => line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
 
+const adviceOn = ({ status, signatures }: PdfCheck, authority: Authority | undefined): string[] => {
+  if (status === 'valid') return [];
+
+  const open = signatures.filter((one) => one.status !== 'valid' && !one.ignored);
+  if (open.length > 0 && open.every(({ doubts }) => doubts))
+    return [
+      'The file is intact. Before relying on it, send it to its order, where a reviewer can accept it.',
+    ];
+  return authority?.authority === 'sufficient' ? [`Do not rely on the document: it is ${status}.`] : [];
+};
+
 const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
   [
     `${check.status}: ${check.reason}`,
     ...check.signatures.flatMap((one, index) => [
       `${index + 1}. ${one.name ?? 'unknown signer'} (${holderText(one)})`,
-      `   ${one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})${one.claimedAt ? `, but dated ${one.claimedAt} by the signer` : ''}`,
-      ...(one.status === 'valid' ? [] : [`   ${one.reason}`]),
+      `   ${one.ignored ? 'ignored' : one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})${one.claimedAt ? `, but dated ${one.claimedAt} by the signer` : ''}`,
+      ...(one.status === 'valid' || one.ignored ? [] : [`   ${one.reason}`]),
+      ...(one.covers ?? []).map(({ page, text }) => `   its stamp covers "${text}" on page ${page}`),
       ...(authority ? [`   ${authority.signers[index]?.text}`] : []),
     ]),
     ...check.caveats.map((caveat) => `caveat: ${caveat}`),
@@ -85,9 +97,7 @@ const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
         ]
       : []),
     ...(authority ? [`authority ${authority.authority}: ${authority.authorityText}`] : []),
-    ...(authority?.authority === 'sufficient' && check.status !== 'valid'
-      ? [`Do not rely on the document: it is ${check.status}.`]
-      : []),
+    ...adviceOn(check, authority),
   ]
     .map(printable)
     .join('\n');
@@ -101,7 +111,7 @@ export const register: RegisterCommands = (program, context) => {
     .description(
       'check a signed PDF; exits with 0 only if it is valid and, if asked, the authority is sufficient',
     )
-    .argument('<file>', 'the signed PDF')
+    .argument('<file>', 'the signed PDF, or a .p7s with the PDF inside')
     .option('--company <cnpj>', "also check the signers' authority under this company's stored mandate")
     .option('--power <key>', 'the act, such as sign_credit_contract')
     .option('--amount <reais>', 'the amount of the act, such as 50000.00')

@@ -34,7 +34,7 @@ import {
 } from './stored-partners.ts';
 
 export type SourcesDeps = NotificationDeps &
-  Pick<SourceDeps, 'asOf'> & {
+  Pick<SourceDeps, 'asOf' | 'powersAsOf'> & {
     config: Pick<Config, 'MANDATES_SERVE' | 'MANDATES_FIRST' | 'MANDATES_ADD_APPROVALS' | 'SMTP_URL'>;
   };
 
@@ -71,7 +71,7 @@ type Route = <T>(partner: PartnerName, call: Call, question: Question<T>) => Pro
 export const withMandates = (
   deps: SourcesDeps,
   external: OpenPartners | undefined,
-): OpenPartners & ApprovalSource & { asOf: (at: Date) => Partners } => {
+): OpenPartners & ApprovalSource & { asOf: (at: Date, powersAt?: Date) => Partners } => {
   const { MANDATES_SERVE: served = external ? [] : partnerNames, MANDATES_FIRST: isFirst } = deps.config;
   const unserved = external ? [] : partnerNames.filter((partner) => !served.includes(partner));
   if (unserved.length > 0)
@@ -102,7 +102,7 @@ export const withMandates = (
     approvals: async (parties, call) => recordedResponse('powers', call) ?? storedApprovals(deps, parties),
     storesPeople: !external || served.includes('people') || isFirst,
     // Only stored mandates are read as of the past instant. Partner systems still return current data.
-    asOf: (asOf) => withMandates({ ...deps, asOf }, external),
+    asOf: (asOf, powersAsOf) => withMandates({ ...deps, asOf, powersAsOf }, external),
     states: () => external?.states() ?? closed,
     close: async () => external?.close(),
   };

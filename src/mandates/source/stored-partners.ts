@@ -11,12 +11,21 @@ import { batched } from '../../platform/postgres/coalesce.ts';
 import { withoutFormerPeople } from '../model/former.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
+import { readCompanyAsKnown } from '../store/as-known.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readStoredCatalog } from '../store/records.ts';
 import { citationsOf } from './citations.ts';
 import { responseOf } from './responses.ts';
 
-/** With `asOf`, companies and people are read as of that instant. */
-export type SourceDeps = { db: Pool; clock: () => Date; asOf?: Date | undefined };
+/**
+ * With `asOf`, companies and people are read as of that instant. `powersAsOf` is another instant for a company's
+ * powers, which may precede its first version: undated entries are then assumed to have been in force.
+ */
+export type SourceDeps = {
+  db: Pool;
+  clock: () => Date;
+  asOf?: Date | undefined;
+  powersAsOf?: Date | undefined;
+};
 
 /**
  * Reads the stored catalog of powers, platforms and signature methods. Concurrent calls share one SQL query.
@@ -62,9 +71,12 @@ export const storedReferenceData = async ({ db, clock }: SourceDeps): Promise<Pa
 
 /** A company's powers; null if it is not stored. */
 export const storedPowers = async (
-  { db, clock, asOf }: SourceDeps,
+  { db, clock, asOf, powersAsOf }: SourceDeps,
   { company, power }: { company: string; power: string },
-  read = (cnpj: string) => readRecord(db, 'companies', cnpj, asOf),
+  read = (cnpj: string) =>
+    powersAsOf
+      ? readCompanyAsKnown(db, cnpj, powersAsOf, { undated: 'assumed' })
+      : readRecord(db, 'companies', cnpj, asOf),
 ): Promise<PartnerResult<CompanyPowers> | null> => {
   const own = await readOwnOrHeadOffice(company, read);
   if (!own) return null;
@@ -73,7 +85,10 @@ export const storedPowers = async (
     [own, ...holdings.values()].map(({ content, version }) => [content.cnpj, version]),
   );
   const mandate = mandateOf(own, holdings);
-  const powers = withoutFormerPeople({ ...powersFor(own.content, mandate, power), company }, asOf ?? clock());
+  const powers = withoutFormerPeople(
+    { ...powersFor(own.content, mandate, power), company },
+    powersAsOf ?? asOf ?? clock(),
+  );
   return responseOf('powers', powers, clock(), { versions, citations: citationsOf(mandate, powers) });
 };
 

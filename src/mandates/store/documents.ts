@@ -31,9 +31,12 @@ const mediaTypeOf = (bytes: Buffer): (typeof documentTypes)[number] | undefined 
 /**
  * Returns a file's hash, sanitised name, type and size, or the reason why it cannot be a supporting document.
  */
-export const inspectDocument = (bytes: Buffer, name: string): DocumentFacts | { problem: string } => {
+export const inspectDocument = (
+  bytes: Buffer,
+  name: string,
+  mediaType: string | undefined = mediaTypeOf(bytes),
+): DocumentFacts | { problem: string } => {
   if (bytes.length > maxDocumentBytes) return { problem: 'expected a document of at most 20 MB' };
-  const mediaType = mediaTypeOf(bytes);
   if (!mediaType) return { problem: 'expected a PDF, PNG, JPEG, TIFF or WebP file' };
   const plain = name
     .toWellFormed()
@@ -45,6 +48,7 @@ export const inspectDocument = (bytes: Buffer, name: string): DocumentFacts | { 
 
 const extensions: Readonly<Record<string, readonly string[]>> = {
   'application/pdf': ['.pdf'],
+  'application/pkcs7-mime': ['.p7s'],
   'image/png': ['.png'],
   'image/jpeg': ['.jpg', '.jpeg'],
   'image/tiff': ['.tif', '.tiff'],

@@ -31,16 +31,16 @@ export type AuthorityDeps = {
 /** A signature as the PDF check reports it. */
 export type Signer = Pick<
   CheckedSignature,
-  'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource' | 'claimedAt'
+  'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource' | 'claimedAt' | 'ignored'
 >;
 
 /** `client` identifies the caller for scheduling on the quorum engine's threads. */
 export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
 
 /** Returns why a signature cannot be attributed to a person, or null if it can. */
-export const exclusionOf = ({ status, holder, cpf }: Signer) => {
+export const exclusionOf = ({ status, holder, cpf, ignored }: Signer) => {
   if (holder === 'company') return 'company_certificate';
-  if (holder === 'seal') return 'seal';
+  if (holder === 'seal' || ignored) return 'seal';
   if (status !== 'valid') return 'not_valid';
   return cpf === null ? 'no_cpf' : null;
 };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type CheckCode, type PdfCheck, statusOfCode } from '../../signed-pdf/signed-pdf.ts';
+import { type CheckCode, doubtCodes, type PdfCheck, statusOfCode } from '../../signed-pdf/signed-pdf.ts';
 
 /** The result of verifying a PDF's signatures, without the comparison of the PDF with a contract file. */
 export type PdfVerdict = Omit<PdfCheck, 'original'>;
@@ -39,6 +39,24 @@ export const pdfCheckSchema = z.object({
           .string()
           .optional()
           .describe('The SHA-256 of the signed bytes, if the signature can be read.'),
+        doubts: z
+          .array(z.object({ code: z.enum(doubtCodes), reason: z.string() }))
+          .optional()
+          .describe('Set if the signature is intact, and a reviewer can accept it despite these doubts.'),
+        visible: z
+          .literal(true)
+          .optional()
+          .describe('Set if it adds a stamp to the contract or to a signed revision.'),
+        covers: z
+          .array(z.object({ page: z.int(), text: z.string() }))
+          .optional()
+          .describe('The text beneath its stamp.'),
+        ignored: z
+          .literal(true)
+          .optional()
+          .describe(
+            "Set for a platform's invisible seal that is in doubt. It does not affect the file's `status`.",
+          ),
         field: z.string(),
         certificate: z
           .object({ sha256: z.string(), issuer: z.string().nullable(), expiresAt: z.string() })

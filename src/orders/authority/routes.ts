@@ -15,7 +15,7 @@ import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import { areaKey } from '../request/request.ts';
-import { checkPdfUpload } from '../signed-document/contract.ts';
+import { checkSignedUpload } from '../signed-document/contract.ts';
 import { type AuthorityDeps, checkAuthority } from './authority.ts';
 import { pdfCheckExample, pdfCheckSchema } from './check-schema.ts';
 import type { AskedAct } from './readings.ts';
@@ -72,7 +72,7 @@ export const signatureCheckRoutes =
           if (act) requireCompany(principal, act.company);
           if (act && !(await listPowerKeys(deps.db)).includes(act.power))
             throw invalid('/power', `unknown value: ${act.power}`);
-          const { bytes, sha256 } = checkPdfUpload('file', request.body);
+          const { bytes, sha256 } = checkSignedUpload('file', request.body);
           const [now, caller] = [deps.clock(), callerKey(principal)];
           const check = await deps.checkPdf(bytes, { caller });
           await recordAudit(deps.db, {

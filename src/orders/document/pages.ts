@@ -15,6 +15,7 @@ import { orderWordings } from '../presentation/wording.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
+import { writeSignatures } from './signatures.ts';
 
 export type DecisionDocument = {
   readonly order: OrderView;
@@ -204,26 +205,6 @@ const writeGrounds = (sheet: Sheet, { parties }: OrderView): void => {
         });
     }
   }
-};
-
-const writeSignatures = (sheet: Sheet, { signing }: OrderView): void => {
-  const shown = signing?.signatures.filter(({ counts, reason }) => counts || reason === 'unconfirmed') ?? [];
-  if (shown.length === 0) return;
-  sheet.heading('Assinaturas informadas pela plataforma');
-  if (signing?.otherDecisions.length)
-    sheet.text(
-      'P',
-      'Cada assinatura foi conferida com os poderes do momento em que foi feita. Os quadros acima mostram a última decisão.',
-      { size: 8.5, colour: colours.faint },
-    );
-  for (const { name, document, signedAt, counts } of shown)
-    sheet.text(
-      'P',
-      `${name ?? words.unnamed}, CPF ${maskCpf(document)}, em ${words.moment(signedAt)}${counts ? '' : ' (a confirmar)'}.`,
-      {
-        gap: 1,
-      },
-    );
 };
 
 const writeFirstPage = (document: PDFKit.PDFDocument, sheet: Sheet, content: DecisionDocument): void => {

@@ -15,7 +15,9 @@ export const endedEntry = z.object({
   event: z.enum(['signed', 'withdrawn', 'not_signed', 'expired', 'cancelled']),
   cause: z.enum(withdrawalCauses).nullable().catch(null),
   endedAt: z.coerce.date(),
-  signatures: z.array(z.object({ person: z.string(), signedAt: z.coerce.date() })),
+  signatures: z.array(
+    z.object({ person: z.string(), signedAt: z.coerce.date(), signedOn: z.string().optional() }),
+  ),
 });
 export type Ended = z.output<typeof endedEntry>;
 
@@ -54,9 +56,10 @@ const withRestoredIds = async (tx: Tx, idOf: PersonIds, ended: Ended): Promise<E
  */
 const restoreSignatures = async (tx: Tx, { order, signatures, endedAt }: Ended): Promise<Ending> => {
   const { rows } = await tx.query<{ person: string; document: string; signedAt: Date }>(
-    `INSERT INTO assinaturas (envelope_id, pessoa_id, assinada_em, documento, nome, informada_em)
-     SELECT DISTINCT ON (person, "signedAt") $1, person, "signedAt", documento, nome, $3::timestamptz
-     FROM json_to_recordset($2) AS s (person text, "signedAt" timestamptz)
+    `INSERT INTO assinaturas (envelope_id, pessoa_id, assinada_em, documento, nome, informada_em, assinada_no_dia, recebida_em)
+     SELECT DISTINCT ON (person, "signedAt") $1, person, "signedAt", documento, nome, $3::timestamptz,
+       "signedOn", CASE WHEN "signedOn" IS NOT NULL THEN now() END
+     FROM json_to_recordset($2) AS s (person text, "signedAt" timestamptz, "signedOn" date)
        JOIN participantes ON envelope_id = $1 AND pessoa_id = person
      ON CONFLICT (envelope_id, pessoa_id, assinada_em) DO UPDATE SET motivo_recusa = NULL
      RETURNING pessoa_id AS person, documento AS document, assinada_em AS "signedAt"`,

@@ -11,6 +11,7 @@ import { assemblyQueue } from '../assembly/assembly.ts';
 import type { Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { refused } from '../request/check-order.ts';
+import { requireOtherThanRecorder } from '../signing/paper-days.ts';
 import { insertReview, loadInputs } from '../store.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
@@ -100,6 +101,7 @@ export const reviewOrder = async (
     order.createdBy.id,
     'The creator of an order cannot review it.',
   );
+  await requireOtherThanRecorder(deps.db, reader.principal, orderKey);
   const settlements = await bindResolutions(deps, order, review.settlements, review.digest);
   const document = await citedDocument(deps, order, review.document);
   const inputs = await loadInputs(deps.db, orderKey);

@@ -1,22 +1,68 @@
-import { checkDocument, type DocumentFacts, putContent } from '../../mandates/mandates.ts';
+import { checkDocument, type DocumentFacts, putContent, readContent } from '../../mandates/mandates.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { compareText, isP7s } from '../../signed-pdf/signed-pdf.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
 import { conflict } from '../conflicts.ts';
 import { recordEvent } from '../signing/close.ts';
-import { insertPaper, type OpenedOrder, type PaperDeps } from '../signing/papers.ts';
+import { insertPaper, listPapers, type OpenedOrder, type PaperDeps } from '../signing/papers.ts';
 import { clockSkewMs } from '../signing/signatures.ts';
 import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
 import type { OrderView } from '../view/view.ts';
+import { isSound, showsTampering } from './standings.ts';
 import { readContract, readVerdicts } from './store.ts';
 
 /** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF */
-export const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
+const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
   if (!Buffer.isBuffer(body) || !body.subarray(0, 5).equals(Buffer.from('%PDF-')))
     throw new Problem('validation-failed', 'The body is not a PDF.', {
       violations: [{ pointer: '', message: 'expected the bytes of a PDF file' }],
     });
   return checkDocument(name, body);
+};
+
+/** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF or a `.p7s` */
+export const checkSignedUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } =>
+  Buffer.isBuffer(body) && isP7s(body)
+    ? checkDocument(name, body, 'application/pkcs7-mime')
+    : checkPdfUpload(name, body);
+
+/** Reads the file of an order's contract, if it was uploaded. */
+export const readContractFile = async (
+  { db, store }: PaperDeps,
+  { orderKey, contract }: OrderView,
+): Promise<Buffer | undefined> => {
+  const file = (await listPapers(db, orderKey)).find(({ sha256 }) => sha256 === contract?.sha256);
+  return file && readContent(store, file.sha256);
+};
+
+/** A file that has no more than this share of the contract's words is another document. */
+const minShareKept = 0.5;
+
+/**
+ * For a signed file that is not the contract plus signatures, returns why it is refused. Returns undefined if it
+ * may be the contract as a platform rewrote it, which a reviewer can accept.
+ */
+export const refusalOfRewrite = async (
+  deps: PaperDeps,
+  order: OrderView,
+  { bytes, check, caller }: { bytes: Buffer; check: PdfVerdict; caller: string },
+): Promise<string | undefined> => {
+  const { signatures, reason } = check;
+  const advice = "Have the order's own file signed.";
+  const isIntact = signatures.some(isSound) && !signatures.some(showsTampering);
+  if (!isIntact) return `${reason} ${advice}`;
+
+  const contract = await readContractFile(deps, order);
+  if (contract) {
+    const kept = (await compareText(contract, bytes, caller))?.kept ?? 1;
+    return kept > minShareKept ? undefined : advice;
+  }
+
+  const hasPlatformSeal = signatures.some(({ holder }) => holder !== 'person');
+  return hasPlatformSeal
+    ? undefined
+    : `${advice} If the signing tool rewrote that file, upload the unsigned contract to the order and send this one again: a reviewer can then compare them.`;
 };
 
 /**

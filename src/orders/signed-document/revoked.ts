@@ -8,20 +8,25 @@ import { recordEvent } from '../signing/close.ts';
 import type { PaperDeps } from '../signing/papers.ts';
 import { scheduleSignatureCheck } from '../signing/signatures.ts';
 import type { SigningRow } from '../signing/state.ts';
-import { signingTimeOf } from './standings.ts';
+import { isSound, signingTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
 
 /** Fresh verification results for an order's stored PDFs, keyed by SHA-256. */
 export type Rechecks = ReadonlyMap<string, PdfVerdict>;
 
-const isValid = ({ status }: CheckedSignature): boolean => status === 'valid';
+/** How much is known against a certificate's issuer: 0 if nothing, 1 if it is unknown, 2 if it is refused. */
+const distrustOf = ({ code, doubts }: CheckedSignature): number => {
+  if (doubts) return doubts.some((one) => one.code === 'untrusted') ? 1 : 0;
+  return code === 'untrusted' ? 2 : 0;
+};
 
 /**
  * Whether a certificate was revoked, or became untrusted before it expired. Expired certificates are
  * excluded, since expired authorities are routinely removed from the trust store.
  */
-const isWithdrawn = ({ code, revokedAt, certificate }: CheckedSignature, now: Date): boolean =>
-  revokedAt !== undefined || (code === 'untrusted' && Date.parse(certificate?.expiresAt ?? '') > +now);
+const isWithdrawn = (before: CheckedSignature, again: CheckedSignature, now: Date): boolean =>
+  again.revokedAt !== undefined ||
+  (distrustOf(again) > distrustOf(before) && Date.parse(again.certificate?.expiresAt ?? '') > +now);
 
 /**
  * Applies the certificate revocations recorded in earlier PDF verification results, since the CRL that listed
@@ -29,16 +34,16 @@ const isWithdrawn = ({ code, revokedAt, certificate }: CheckedSignature, now: Da
  */
 export const withKnownRevocations = async (db: Db, check: PdfVerdict): Promise<PdfVerdict> => {
   const certificates = check.signatures
-    .filter(isValid)
+    .filter(isSound)
     .flatMap(({ certificate }) => certificate?.sha256 ?? []);
   const known = await readRevocations(db, certificates);
   const signatures = check.signatures.map((one) => {
     const at = known.get(one.certificate?.sha256 ?? '');
     const cameFirst = one.timeSource === 'timestamp' && Date.parse(one.signedAt ?? '') < Number(at);
-    if (!at || !isValid(one) || cameFirst) return one;
+    if (!at || !isSound(one) || cameFirst) return one;
     const revokedAt = at.toISOString().replace('.000Z', 'Z');
     const reason = `An earlier check found the certificate revoked on ${revokedAt.slice(0, 10)}, and no trusted timestamp shows that the signature came first.`;
-    return { ...one, ...outcome('revoked_since', reason), revokedAt };
+    return { ...one, ...outcome('revoked_since', reason), revokedAt, doubts: undefined };
   });
   const isSame = signatures.every((one, index) => one === check.signatures[index]);
   return isSame ? check : { ...check, ...overall(signatures), signatures };
@@ -56,7 +61,7 @@ export const recheckStored = async (
   const rechecks = new Map<string, PdfVerdict>();
   if (state !== 'awaiting_signatures') return rechecks;
   for (const { sha256, check } of await readVerdicts(db, orderKey))
-    if (check.signatures.some(isValid))
+    if (check.signatures.some(isSound))
       rechecks.set(
         sha256,
         await withKnownRevocations(db, await checkPdf(await readContent(store, sha256), { caller })),
@@ -83,7 +88,7 @@ export const dropRevoked = async (
     const today = rechecks.get(sha256);
     const signatures = check.signatures.map((one, index) => {
       const again = today?.signatures[index];
-      return isValid(one) && again && isWithdrawn(again, by.at) ? again : one;
+      return isSound(one) && again && isWithdrawn(one, again, by.at) ? again : one;
     });
     const revoked = check.signatures.filter((one, index) => one !== signatures[index]);
     if (!today || revoked.length === 0) continue;

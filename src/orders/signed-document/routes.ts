@@ -1,20 +1,37 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { fileName, requireStaff, sha256Parameter, uploadBody, withUploads } from '../../mandates/mandates.ts';
+import {
+  documentResponse,
+  fileName,
+  requireStaff,
+  sha256Parameter,
+  uploadBody,
+  withUploads,
+} from '../../mandates/mandates.ts';
 import type { App } from '../../platform/http/app.ts';
+import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
+import { Problem } from '../../platform/http/problem.ts';
 import type { Routes } from '../../platform/http/server.ts';
+import { extractPdf } from '../../signed-pdf/signed-pdf.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import { attachContract } from './contract.ts';
-import { orderWithDocumentSchema, type SignedDocument, signedDocumentsSchema } from './schema.ts';
 import {
+  acceptSignedDocument,
+  compareWithContract,
   confirmSignedDocument,
-  listSignedDocuments,
-  receiveSignedDocument,
-  type SignedDocumentDeps,
-} from './signed-document.ts';
+  readSignedFile,
+} from './review.ts';
+import {
+  acceptanceSchema,
+  comparisonSchema,
+  orderWithDocumentSchema,
+  type SignedDocument,
+  signedDocumentsSchema,
+} from './schema.ts';
+import { listSignedDocuments, receiveSignedDocument, type SignedDocumentDeps } from './signed-document.ts';
 
 const operation = operationsOf('orders');
 const problems = ['conflict', 'order-archived', 'too-much-work', 'unavailable'] as const;
@@ -71,7 +88,7 @@ const addUploads = (app: App, deps: SignedDocumentDeps): void => {
         operationId: 'uploadSignedDocument',
         summary: "Report a signed PDF's valid signatures to an order",
         description:
-          "Keeps the file and the verdict. A PDF that differs from the order's contract is refused. If the match cannot be established, or another order has one of its signatures, nothing counts until a person confirms it. The request can be repeated. At most 20 MB.",
+          "Takes a PDF, or a `.p7s` with the PDF inside, and keeps the file and the verdict. Another document than the order's contract is refused; a rewritten contract waits for `accept`. If the match cannot be established, or another order has one of its signatures, nothing counts until a person confirms it. The request can be repeated. At most 20 MB.",
       },
       { serialPerClient: true },
     ),
@@ -80,6 +97,108 @@ const addUploads = (app: App, deps: SignedDocumentDeps): void => {
       const upload = { name: request.query.name, body: request.body };
       const sha256 = await receiveSignedDocument(deps, reader, order, upload);
       return orderWithDocument(deps, reader, order.orderKey, sha256);
+    },
+  );
+};
+
+const params = orderKeyParams.extend({ sha256: sha256Parameter });
+
+const addEvidence = (app: App, deps: SignedDocumentDeps): void => {
+  app.get(
+    '/v1/orders/:orderKey/signed-documents/:sha256/comparison',
+    operation(
+      'orders:read',
+      {
+        params,
+        response: { 200: comparisonSchema },
+        problems,
+        operationId: 'compareSignedDocument',
+        summary: "List how a signed PDF's text differs from the order's contract",
+        description: "It needs the contract's file. Images, stamps and form fields are not compared.",
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => {
+      const { orderKey, sha256 } = request.params;
+      const found = await compareWithContract(deps, { ...(await open(deps, request, orderKey)), sha256 });
+      const { kept = null, pages = null, differences = [] } = found ?? {};
+      return { comparable: kept !== null, pages, differences };
+    },
+  );
+  app.get(
+    '/v1/orders/:orderKey/signed-documents/:sha256/pdf',
+    operation(
+      'orders:read',
+      {
+        params,
+        response: { 200: documentResponse },
+        problems: ['order-archived', 'too-much-work'],
+        operationId: 'getSignedPdf',
+        summary: 'Download a signed PDF, or the PDF inside a `.p7s`',
+      },
+      { serialPerClient: true },
+    ),
+    async (request, reply) => {
+      const { orderKey, sha256 } = request.params;
+      const file = { ...(await open(deps, request, orderKey)), sha256 };
+      const pdf = await extractPdf(await readSignedFile(deps, file), callerKey(file.reader.principal));
+      if (!pdf) throw new Problem('not-found', 'The file has no PDF inside.');
+
+      return reply
+        .type('application/pdf')
+        .header('content-disposition', 'attachment; filename="contrato-assinado.pdf"')
+        .header('content-security-policy', "sandbox; default-src 'none'")
+        .send(Buffer.from(pdf));
+    },
+  );
+};
+
+const addDecisions = (app: App, deps: SignedDocumentDeps): void => {
+  const decision = {
+    params,
+    response: { 200: orderWithDocumentSchema },
+    problems: [...problems, 'second-person-required'],
+  } as const;
+
+  app.post(
+    '/v1/orders/:orderKey/signed-documents/:sha256/confirm',
+    operation(
+      'orders:review',
+      {
+        ...decision,
+        operationId: 'confirmSignedDocument',
+        summary: "Confirm that a signed PDF is the order's contract",
+        description:
+          "Its valid signatures are then reported. It takes a person other than the order's creator.",
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => {
+      const { orderKey, sha256 } = request.params;
+      const { reader, order } = await open(deps, request, orderKey);
+      await confirmSignedDocument(deps, { reader, order, sha256 });
+      return orderWithDocument(deps, reader, orderKey, sha256);
+    },
+  );
+  app.post(
+    '/v1/orders/:orderKey/signed-documents/:sha256/accept',
+    operation(
+      'orders:review',
+      {
+        ...decision,
+        body: acceptanceSchema,
+        operationId: 'acceptSignedDocument',
+        summary: 'Accept a rewritten contract, or signatures that are intact but in doubt',
+        description:
+          "It also confirms the file. The signers' powers are still checked. It takes a person other than the order's creator.",
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => {
+      const { orderKey, sha256 } = request.params;
+      const { reader, order } = await open(deps, request, orderKey);
+      await acceptSignedDocument(deps, { reader, order, sha256 }, request.body);
+      return orderWithDocument(deps, reader, orderKey, sha256);
     },
   );
 };
@@ -102,26 +221,6 @@ export const signedDocumentRoutes =
       async (request) =>
         listSignedDocuments(deps.db, (await open(deps, request, request.params.orderKey)).order),
     );
-    app.post(
-      '/v1/orders/:orderKey/signed-documents/:sha256/confirm',
-      operation(
-        'orders:review',
-        {
-          params: orderKeyParams.extend({ sha256: sha256Parameter }),
-          response: { 200: orderWithDocumentSchema },
-          problems: [...problems, 'second-person-required'],
-          operationId: 'confirmSignedDocument',
-          summary: "Confirm that a signed PDF is the order's contract",
-          description:
-            "Its valid signatures are then reported. It takes a person other than the order's creator.",
-        },
-        { serialPerClient: true },
-      ),
-      async (request) => {
-        const { orderKey, sha256 } = request.params;
-        const { reader, order } = await open(deps, request, orderKey);
-        await confirmSignedDocument(deps, reader, order, sha256);
-        return orderWithDocument(deps, reader, orderKey, sha256);
-      },
-    );
+    addEvidence(app, deps);
+    addDecisions(app, deps);
   };

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import { documentExample, documentSchema } from '../../mandates/mandates.ts';
+import { storableText } from '../../platform/http/text-schema.ts';
+import { pdfLimits } from '../../signed-pdf/signed-pdf.ts';
 import { pdfCheckExample, pdfCheckSchema } from '../authority/check-schema.ts';
 import { rejectionReasons } from '../signing/sufficiency.ts';
 import { orderExample } from '../view/examples.ts';
@@ -29,6 +31,21 @@ const signedDocumentSchema = z
         "Whether the file is the order's contract: by its hash, by a person's word, or not known yet.",
       ),
     confirmedBy: z.string().nullable(),
+    rewritten: z
+      .boolean()
+      .describe('The file is not the contract plus signatures. It counts only once accepted.'),
+    reviewable: z
+      .array(z.int())
+      .describe('The indexes in `check.signatures` that a reviewer can still accept.'),
+    acceptances: z.array(
+      z.object({
+        by: z.string(),
+        at: z.string().describe('RFC 3339, UTC.'),
+        reason: z.string(),
+        evidence: z.string().nullable(),
+        signatures: z.array(z.int()).describe('Indexes in `check.signatures`.'),
+      }),
+    ),
     otherOrders: z
       .array(z.string().nullable())
       .describe(
@@ -48,6 +65,9 @@ const example: SignedDocument = {
   receivedAt: documentExample.uploadedAt,
   match: 'matches',
   confirmedBy: null,
+  rewritten: false,
+  reviewable: [],
+  acceptances: [],
   otherOrders: [],
   check: pdfCheckExample,
   standings: ['counts'],
@@ -63,3 +83,51 @@ export const signedDocumentsSchema = z
     items: z.array(signedDocumentSchema).describe('Oldest first.'),
   })
   .meta({ examples: [{ contract: null, items: [example] }] });
+
+const statement = storableText(2_000).trim().min(3);
+
+export const acceptanceSchema = z
+  .strictObject({
+    reason: statement,
+    evidence: statement
+      .optional()
+      .describe('How the identity was verified elsewhere. Required for an unknown authority.'),
+    signatures: z
+      .array(z.int().min(0))
+      .max(pdfLimits.signatures)
+      .optional()
+      .describe('The indexes in `check.signatures` to accept. Default: all of `reviewable`.'),
+  })
+  .meta({
+    title: 'DocumentAcceptance',
+    examples: [{ reason: 'A plataforma só acrescentou o número do envelope.' }],
+  });
+
+export type AcceptanceRequest = z.output<typeof acceptanceSchema>;
+
+const difference = z.object({
+  page: z.int().describe('In the signed file, from 1.'),
+  before: z.string(),
+  removed: z.string(),
+  added: z.string(),
+  after: z.string(),
+});
+
+export const comparisonSchema = z
+  .object({
+    comparable: z.boolean().describe('False if either file has no readable text, such as a scan.'),
+    pages: z.object({ contract: z.int(), signed: z.int() }).nullable(),
+    differences: z.array(difference),
+  })
+  .meta({
+    title: 'DocumentComparison',
+    examples: [
+      {
+        comparable: true,
+        pages: { contract: 1, signed: 1 },
+        differences: [
+          { page: 1, before: '', removed: '', added: 'Envelope 7F3A', after: 'CÉDULA DE CRÉDITO' },
+        ],
+      },
+    ],
+  });

@@ -1,7 +1,6 @@
 import { putContent } from '../../mandates/mandates.ts';
-import { callerKey, requirePerson } from '../../platform/http/auth.ts';
+import { callerKey } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
@@ -15,17 +14,26 @@ import { revalidate } from '../signing/revalidation.ts';
 import { recordSignatures } from '../signing/signatures.ts';
 import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
 import type { OrderView } from '../view/view.ts';
-import { checkPdfUpload, predatesNaming } from './contract.ts';
+import { checkSignedUpload, predatesNaming, refusalOfRewrite } from './contract.ts';
 import { mayBeReused, usesElsewhere } from './reuse.ts';
 import { dropRevoked, recheckStored, withKnownRevocations } from './revoked.ts';
 import type { SignedDocument } from './schema.ts';
-import { belongsToOrder, provenTimeOf, reportableOf, signingTimeOf, standingsOf } from './standings.ts';
-import { readContract, readVerdict, readVerdicts, writeConfirmation, writeVerdict } from './store.ts';
+import {
+  belongsToOrder,
+  isReliable,
+  isSound,
+  provenTimeOf,
+  reportableOf,
+  reviewableOf,
+  signingTimeOf,
+  standingsOf,
+} from './standings.ts';
+import { readContract, readVerdict, readVerdicts, writeVerdict } from './store.ts';
 
 export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
 
 /** @throws Problem `conflict` unless the order awaits signatures or is signed */
-const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Promise<SigningRow> => {
+export const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Promise<SigningRow> => {
   const order = await readSigning(db, orderKey, { lock });
   if (order?.state !== 'signed') assertAwaiting(order);
   return order;
@@ -35,14 +43,13 @@ const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Pr
  * Records the signatures in a stored PDF as signatures of the order, if the PDF is known to be the order's
  * contract. Returns whether they must be checked.
  */
-const reportStored = async (
+export const reportStored = async (
   deps: CertifyingDeps,
   tx: Tx,
   order: SigningRow,
   { sha256, ...actor }: Actor & { sha256: string },
 ): Promise<boolean> => {
   const verdict = await readVerdict(tx, order.orderKey, sha256);
-  if (!verdict) throw new Problem('not-found', 'The order has no such signed document.');
   if (!belongsToOrder(verdict)) return false;
   const { receivedAt } = verdict;
   const signatures = reportableOf(verdict, order).map((signer) => ({
@@ -54,52 +61,65 @@ const reportStored = async (
   return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
 };
 
-const validCount = ({ signatures }: PdfVerdict): number =>
-  signatures.filter(({ status }) => status === 'valid').length;
+/** Whether a new check has more valid signatures than the stored one, or as many and more that can be accepted. */
+const isBetter = (check: PdfVerdict, stored: PdfVerdict): boolean => {
+  const gain = (test: typeof isSound): number =>
+    check.signatures.filter(test).length - stored.signatures.filter(test).length;
+  return (gain(({ status }) => status === 'valid') || gain(isSound)) > 0;
+};
+
+/** Audits the refusal of another document. @throws Problem `validation-failed` */
+const refuse = async (
+  deps: SignedDocumentDeps,
+  { orderKey, areaId, contract }: OrderView,
+  { sha256, advice, author, requestId }: Actor & { sha256: string; advice: string },
+): Promise<never> => {
+  const entry = { by: author, resource: orderKey, areaId, requestId, at: deps.clock() };
+  await recordAudit(deps.db, { ...entry, action: 'order.document_refused', detail: { sha256 } });
+
+  throw new Problem(
+    'validation-failed',
+    `The PDF is not this order's contract plus signatures, so nothing was stored. ${advice}`,
+    {
+      violations: [
+        { pointer: '', message: `expected the file with the SHA-256 ${contract?.sha256}, signed` },
+      ],
+      members: { reason: 'other_contract' },
+    },
+  );
+};
 
 /**
  * Checks a signed PDF, and commits the file, its verdict and its valid signatures together. The signatures are
- * reported only if the file is the order's contract plus signatures; if that is unknown, or they may have been given
- * for another order, they wait for a person.
+ * reported only if the file is the order's contract plus signatures; if that is unknown, the file was rewritten, or
+ * they may have been given for another order, they wait for a person.
  * The same file again replaces its verdict only if more signatures are now valid, as after a correction of the trust
  * store. Returns the file's SHA-256.
- * @throws Problem `validation-failed` if the file is no PDF or differs from the contract; `conflict`
+ * @throws Problem `validation-failed` if the file is no PDF, or is another document; `conflict`
  */
 export const receiveSignedDocument = async (
   deps: SignedDocumentDeps,
   reader: Reader,
-  { orderKey, areaId, contract, timeline }: OrderView,
+  view: OrderView,
   upload: { name: string; body: unknown },
 ): Promise<string> => {
-  const { bytes, ...file } = checkPdfUpload(upload.name, upload.body);
+  const { orderKey, contract, timeline } = view;
+  const { bytes, ...file } = checkSignedUpload(upload.name, upload.body);
   const { sha256 } = file;
   const actor = actorOf(reader);
   const [opened, caller] = [await readSignable(deps.db, orderKey), callerKey(reader.principal)];
   const receivedAt = deps.clock();
   const { original, ...found } = await deps.checkPdf(bytes, { caller, original: contract });
-  if (original === 'differs') {
-    const entry = { by: actor.author, resource: orderKey, areaId, requestId: actor.requestId };
-    await recordAudit(deps.db, {
-      ...entry,
-      at: receivedAt,
-      action: 'order.document_refused',
-      detail: { sha256 },
-    });
-    throw new Problem(
-      'validation-failed',
-      "The PDF is not this order's contract plus signatures, so nothing was stored. Have the order's own file signed.",
-      {
-        violations: [
-          { pointer: '', message: `expected the file with the SHA-256 ${contract?.sha256}, signed` },
-        ],
-        members: { reason: 'other_contract' },
-      },
-    );
-  }
+
+  const isRewritten = original === 'differs';
+  const advice = isRewritten && (await refusalOfRewrite(deps, view, { bytes, check: found, caller }));
+  if (advice) await refuse(deps, view, { sha256, advice, ...actor });
+
   const check = await withKnownRevocations(deps.db, found);
   const isContract = original === 'matches' && !predatesNaming(check, timeline);
   const rechecks = await recheckStored(deps, opened, caller);
   await putContent(deps, sha256, bytes);
+
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSignable(tx, orderKey, { lock: true });
     if ((await readContract(tx, orderKey))?.sha256 !== contract?.sha256)
@@ -107,11 +127,19 @@ export const receiveSignedDocument = async (
     const at = deps.clock();
     await insertPaper(tx, orderKey, { ...file, isScan: false, author: actor.author, at });
     const hasDropped = await dropRevoked(tx, order, rechecks, { ...actor, at });
-    const before = await readVerdict(tx, orderKey, sha256);
-    if (!before || validCount(check) > validCount(before.check)) {
-      const reportable = reportableOf({ check, receivedAt: before?.receivedAt ?? receivedAt }, order);
-      const matches = isContract && !(await mayBeReused(tx, orderKey, reportable));
-      await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches });
+
+    const verdicts = await readVerdicts(tx, orderKey);
+    const before = verdicts.find((one) => one.sha256 === sha256);
+    if (!before || isBetter(check, before.check)) {
+      const accepted = verdicts[0]?.accepted ?? [];
+      const reportable = reportableOf(
+        { check, accepted, receivedAt: before?.receivedAt ?? receivedAt },
+        order,
+      );
+      // Anyone can add a signature that is not valid, and its stamp can show anything.
+      const isMarked = check.signatures.some((one) => one.visible && !isReliable(one, accepted));
+      const matches = isContract && !isMarked && !(await mayBeReused(tx, orderKey, reportable));
+      await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches, isRewritten });
       const event = { type: 'document_received', action: 'order.document', at };
       await recordEvent(tx, order, { ...event, detail: { sha256, status: check.status }, ...actor });
     }
@@ -119,43 +147,6 @@ export const receiveSignedDocument = async (
   });
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return sha256;
-};
-
-/**
- * Records a person's confirmation that a stored PDF is the order's contract, and adds its signatures to the
- * order, using the PDF's stored verification result and time of receipt. Idempotent.
- * @throws Problem `forbidden` if the caller is not a person; `second-person-required` for the order's
- * creator; `not-found`; `conflict`
- */
-export const confirmSignedDocument = async (
-  deps: SignedDocumentDeps,
-  reader: Reader,
-  { orderKey, createdBy }: OrderView,
-  sha256: string,
-): Promise<void> => {
-  requirePerson(reader.principal, "confirm that a document is an order's contract");
-  const actor = actorOf(reader);
-  await requireSecondPerson(
-    deps.db,
-    reader.principal,
-    createdBy.id,
-    'The creator of an order cannot confirm its document.',
-  );
-  const rechecks = await recheckStored(
-    deps,
-    await readSignable(deps.db, orderKey),
-    callerKey(reader.principal),
-  );
-  const needsCheck = await transaction(deps.db, async (tx) => {
-    const order = await readSignable(tx, orderKey, { lock: true });
-    const at = deps.clock();
-    const event = { type: 'document_confirmed', action: 'order.document_confirm', at, detail: { sha256 } };
-    if (await writeConfirmation(tx, orderKey, { sha256, by: actor.author, at }))
-      await recordEvent(tx, order, { ...event, ...actor });
-    const hasDropped = await dropRevoked(tx, order, rechecks, { ...actor, at });
-    return (await reportStored(deps, tx, order, { sha256, ...actor })) || hasDropped;
-  });
-  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
 };
 
 /** An order's contract file and signed PDFs. */
@@ -176,15 +167,25 @@ export const listSignedDocuments = async (
     const { sha256, receivedAt, check, matches, confirmedBy } = verdict;
     const file = files.get(sha256);
     if (!file) continue;
-    const uses = belongsToOrder(verdict)
-      ? []
-      : await usesElsewhere(db, orderKey, reportableOf(verdict, period));
+
+    const reviewable = reviewableOf(verdict);
+    const pending = [
+      ...(belongsToOrder(verdict) ? [] : reportableOf(verdict, period)),
+      ...check.signatures.filter((_, index) => reviewable.includes(index)),
+    ];
+    const uses = pending.length > 0 ? await usesElsewhere(db, orderKey, pending) : [];
     const others = new Map(uses.map((use) => [use.orderKey, use.areaId === areaId ? use.orderKey : null]));
     items.push({
       ...file,
       receivedAt: receivedAt.toISOString(),
       match: matches ? 'matches' : confirmedBy === null ? 'unconfirmed' : 'confirmed',
       confirmedBy,
+      rewritten: verdict.isRewritten,
+      reviewable,
+      acceptances: verdict.acceptances.map((one) => ({
+        ...one,
+        signatures: one.signatures.map(({ index }) => index),
+      })),
       otherOrders: [...others.values()],
       check,
       standings: standingsOf(verdict, period, signing?.signatures ?? []),

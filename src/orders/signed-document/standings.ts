@@ -1,8 +1,38 @@
+import type { CheckedSignature } from '../../signed-pdf/contract.ts';
 import { exclusionOf, type Signer } from '../authority/authority.ts';
 import type { Signing } from '../signing/schema.ts';
 import { clockSkewMs } from '../signing/signatures.ts';
 import type { Omission, SignedDocument } from './schema.ts';
 import type { StoredVerdict } from './store.ts';
+
+/** Whether a signature is valid, or can be accepted by a reviewer. */
+export const isSound = ({ status, doubts }: CheckedSignature): boolean =>
+  status === 'valid' || doubts !== undefined;
+
+/** Whether the file's bytes or pages were changed after this signature. */
+export const showsTampering = ({ code }: CheckedSignature): boolean =>
+  code === 'altered' || code === 'changed_after';
+
+/** Whether a signature is valid, or a reviewer has accepted each of its doubts. */
+export const isReliable = (
+  { status, doubts, digest, certificate }: CheckedSignature,
+  accepted: StoredVerdict['accepted'],
+): boolean => {
+  if (!doubts) return status === 'valid';
+
+  const settled = accepted
+    .filter((one) => one.digest === digest && one.certificate?.sha256 === certificate?.sha256)
+    .flatMap((one) => one.doubts?.map(({ reason }) => reason) ?? []);
+  return doubts.every(({ reason }) => settled.includes(reason));
+};
+
+/** The indexes of a file's signatures that wait for a reviewer to accept them. */
+export const reviewableOf = ({ check, accepted }: StoredVerdict): number[] =>
+  check.signatures.some(showsTampering)
+    ? []
+    : check.signatures.flatMap((one, index) =>
+        one.doubts && !one.ignored && !isReliable(one, accepted) ? [index] : [],
+      );
 
 /** The period in which an order can be signed. */
 export type SigningPeriod = { createdAt: Date; deadline: Date | null };
@@ -40,14 +70,23 @@ export const omissionOf = (
   return proven && deadline && proven >= deadline ? 'after_deadline' : null;
 };
 
+type Received = Pick<StoredVerdict, 'check' | 'receivedAt' | 'accepted'>;
+
+/** Like `omissionOf`, after reviews. A cause that no review would remove comes before a doubt. */
+const omissionIn = (
+  { receivedAt, accepted }: Received,
+  signer: CheckedSignature,
+  period: SigningPeriod,
+): Omission | null =>
+  omissionOf(isSound(signer) ? { ...signer, status: 'valid' } : signer, receivedAt, period) ??
+  (isReliable(signer, accepted) ? null : 'not_valid');
+
 /**
  * Returns the signatures in a PDF that can be recorded for the order, provided that the PDF is the order's
  * contract.
  */
-export const reportableOf = (
-  { check, receivedAt }: Pick<StoredVerdict, 'check' | 'receivedAt'>,
-  period: SigningPeriod,
-) => check.signatures.filter((signer) => omissionOf(signer, receivedAt, period) === null);
+export const reportableOf = (verdict: Received, period: SigningPeriod) =>
+  verdict.check.signatures.filter((signer) => omissionIn(verdict, signer, period) === null);
 
 /** Whether the file is known to be the order's contract. */
 export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean =>
@@ -60,7 +99,7 @@ export const standingsOf = (
   reported: Signing['signatures'],
 ): SignedDocument['standings'] =>
   verdict.check.signatures.map((signer) => {
-    const omission = omissionOf(signer, verdict.receivedAt, period);
+    const omission = omissionIn(verdict, signer, period);
     if (omission) return omission;
     if (!belongsToOrder(verdict)) return 'awaits_confirmation';
     const at = signingTimeOf(signer, verdict.receivedAt);

@@ -1,5 +1,23 @@
+import { Problem } from '../../platform/http/problem.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
+
+/** A signature that a reviewer accepted, with the doubts that it had then. */
+export type AcceptedSignature = Pick<
+  PdfVerdict['signatures'][number],
+  'digest' | 'certificate' | 'doubts'
+> & {
+  index: number;
+};
+
+export type Acceptance = {
+  /** The reviewer's user id. When read, their name if it is known. */
+  by: string;
+  at: string;
+  reason: string;
+  evidence: string | null;
+  signatures: AcceptedSignature[];
+};
 
 /** A row of `documentos_assinados`. */
 export type StoredVerdict = {
@@ -12,26 +30,35 @@ export type StoredVerdict = {
    * is unknown.
    */
   confirmedBy: string | null;
+  isRewritten: boolean;
+  acceptances: Acceptance[];
+  /** The signatures accepted in any of the order's files, since a later file repeats the earlier signatures. */
+  accepted: AcceptedSignature[];
 };
 
 /** Returns the verification results of an order's signed PDFs, oldest first. */
 export const readVerdicts = async (db: Db, orderKey: string): Promise<StoredVerdict[]> => {
-  const { rows } = await db.query<StoredVerdict>(
+  const { rows } = await db.query<Omit<StoredVerdict, 'accepted'>>(
     `SELECT hash_sha256 AS sha256, recebido_em AS "receivedAt", verificacao AS check, confere AS matches,
-       coalesce(u.nome, confirmado_por) AS "confirmedBy"
+       coalesce(u.nome, confirmado_por) AS "confirmedBy", reescrito AS "isRewritten",
+       to_json(ARRAY(SELECT a || jsonb_build_object('by', coalesce(r.nome, a->>'by'))
+         FROM jsonb_array_elements(aceites) a LEFT JOIN usuarios_portal r ON r.usuario_id = a->>'by'
+         ORDER BY a->>'at')) AS acceptances
      FROM documentos_assinados d LEFT JOIN usuarios_portal u ON u.usuario_id = d.confirmado_por
      WHERE envelope_id = $1 ORDER BY recebido_em, hash_sha256`,
     [orderKey],
   );
-  return rows;
+
+  const accepted = rows.flatMap(({ acceptances }) => acceptances.flatMap(({ signatures }) => signatures));
+  return rows.map((row) => ({ ...row, accepted }));
 };
 
-export const readVerdict = async (
-  db: Db,
-  orderKey: string,
-  sha256: string,
-): Promise<StoredVerdict | undefined> =>
-  (await readVerdicts(db, orderKey)).find((one) => one.sha256 === sha256);
+/** @throws Problem `not-found` */
+export const readVerdict = async (db: Db, orderKey: string, sha256: string): Promise<StoredVerdict> => {
+  const verdict = (await readVerdicts(db, orderKey)).find((one) => one.sha256 === sha256);
+  if (!verdict) throw new Problem('not-found', 'The order has no such signed document.');
+  return verdict;
+};
 
 /**
  * Inserts or updates a PDF's verification result. An update keeps the time at which the PDF was first
@@ -40,13 +67,20 @@ export const readVerdict = async (
 export const writeVerdict = async (
   tx: Tx,
   orderKey: string,
-  { sha256, receivedAt, check, matches }: Omit<StoredVerdict, 'confirmedBy'>,
+  {
+    sha256,
+    receivedAt,
+    check,
+    matches,
+    isRewritten,
+  }: Omit<StoredVerdict, 'confirmedBy' | 'acceptances' | 'accepted'>,
 ): Promise<void> => {
   await tx.query(
-    `INSERT INTO documentos_assinados (envelope_id, hash_sha256, recebido_em, verificacao, confere)
-     VALUES ($1, $2, $3, $4, $5)
-     ON CONFLICT (envelope_id, hash_sha256) DO UPDATE SET verificacao = excluded.verificacao, confere = excluded.confere`,
-    [orderKey, sha256, receivedAt, JSON.stringify(check), matches],
+    `INSERT INTO documentos_assinados (envelope_id, hash_sha256, recebido_em, verificacao, confere, reescrito)
+     VALUES ($1, $2, $3, $4, $5, $6)
+     ON CONFLICT (envelope_id, hash_sha256)
+     DO UPDATE SET verificacao = excluded.verificacao, confere = excluded.confere, reescrito = excluded.reescrito`,
+    [orderKey, sha256, receivedAt, JSON.stringify(check), matches, isRewritten],
   );
 };
 
@@ -65,6 +99,18 @@ export const writeConfirmation = async (
     [orderKey, sha256, by, at],
   );
   return rowCount === 1;
+};
+
+export const writeAcceptance = async (
+  tx: Tx,
+  orderKey: string,
+  sha256: string,
+  acceptance: Acceptance,
+): Promise<void> => {
+  await tx.query(
+    'UPDATE documentos_assinados SET aceites = aceites || $3::jsonb WHERE (envelope_id, hash_sha256) = ($1, $2)',
+    [orderKey, sha256, JSON.stringify([acceptance])],
+  );
 };
 
 type Contract = { sha256: string; length: number };
@@ -108,7 +154,7 @@ export const readSignatureUses = async (
     `SELECT DISTINCT s.digest || s.cpf AS signature, e.envelope_id AS "orderKey", e.area_id AS "areaId"
      FROM unnest($1::text[], $2::text[]) AS s (digest, cpf)
      JOIN documentos_assinados d ON d.verificacao->'signatures'
-       @> jsonb_build_array(jsonb_build_object('digest', s.digest, 'cpf', s.cpf, 'status', 'valid'))
+       @> jsonb_build_array(jsonb_build_object('digest', s.digest, 'cpf', s.cpf))
      JOIN envelopes e USING (envelope_id)
      WHERE (d.confere OR d.confirmado_por IS NOT NULL)
        AND EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = s.cpf)

@@ -11,6 +11,7 @@ import { limitedCompanies, readUses } from '../assembly/period-limits.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { LoadedOrder } from '../store.ts';
+import { type Moment, momentsOfDay } from './paper-days.ts';
 import type { Reading } from './powers.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
 import type { SignatureQuestion, SigningRow } from './state.ts';
@@ -35,6 +36,14 @@ export type ReportedSignature = {
    * signature was received or timestamped, and the parties' signing powers and other data at that time.
    */
   receipt?: { at: Date; facts: OrderFacts };
+  /** Set for a signature on paper of which only the day is known. */
+  moments?: Moment[];
+};
+
+type SignatureRow = Omit<ReportedSignature, 'facts'> & {
+  receivedAt: Date | null;
+  day: string | null;
+  decidedAt: Date;
 };
 
 const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
@@ -52,9 +61,10 @@ export const readSignatures = async (
 ): Promise<ReportedSignature[]> => {
   // The signing platform's clock may differ slightly from Lastro's, so `at` is clamped between the order's
   // decision and the time at which the signature was reported.
-  const { rows } = await deps.db.query<Omit<ReportedSignature, 'facts'> & { receivedAt: Date | null }>(
+  const { rows } = await deps.db.query<SignatureRow>(
     `SELECT pessoa_id AS person, documento AS document, nome AS name, assinada_em AS "signedAt", motivo_recusa AS rejection,
-       greatest(least(assinada_em, informada_em), e.decidido_em) AS at, recebida_em AS "receivedAt"
+       greatest(least(assinada_em, informada_em), e.decidido_em) AS at, recebida_em AS "receivedAt",
+       assinada_no_dia::text AS day, e.decidido_em AS "decidedAt"
      FROM assinaturas JOIN envelopes e USING (envelope_id) WHERE envelope_id = $1 ORDER BY assinada_em, pessoa_id`,
     [history.order.orderKey],
   );
@@ -65,12 +75,17 @@ export const readSignatures = async (
     readers.set(at.getTime(), factsFor);
     return factsFor(signer);
   };
-  for (const { receivedAt, ...row } of rows) {
+  for (const { receivedAt, day, decidedAt, ...row } of rows) {
     const facts = await factsOf(row.document, row.at);
-    const name = row.name ?? nameIn(facts.earlier, row.document);
+    const moments =
+      day &&
+      receivedAt &&
+      (await momentsOfDay(deps, history, { ...row, day, decidedAt, reportedAt: receivedAt }));
+    const names = [{ facts }, ...(moments || [])].map((one) => nameIn(one.facts.earlier, row.document));
+    const name = row.name ?? names.find(Boolean) ?? null;
     const provenAt = receivedAt && new Date(Math.max(+receivedAt, +row.at));
     const receipt = provenAt && { at: provenAt, facts: (await factsOf(row.document, provenAt)).later };
-    signatures.push({ ...row, name, facts, ...(receipt && { receipt }) });
+    signatures.push({ ...row, name, facts, ...(receipt && { receipt }), ...(moments && { moments }) });
   }
   return signatures;
 };
@@ -144,7 +159,25 @@ const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded
   };
 };
 
-type PastReadings = Sources<Reading[]> & { atReceipt: Reading[] };
+const mapSources = async <From, To>(
+  sources: Sources<From>,
+  map: (one: From) => Promise<To>,
+): Promise<Sources<To>> => ({
+  earlier: await map(sources.earlier),
+  later: await map(sources.later),
+  current: await map(sources.current),
+  listed: await map(sources.listed),
+});
+
+const ofParty = ({ earlier, later, current, listed }: Sources<Reading[]>, party: number) =>
+  ({
+    earlier: earlier[party],
+    later: later[party],
+    current: current[party],
+    listed: listed[party],
+  }) as Sources<Reading>;
+
+type PastReadings = Sources<Reading[]> & { atReceipt: Reading[]; onDay: Sources<Reading[]>[] };
 
 /**
  * Returns, for each signature, every party's quorum engine input and decision at the signing time.
@@ -159,16 +192,23 @@ const readingsOfSignatures = async (
 ): Promise<PastReadings[]> => {
   const read = pastReadings(deps, db, decide, checked);
   const past: PastReadings[] = [];
-  for (const { facts, at, receipt } of checked.signatures) {
-    const later = await read(facts.later, at);
+  for (const { facts, at, receipt, moments = [] } of checked.signatures) {
+    const sources = await mapSources(facts, (one) => read(one, at));
+
+    const onDay: PastReadings['onDay'] = [];
+    for (const moment of moments) {
+      const readThen = pastReadings(deps, db, decide, checked);
+      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at)));
+    }
+
     past.push({
-      earlier: await read(facts.earlier, at),
-      later,
-      current: await read(facts.current, at),
-      listed: await read(facts.listed, at),
+      ...sources,
+      onDay,
       // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
       // receipt with a fresh cache.
-      atReceipt: receipt ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at) : later,
+      atReceipt: receipt
+        ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at)
+        : sources.later,
     });
   }
   return past;
@@ -214,8 +254,10 @@ const factOf = (orderKey: string, { person, signedAt }: ReportedSignature): stri
 
 const questionOf = (orderKey: string, party: number, signature: ReportedSignature): SignatureQuestion => {
   const words = orderWordings['pt-BR'];
-  const when = words.moment(signature.signedAt.toISOString());
-  const text = `${signature.name ?? words.unnamed} tinha poderes para este ato quando assinou, em ${when}`;
+  const [who, at] = [signature.name ?? words.unnamed, signature.signedAt.toISOString()];
+  const text = signature.moments
+    ? `${who} assinou o papel em ${words.day(at)}, quando tinha poderes para este ato`
+    : `${who} tinha poderes para este ato quando assinou, em ${words.moment(at)}`;
   return { party, fact: factOf(orderKey, signature), text };
 };
 
@@ -268,7 +310,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     const own = recorded.filter((one) => one.party === index);
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
     const judged = signatures.map((signature, n) => {
-      const reading = (which: keyof PastReadings) => past[n]?.[which][index] as Reading;
+      const reading = (which: Exclude<keyof PastReadings, 'onDay'>) => past[n]?.[which][index] as Reading;
       // If the decision that preceded the signature was already outdated (`stableUntil`) at signing time, use
       // the signing powers fetched after the signature instead.
       const end = own.findLast(({ decidedAt }) => decidedAt <= signature.at)?.stableUntil;
@@ -279,7 +321,12 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
         current: reading('current'),
         listed: reading('listed'),
       };
-      return { ...signature, readings, answer: answerTo(index, signature) };
+      // An order cannot end before its decision, even if the paper is older.
+      const paper = signature.moments && {
+        signedAt: signature.at,
+        onDay: past[n]?.onDay.map((one) => ofParty(one, index)),
+      };
+      return { ...signature, ...paper, readings, answer: answerTo(index, signature) };
     });
     parties.push(
       await checkParty(decide, judged, {

@@ -62,6 +62,12 @@ export const signingSchema = z
     signatures: z.array(
       signature.extend({
         name: z.string().nullable(),
+        signedOn: z
+          .string()
+          .nullable()
+          .optional()
+          .describe('Set if only the day is known. `signedAt` is then its start in São Paulo.'),
+        onPaper: z.boolean().optional(),
         reference: z.string().nullable(),
         counts: z.boolean(),
         reason: z.enum(rejectionReasons).nullable().describe('Why the signature does not count.'),

@@ -4,6 +4,7 @@ import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
+import { startOfDay } from '../../shared/local-days.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
@@ -11,6 +12,7 @@ import type { Actor } from '../model.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { recordEvent } from './close.ts';
+import { problemOfDay } from './paper-days.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
 import { assertAwaiting, readSigning, type SigningRow } from './state.ts';
@@ -24,20 +26,28 @@ export const clockSkewMs = 5 * 60_000;
 export const signatureReportSchema = z.strictObject({
   signatures: z
     .array(
-      z.strictObject({
-        document: z
-          .string()
-          .overwrite(withoutPunctuation)
-          .refine(isCpf, 'expected a CPF: 11 digits, valid check digits')
-          .describe('The CPF of the signer.'),
-        signedAt: z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' }),
-        reference: optional(storableText(200).min(1)).describe(
-          "The signing platform's id for the signature.",
-        ),
-        paper: optional(sha256Parameter).describe(
-          'The `sha256` of an uploaded paper that shows the signature.',
-        ),
-      }),
+      z
+        .strictObject({
+          document: z
+            .string()
+            .overwrite(withoutPunctuation)
+            .refine(isCpf, 'expected a CPF: 11 digits, valid check digits')
+            .describe('The CPF of the signer.'),
+          signedAt: optional(z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' })),
+          signedOn: optional(z.iso.date({ error: 'expected a date like 2026-12-31' })).describe(
+            'Instead of `signedAt`, for a signature on paper: its day, which may precede the order.',
+          ),
+          reference: optional(storableText(200).min(1)).describe(
+            "The signing platform's id for the signature.",
+          ),
+          paper: optional(sha256Parameter).describe(
+            'The `sha256` of an uploaded paper that shows the signature.',
+          ),
+        })
+        .refine(({ signedAt, signedOn }) => (signedAt === undefined) !== (signedOn === undefined), {
+          path: ['signedAt'],
+          error: 'expected either signedAt, or signedOn for a signature on paper',
+        }),
     )
     .min(1)
     .max(maxSignatures),
@@ -57,10 +67,15 @@ const invalid = (violations: FieldViolation[]): Problem =>
   new Problem('validation-failed', 'No signature was stored; see violations.', { violations });
 
 const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void => {
-  const violations = signatures.flatMap(({ signedAt }, index) => {
+  const violations = signatures.flatMap(({ signedAt = '', signedOn }, index) => {
+    if (signedOn !== undefined) {
+      const message = problemOfDay(signedOn, now);
+      return message ? [{ pointer: `/signatures/${index}/signedOn`, message }] : [];
+    }
+
     const at = Date.parse(signedAt);
     if (at >= createdAt.getTime() - clockSkewMs && at <= now.getTime() + clockSkewMs) return [];
-    const message = `expected an instant between the order's creation (${createdAt.toISOString()}) and now, found ${signedAt}`;
+    const message = `expected an instant between the order's creation (${createdAt.toISOString()}) and now, found ${signedAt}; for an earlier signature on paper, give its day as signedOn`;
     return [{ pointer: `/signatures/${index}/signedAt`, message }];
   });
   if (violations.length > 0) throw invalid(violations);
@@ -105,13 +120,16 @@ const insertSignatures = async (
   tx: Tx,
   orderKey: string,
   { signatures }: Report,
+  { author }: Actor,
 ): Promise<number> => {
   const { rows } = await tx.query<{ added: number; before: number }>(
     `WITH nova AS (
-       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, recebida_em, nome)
-       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt",
+       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, recebida_em,
+         assinada_no_dia, informada_por, nome)
+       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt", s."signedOn", s.author,
          (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
-       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text, "receivedAt" timestamptz)
+       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text, "receivedAt" timestamptz,
+         "signedOn" date, author text)
        ON CONFLICT DO NOTHING RETURNING 1
      )
      SELECT (SELECT count(*)::int FROM nova) AS added,
@@ -122,7 +140,8 @@ const insertSignatures = async (
         signatures.map(({ signedAt, ...one }) => ({
           ...one,
           person: idOf(one.document),
-          at: new Date(signedAt),
+          at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
+          ...(one.signedOn && { receivedAt: clock(), author }),
         })),
       ),
       clock(),
@@ -154,7 +173,7 @@ export const recordSignatures = async (
   const at = deps.clock();
   checkInstants(report, order.createdAt, at);
   await checkPapers(tx, orderKey, report);
-  const count = await insertSignatures(deps, tx, orderKey, report);
+  const count = await insertSignatures(deps, tx, orderKey, report, actor);
   // No signature is new. If a check is still pending, the earlier request was interrupted, so this request
   // runs the check.
   if (count === 0) return order.markedAt !== null;

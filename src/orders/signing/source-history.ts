@@ -8,7 +8,7 @@ import type { Sources } from './sufficiency.ts';
 type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies'>;
 
 /** `asOf` reads stored mandates at a past instant. It is absent if stored mandates are not in use. */
-export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date) => Source } };
+export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date, powersAt?: Date) => Source } };
 
 /**
  * The current data on an order's parties, and the earlier partner and stored-mandate responses kept as
@@ -64,16 +64,18 @@ const responsesAround = (
  * Returns a function that gives, for a signer's CPF, the data on an order's parties at a past instant. Stored
  * mandates are read as of that instant. A partner keeps no history, so one set of data is built from each of
  * its responses in `Sources`.
+ * @param powersAt an instant before the order's decision, as of which stored powers are read instead
  */
 export const factsAt = (
   { partners }: HistoryDeps,
   history: SourceHistory,
   at: Date,
+  powersAt?: Date,
 ): ((signer: string) => Promise<Sources<OrderFacts>>) => {
   const { order, current, call } = history;
-  if (isUnchanged(history))
+  if (!powersAt && isUnchanged(history))
     return async () => ({ earlier: current, later: current, current, listed: current });
-  const source = partners.asOf?.(at) ?? partners;
+  const source = partners.asOf?.(at, powersAt) ?? partners;
   const gathered = new Map<string, OrderFacts>();
   return async (signer) => {
     const responses = responsesAround(history, at, signer);

@@ -31,6 +31,8 @@ export type Signature = {
   person: string;
   signedAt: Date;
   readings: Sources<Reading>;
+  /** For a signature on paper: the powers at several moments of its day. `readings.later` is then at its report. */
+  onDay?: readonly Sources<Reading>[] | undefined;
   /**
    * The reviewer's answer to whether the signer had the power, used if the data from before and after the
    * signature disagree. Undefined if unanswered.
@@ -143,6 +145,36 @@ const judgeSignature = async (
 };
 
 /**
+ * Evaluates a signature on paper, which counts if the signer had the power at some moment of its day. Anyone can
+ * write an earlier day on a paper, so this returns null if the signature would be worth less on the day of its
+ * report, and no reviewer has answered.
+ * @param isDayConfirmed whether a reviewer has confirmed a signature of the same day
+ */
+const judgeOnPaper = async (
+  judging: Judging,
+  signature: Signature,
+  isDayConfirmed: boolean,
+): Promise<Judged | null> => {
+  const { person, readings, onDay = [], answer } = signature;
+  const results: Judged[] = [];
+  for (const moment of onDay) {
+    const judged = await judgeSignature(judging, { ...signature, readings: moment });
+    if (!judged) return null;
+    results.push(judged);
+  }
+
+  const onItsDay = results.reduce((best, one) => (rank(one) > rank(best) ? one : best));
+  const atReport = await judge(judging, readings.later, person);
+  const hasLost = rank(onItsDay) > rank(atReport) && !(isDayConfirmed && atReport.rejection === null);
+  // The mandate of that day may have a clause that was never reviewed.
+  const wasUnclear = rank(onItsDay) < rank(atReport) && onItsDay.reading.output.verdict === 'undetermined';
+  if (!hasLost && !wasUnclear) return onItsDay;
+
+  if (answer === undefined) return null;
+  return hasLost === answer ? onItsDay : atReport;
+};
+
+/**
  * Returns a copy of the engine input in which everyone outside `available` is suspended. Companies that act
  * as representatives can still sign through the available people.
  */
@@ -188,6 +220,8 @@ export const checkParty = async (
   signatures: readonly Signature[],
   now: PartyNow,
 ): Promise<PartySufficiency> => {
+  const dayOf = ({ onDay }: Signature) => onDay?.at(-1)?.earlier.input.at;
+  const confirmedDays = new Set(signatures.filter(({ answer }) => answer).map(dayOf));
   const accepted: Accepted[] = [];
   const result: PartySufficiency = {
     completedAt: null,
@@ -202,7 +236,10 @@ export const checkParty = async (
       result.rejections.push('after_deadline');
       continue;
     }
-    const judged = await judgeSignature({ decide, now, accepted }, signature);
+    const judging = { decide, now, accepted };
+    const judged = signature.onDay
+      ? await judgeOnPaper(judging, signature, confirmedDays.has(dayOf(signature)))
+      : await judgeSignature(judging, signature);
     result.rejections.push(judged ? judged.rejection : 'unconfirmed');
     if (!judged) result.doubts.push(index);
     if (!judged || judged.rejection) continue;

@@ -3,10 +3,16 @@ import type { StoredParty } from '../view/stored-parties.ts';
 import type { Signing } from './schema.ts';
 import type { SigningState, StoredHold } from './state.ts';
 
+/** Whether signature `a` cites a scan that has no digital signature or seal, or cites no file and has only a day. */
+const onPaperSql = `CASE WHEN a.papel_sha256 IS NULL THEN a.assinada_no_dia IS NOT NULL ELSE NOT EXISTS (
+  SELECT FROM documentos_assinados d WHERE (d.envelope_id, d.hash_sha256) = (a.envelope_id, a.papel_sha256)
+    AND d.verificacao->'signatures' <> '[]') END`;
+
 /** The columns that `signingOf` needs, of the order `e`. */
 export const signingColumns = `e.prazo_assinatura, e.desfecho_em,
   to_json(ARRAY(SELECT json_build_object('person', a.pessoa_id, 'document', a.documento, 'name', a.nome,
-      'signedAt', a.assinada_em, 'reference', a.referencia, 'counts', a.motivo_recusa IS NULL, 'reason', a.motivo_recusa)
+      'signedAt', a.assinada_em, 'reference', a.referencia, 'counts', a.motivo_recusa IS NULL, 'reason', a.motivo_recusa,
+      'signedOn', a.assinada_no_dia, 'onPaper', ${onPaperSql})
     FROM assinaturas a WHERE a.envelope_id = e.envelope_id ORDER BY a.assinada_em, a.pessoa_id)) AS assinaturas,
   to_json(ARRAY(SELECT json_build_object('party', d.parte, 'verdict', d.veredito, 'superseded', d.substituida,
       'certificate', d.certificado, 'input', d.entrada::json)

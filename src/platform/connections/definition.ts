@@ -94,10 +94,8 @@ export const connectionSchemas = (folder: string) => {
         error: "required with areas: an area's webhook has its own secret",
       }),
     // Revocation checks call the URLs written in certificates, so this connection has no URL and no
-    // credentials, and must list the allowed networks.
-    revocation: http
-      .pick({ timeoutMs: true, connectTimeoutMs: true, allowedNetworks: true })
-      .required({ allowedNetworks: true }),
+    // credentials. Without `allowedNetworks`, it reaches public addresses only.
+    revocation: http.pick({ timeoutMs: true, connectTimeoutMs: true, allowedNetworks: true }),
     serviceNow: http.extend({
       assignmentGroup: z.string().min(1).optional(),
       closeCode: z.string().min(1).optional(),

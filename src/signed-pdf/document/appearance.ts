@@ -2,11 +2,20 @@ import { type PDFPage, PdfDict, type PdfObject } from '@libpdf/core';
 import { pdfLimits } from '../contract.ts';
 import { Refusal } from '../refusal.ts';
 import { areaOf, type Box, overlap } from './box.ts';
+import type { Word } from './caption.ts';
 import { type Mark, marksOf } from './drawing.ts';
 import { isBlankAt } from './images.ts';
 import { nameOf, numberOf, type Revision } from './revision.ts';
 
 type Character = ReturnType<PDFPage['extractText']>['lines'][number]['spans'][number]['chars'][number];
+
+/** Something on a page that a stamp may hide. */
+export type Cover = {
+  readonly page: number;
+  readonly reason: string;
+  /** Set for text: the words of its line, within its column. */
+  readonly words?: readonly Word[];
+};
 
 /**
  * The largest share of a page that one visible signature may cover. A typical signature stamp takes 2 to 6%
@@ -91,11 +100,39 @@ const contentAt = (
   return undefined;
 };
 
-const checkContent = (revision: Revision, page: PDFPage, areas: readonly Box[]): void => {
+/** Splits a line into columns, and those into words. A gap of twice the text's height starts a column. */
+const columnsOf = (line: readonly Character[], areas: readonly Box[]): Word[][] => {
+  const printed = new Set(printedOf(line));
+  const columns: Word[][] = [];
+  let last: Character | undefined;
+
+  for (const [index, character] of line.entries()) {
+    if (!printed.has(character)) continue;
+    const { char, bbox } = character;
+    const startsColumn = !last || bbox.x - last.bbox.x - last.bbox.width > 2 * bbox.height;
+    if (startsColumn) columns.push([]);
+    if (startsColumn || last !== line[index - 1]) columns.at(-1)?.push({ text: '', isCovered: false });
+
+    const word = columns.at(-1)?.at(-1) as Word;
+    word.text += char;
+    word.isCovered ||= areas.some((area) => overlap(area, glyphOf(character)));
+    last = character;
+  }
+  return columns;
+};
+
+const coverOf = (what: string, { index }: PDFPage): Cover => ({
+  page: index + 1,
+  reason: `The appearance of a later signature ${what} page ${index + 1}.`,
+});
+
+const contentBeneath = (revision: Revision, page: PDFPage, areas: readonly Box[]): Cover[] => {
   const lines = page.extractText().lines.map(({ spans }) => spans.flatMap(({ chars }) => chars));
-  const glyphs = lines.flatMap(printedOf).map(glyphOf);
-  if (glyphs.some((glyph) => areas.some((area) => overlap(area, glyph))))
-    throw covered('covers text on', page);
+  const covers: Cover[] = lines
+    .flatMap((line) => columnsOf(line, areas))
+    .filter((words) => words.some(({ isCovered }) => isCovered))
+    .map((words) => ({ ...coverOf('covers text on', page), words }));
+
   // Keep only the characters that the page really draws. The spaces that the PDF library inserts between
   // words have a fractional `sequenceIndex`.
   const located = lines
@@ -109,19 +146,19 @@ const checkContent = (revision: Revision, page: PDFPage, areas: readonly Box[]):
   );
   for (const area of areas) {
     const content = contentAt(revision, marks, located, area);
-    if (content) throw covered(`may hide ${content} on`, page);
+    if (content) covers.push(coverOf(`may hide ${content} on`, page));
   }
+  return covers;
 };
 
-const covered = (what: string, page: PDFPage): Refusal =>
-  new Refusal('covered', `The appearance of a later signature ${what} page ${page.index + 1}.`);
+const covered = (what: string, page: PDFPage): Refusal => new Refusal('covered', coverOf(what, page).reason);
 
 /**
- * Checks that a new signature's visible stamp hides nothing that the page showed in the earlier revision. PDF
+ * Finds what a new signature's visible stamp hides of what the page showed in the earlier revision. PDF
  * readers clip a stamp to its widget's rectangle, so the check uses that rectangle.
  * @param widgets the widgets that one update shows on this page
  * @param isPrepared whether the widgets already existed as an empty field
- * @throws Refusal
+ * @throws Refusal if the stamp is large enough to replace the page's content
  */
 export const checkAppearance = (
   earlier: Revision,
@@ -129,7 +166,7 @@ export const checkAppearance = (
   later: Revision,
   widgets: readonly PdfDict[],
   isPrepared: boolean,
-): void => {
+): Cover[] => {
   const { get, list } = earlier;
   const boxes = widgets.map((widget) => boxOf(later, widget, 'Rect'));
   const hides = (other: Box): boolean => boxes.some((box) => overlap(box, other));
@@ -148,13 +185,16 @@ export const checkAppearance = (
     .map((one) => boxOf(earlier, one, 'Rect'));
   if (!isPrepared && shareOf([...stamps, ...boxes]) > maxShareOfAll)
     throw covered('covers, with the others, most of', page);
+
+  const covers = contentBeneath(earlier, page, boxes);
   const isRotated = (numberOf(get(ownerOf(earlier, page.dict, 'Rotate'), 'Rotate')) ?? 0) % 360 !== 0;
   const floating = flags.noZoom | (isRotated ? flags.noRotate : 0);
   if (widgets.some((widget) => (numberOf(later.get(widget, 'F')) ?? 0) & floating))
-    throw covered('has no fixed place on', page);
-  checkContent(earlier, page, boxes);
+    covers.push(coverOf('has no fixed place on', page));
+
   const isContent = (annotation: PdfDict): boolean =>
     !['Link', 'Popup'].includes(nameOf(get(annotation, 'Subtype')) ?? '') && !isSignature(annotation);
   if (annotations.some((one) => isContent(one) && hides(boxOf(earlier, one, 'Rect'))))
-    throw covered('covers a form field or an annotation on', page);
+    covers.push(coverOf('covers a form field or an annotation on', page));
+  return covers;
 };

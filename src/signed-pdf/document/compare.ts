@@ -1,7 +1,8 @@
 import { type PDFPage, PdfArray, PdfDict, type PdfObject, PdfRef, PdfStream } from '@libpdf/core';
 import { Refusal } from '../refusal.ts';
-import { checkAppearance, isVisible } from './appearance.ts';
+import { type Cover, checkAppearance, isVisible } from './appearance.ts';
 import { type Field, fieldsOf } from './fields.ts';
+import { containersOf, inertKeysOf, resourceKeys } from './inert-entries.ts';
 import { keysOf, nameOf, type Revision, textOf } from './revision.ts';
 
 type Value = PdfObject | undefined;
@@ -15,6 +16,10 @@ type Walk = {
   readonly later: Revision;
   readonly generations: ReadonlyMap<number, number>;
   readonly pending: [Value, Value][];
+  /** The values under `resourceKeys`. They are compared last, with no entry treated as inert. */
+  readonly resources: [Value, Value][];
+  /** The dictionaries whose inert entries may change. */
+  readonly containers: ReadonlySet<Value>;
   readonly oldFields: readonly Field[];
   readonly pages: ReadonlyMap<PdfDict, PDFPage>;
   /** The dictionaries of new signature fields, with their widgets. */
@@ -44,8 +49,10 @@ const sameBytes = (one: Uint8Array, other: Uint8Array): boolean =>
 const entryOf = (owner: Value, key: string): Value => (owner instanceof PdfDict ? owner.get(key) : undefined);
 
 const compareEntries = (walk: Walk, before: Value, after: Value, except: readonly string[]): void => {
-  for (const key of new Set([...keysOf(before), ...keysOf(after)]))
-    if (!except.includes(key)) walk.pending.push([entryOf(before, key), entryOf(after, key)]);
+  for (const key of new Set([...keysOf(before), ...keysOf(after)])) {
+    const queue = resourceKeys.has(key) ? walk.resources : walk.pending;
+    if (!except.includes(key)) queue.push([entryOf(before, key), entryOf(after, key)]);
+  }
 };
 
 const compareLists = (walk: Walk, before: readonly Value[], after: readonly Value[]): void => {
@@ -107,7 +114,7 @@ const compareForms = (walk: Walk, before: Value, after: Value): void => {
   const defaults = hasOnlySignatures ? ['DA', 'Q', 'NeedAppearances'] : [];
   compareEntries(walk, before, after, ['Fields', 'SigFlags', 'DR', ...defaults]);
   compareGrown(walk, before, after, 'Fields');
-  compareResources(walk, before, after);
+  compareResources({ ...walk, pending: walk.resources }, before, after);
 };
 
 /**
@@ -117,6 +124,8 @@ const compareForms = (walk: Walk, before: Value, after: Value): void => {
 const compareDictionaries = (walk: Walk, before: PdfDict, after: PdfDict): void => {
   const { earlier, later } = walk;
   const page = walk.pages.get(before);
+  const inert = walk.containers.has(before) ? [before, after].flatMap(inertKeysOf) : [];
+
   if (before === earlier.catalog && after === later.catalog) {
     const isFirstSignature = !walk.oldFields.some(({ isSignature, value }) => isSignature && value);
     const certifying = isFirstSignature ? ['Perms'] : [];
@@ -127,10 +136,11 @@ const compareDictionaries = (walk: Walk, before: PdfDict, after: PdfDict): void 
       'Version',
       'Metadata',
       ...certifying,
+      ...inert,
     ]);
     compareForms(walk, earlier.get(before, 'AcroForm'), resolved(walk, later, after.get('AcroForm')));
   } else if (page) {
-    compareEntries(walk, before, after, ['Annots']);
+    compareEntries(walk, before, after, ['Annots', ...inert]);
     compareGrown(walk, before, after, 'Annots');
     for (const widget of later.list(after, 'Annots'))
       if (widget instanceof PdfDict && (walk.added.has(widget) || walk.filled.has(widget)))
@@ -138,7 +148,7 @@ const compareDictionaries = (walk: Walk, before: PdfDict, after: PdfDict): void 
   } else if (walk.filled.has(after)) {
     if (earlier.get(before, 'V')) throw contentChanged();
     compareEntries(walk, before, after, before.has('Lock') ? signingKeys : [...signingKeys, 'Lock']);
-  } else compareEntries(walk, before, after, []);
+  } else compareEntries(walk, before, after, inert);
 };
 
 const compareValues = (walk: Walk, before: PdfObject, after: PdfObject): void => {
@@ -184,14 +194,16 @@ export type TouchedField = { readonly field: Field; readonly isVisible: boolean 
 
 /**
  * Compares everything that the catalogs of two revisions lead to. The later one may add and sign signature fields, and
- * change validation data and metadata.
- * @throws Refusal for any other difference, and for an appearance that hides something
+ * change validation data and metadata. Unless `isStrict`, it may also change entries that no viewer draws or runs.
+ * @returns the signature fields that it adds or signs, and what their stamps lie on
+ * @throws Refusal for any other difference, and for a stamp that hides much of a page
  */
 export const compareRevisions = (
   earlier: Revision,
   later: Revision,
   generations: ReadonlyMap<number, number>,
-): TouchedField[] => {
+  isStrict: boolean,
+): { touched: TouchedField[]; covers: Cover[] } => {
   const [oldFields, newFields] = [fieldsOf(earlier), fieldsOf(later)];
   const known = new Map(oldFields.map((field) => [field.name, field]));
   const added = newFields.filter(({ name }) => !known.has(name));
@@ -204,6 +216,8 @@ export const compareRevisions = (
     later,
     generations,
     pending: [[earlier.trailer.get('Root'), later.trailer.get('Root')]],
+    resources: [],
+    containers: isStrict ? new Set() : containersOf(earlier),
     oldFields,
     pages: new Map(earlier.pdf.getPages().map((page) => [page.dict, page])),
     added: new Set(added.flatMap(({ path, widgets }) => [...path, ...widgets])),
@@ -211,6 +225,8 @@ export const compareRevisions = (
     placed: [],
   };
   run(walk);
+  run({ ...walk, pending: walk.resources, containers: new Set(), placed: [] });
+
   const touched = [...added, ...filled].map((field) => {
     // Check the field's parent fields as well as its widgets, since a page can list those as annotations too.
     const shown = [...field.path, ...field.widgets].filter((part) => isVisible(later, part));
@@ -221,15 +237,15 @@ export const compareRevisions = (
     return { field, isVisible: shown.length > 0 };
   });
   const visible = walk.placed.filter(({ widget }) => isVisible(later, widget));
-  for (const [page, placed] of Map.groupBy(visible, (one) => one.page)) {
+  const covers = [...Map.groupBy(visible, (one) => one.page)].flatMap(([page, placed]) => {
     const widgets = placed.map(({ widget }) => widget);
-    checkAppearance(
+    return checkAppearance(
       earlier,
       page,
       later,
       widgets,
       widgets.every((widget) => walk.filled.has(widget)),
     );
-  }
-  return touched;
+  });
+  return { touched, covers };
 };

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { PdfStream } from '@libpdf/core';
 import { pdfLimits } from '../contract.ts';
 import { Refusal, refusalOf } from '../refusal.ts';
+import type { Cover } from './appearance.ts';
 import { compareRevisions } from './compare.ts';
 import { checkCrossReferences, withoutRepeatedHybrid } from './cross-references.ts';
 import { type SignatureField, signatureOf } from './fields.ts';
@@ -23,13 +24,22 @@ export type Update = {
     readonly isVisible: boolean;
     readonly isTimestamp: boolean;
   }[];
+  /** What the stamps of those fields lie on. */
+  readonly covers?: readonly Cover[];
 };
 
 const isBlank = (file: Buffer, start: number, end: number): boolean =>
   start >= end || !/[^\0\t\n\f\r ]/.test(file.toString('latin1', start, end));
 
-const updateOf = (file: Buffer, earlier: Revision, later: Revision, signed: ReadonlySet<string>): Update => {
-  const touched = compareRevisions(earlier, later, checkCrossReferences(file, earlier, later));
+const updateOf = (
+  file: Buffer,
+  earlier: Revision,
+  later: Revision,
+  signed: ReadonlySet<string>,
+  isStrict: boolean,
+): Update => {
+  const generations = checkCrossReferences(file, earlier, later);
+  const { touched, covers } = compareRevisions(earlier, later, generations, isStrict);
   const fields = touched.map(({ field, isVisible }) => {
     const signature = field.value && signatureOf(later, field);
     if (signature && !(signature.end >= later.end && isBlank(file, later.end, signature.end)))
@@ -41,7 +51,7 @@ const updateOf = (file: Buffer, earlier: Revision, later: Revision, signed: Read
       throw new Refusal('changed_after', 'A later revision adds a visible field that nobody signed.');
     return { name: field.name, isVisible, isTimestamp: signature?.isTimestamp ?? false };
   });
-  return { end: later.end, fields };
+  return { end: later.end, fields, covers };
 };
 
 const endsAfter = (file: Buffer, start: number): number[] => {
@@ -61,6 +71,7 @@ export const updatesAfter = async (
   whole: Buffer,
   start: number,
   signatures: readonly SignatureField[],
+  { isStrict = false } = {},
 ): Promise<Update[]> => {
   if (isBlank(whole, start, whole.length)) return [];
   const signed = new Set(signatures.filter(({ isTimestamp }) => !isTimestamp).map(({ name }) => name));
@@ -75,7 +86,7 @@ export const updatesAfter = async (
     try {
       if (earlier instanceof Refusal) throw earlier;
       if (later instanceof Refusal) throw later;
-      updates.push(updateOf(file, earlier, later, signed));
+      updates.push(updateOf(file, earlier, later, signed, isStrict));
     } catch (error) {
       updates.push({ end, refusal: refusalOf(error, 'A revision of the PDF'), fields: [] });
     }
@@ -96,7 +107,7 @@ const metadataOf = ({ pdf, catalog, get }: Revision): string => {
 /** Whether the file is its first `length` bytes plus updates that add no field, and change no content or metadata. */
 export const addsOnlyValidationData = async (file: Buffer, length: number): Promise<boolean> => {
   resetDecodingBudget();
-  const updates = await updatesAfter(file, length, []);
+  const updates = await updatesAfter(file, length, [], { isStrict: true });
   return (
     updates.length > 0 &&
     updates.every(({ refusal, fields }) => !refusal && fields.length === 0) &&

@@ -1,5 +1,6 @@
 import { constants, createHash, type KeyObject, verify } from 'node:crypto';
 import { type AlgorithmIdentifier, RSASSAPSSParams } from 'pkijs';
+import type { Doubt } from '../contract.ts';
 import { Refusal } from '../refusal.ts';
 
 const digests: Readonly<Record<string, string>> = {
@@ -66,6 +67,15 @@ const weaknessOfKey = ({ asymmetricKeyDetails: details }: KeyObject): string | u
     : undefined;
 };
 
+/** Returns the doubt that a weakness raises. @throws Refusal for any weakness other than SHA-1 */
+export const doubtsOfWeakness = (subject: string, weakness: string | undefined): Doubt[] => {
+  if (weakness === undefined) return [];
+
+  const reason = `${subject} uses ${weakness}, which is no longer safe.`;
+  if (weakness !== 'SHA-1') throw new Refusal('weak_algorithm', `${reason} Ask for a new signature.`);
+  return [{ code: 'weak_algorithm', reason }];
+};
+
 export type Signed = {
   readonly data: Uint8Array;
   readonly algorithm: AlgorithmIdentifier;
@@ -90,8 +100,13 @@ export const verifySigned = (
   if (!isEdwards && !digest) throw unsupported(algorithm);
   const padding = pss && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pss.saltLength };
   const fitsKey = key.asymmetricKeyType === keyType || (!!pss && key.asymmetricKeyType === 'rsa-pss');
+  const weaknesses = [weaknessOfDigest(digest), weaknessOfDigest(cmsDigest), weaknessOfKey(key)].filter(
+    Boolean,
+  );
+
   return {
     verified: fitsKey && verify(isEdwards ? null : digest, data, { key, ...padding }, signature),
-    weakness: weaknessOfDigest(digest) ?? weaknessOfDigest(cmsDigest) ?? weaknessOfKey(key),
+    // A reviewer can accept SHA-1, so it must not hide a worse weakness.
+    weakness: weaknesses.find((one) => one !== 'SHA-1') ?? weaknesses[0],
   };
 };

@@ -8,6 +8,7 @@ export const bufferOf = (bytes: Uint8Array): Buffer =>
 export const parseAsn1 = (bytes: Uint8Array): AsnType => {
   const { offset, result } = fromBER(new Uint8Array(bytes), {
     maxDepth: pdfLimits.nesting,
+    maxContentLength: pdfLimits.bytes,
     maxNodes: 500_000,
     parseEmbedded: false,
   });

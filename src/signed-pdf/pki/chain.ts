@@ -1,5 +1,6 @@
-import { pdfLimits } from '../contract.ts';
+import { type Doubt, pdfLimits } from '../contract.ts';
 import { attempt, Refusal } from '../refusal.ts';
+import { doubtsOfWeakness } from './algorithms.ts';
 import {
   allowsUsage,
   type Certificate,
@@ -16,6 +17,8 @@ import { type Crl, revocationOf } from './crl.ts';
 export type Validation = {
   /** The SHA-256 of each trust anchor. */
   readonly anchors: ReadonlySet<string>;
+  /** The trust store's certificates. */
+  readonly stored: readonly Certificate[];
   /** The trust store's certificates, followed by those embedded in the PDF. */
   readonly certificates: readonly Certificate[];
   readonly crls: readonly Crl[];
@@ -65,7 +68,8 @@ export const chainsOf = (
 const { nameConstraints, policyConstraints, ...understood } = extensionIds;
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
-const checkConstraints = (chain: readonly Certificate[]): void => {
+const checkConstraints = (chain: readonly Certificate[]): Doubt[] => {
+  const doubts: Doubt[] = [];
   for (const [index, certificate] of chain.entries()) {
     const unknown = certificate.fields.extensions?.find(
       ({ extnID, critical }) =>
@@ -84,22 +88,33 @@ const checkConstraints = (chain: readonly Certificate[]): void => {
       throw new Refusal('untrusted', 'A certificate of the chain was issued by one that may not issue it.');
     const issuer = chain[index + 1];
     const weakness = issuer && signedBy(certificate.signed, issuer)?.weakness;
-    if (weakness)
-      throw new Refusal('weak_algorithm', `A certificate of the chain is signed with ${weakness}.`);
+    doubts.push(...doubtsOfWeakness('A certificate of the chain', weakness));
   }
+  return doubts;
 };
 
 /**
  * The time of a signature. `proven` comes from a trusted timestamp. `claimed` comes from the signer, and is
- * used only to reject a signature.
+ * never enough to make a signature valid.
  */
 export type SigningTime = { readonly proven: Date | undefined; readonly claimed?: Date | undefined };
 
-const checkChain = (chain: readonly Certificate[], time: SigningTime, validation: Validation): string[] => {
-  checkConstraints(chain);
+/** What was found about a signature that is not refused. It is valid if there are no doubts. */
+export type Findings = { readonly caveats: string[]; readonly doubts: Doubt[] };
+
+const unproven = 'and no trusted timestamp shows that the signature came first';
+
+/** @throws Refusal unless the certificate was current at the claimed time */
+const doubtOfExpiry = (which: string, { notBefore, notAfter }: Certificate, claimed?: Date): Doubt => {
+  const reason = `${which} expired on ${day(notAfter)}, ${unproven}.`;
+  if (!(claimed && claimed >= notBefore && claimed <= notAfter)) throw new Refusal('expired', reason);
+  return { code: 'expired', reason: `${reason} It was current at the claimed time.` };
+};
+
+const checkChain = (chain: readonly Certificate[], time: SigningTime, validation: Validation): Findings => {
+  const doubts = checkConstraints(chain);
   const { crls, now } = validation;
   const at = time.proven ?? now;
-  const unproven = 'and no trusted timestamp shows that the signature came first';
   const caveats: string[] = [];
   for (const [index, certificate] of chain.entries()) {
     const which = index === 0 ? 'The certificate' : 'A certificate of the chain';
@@ -117,8 +132,7 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
         `${which} was revoked on ${day(revokedAt)}, ${unproven}.`,
         revokedAt,
       );
-    if (!(at <= certificate.notAfter))
-      throw new Refusal('expired', `${which} expired on ${day(certificate.notAfter)}, ${unproven}.`);
+    if (!(at <= certificate.notAfter)) doubts.push(doubtOfExpiry(which, certificate, time.claimed));
     if (!(at >= certificate.notBefore))
       throw new Refusal('not_yet_valid', `${which} is not valid before ${day(certificate.notBefore)}.`);
     if (!issuer) continue;
@@ -133,20 +147,77 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
   }
   if (validation.requireRevocation && caveats.length > 0)
     throw new Refusal('revocation_unknown', `${caveats.join(' ')} Add it to SIGNATURE_TRUST.`);
-  return caveats;
+  return { caveats, doubts };
+};
+
+/** Follows a certificate's issuers as far as they are available. */
+const partialChainOf = (leaf: Certificate, { certificates }: Validation): Certificate[] => {
+  const chain = [leaf];
+  for (const { fields, signed } of chain) {
+    const issuer = certificates.find(
+      (one) =>
+        one.fields.subject.isEqual(fields.issuer) &&
+        chain.every(({ sha256 }) => sha256 !== one.sha256) &&
+        signedBy(signed, one),
+    );
+    if (issuer && chain.length < pdfLimits.chainLength) chain.push(issuer);
+  }
+  return chain;
+};
+
+const issuerOf = ({ fields }: Certificate): string => commonName(fields.issuer) ?? 'an unnamed authority';
+
+const lettersOf = (name: string | null): string | undefined =>
+  name
+    ?.normalize('NFKD')
+    .replaceAll(/[^\p{L}\p{N}]/gu, '')
+    .toLowerCase();
+
+/** Whether a certificate names an authority of the trust store as its issuer, but was not issued by it. */
+const isImitation = (certificate: Certificate, { stored }: Validation): boolean => {
+  const name = lettersOf(issuerOf(certificate));
+  const namesakes = stored.filter(
+    ({ fields: { subject } }) =>
+      lettersOf(commonName(subject)) === name || subject.isEqual(certificate.fields.issuer),
+  );
+  return namesakes.length > 0 && !namesakes.some((one) => signedBy(certificate.signed, one));
+};
+
+/** Checks a certificate that has no chain to a trust anchor. @throws Refusal if nobody may accept it */
+const checkUnchained = (leaf: Certificate, time: SigningTime, validation: Validation): Findings => {
+  if (signedBy(leaf.signed, leaf))
+    throw new Refusal('untrusted', 'The certificate is self-signed: no authority vouches for its holder.');
+
+  const chain = partialChainOf(leaf, validation);
+  const imitation = chain.find((one) => isImitation(one, validation));
+  if (imitation)
+    throw new Refusal(
+      'untrusted',
+      `The chain names "${issuerOf(imitation)}", but does not come from the authority of that name in SIGNATURE_TRUST.`,
+    );
+
+  // Anyone can write a CRL address into such a certificate, so none is collected.
+  const { doubts } = checkChain(chain, time, {
+    ...validation,
+    requireRevocation: false,
+    wantedCrls: new Set(),
+  });
+  const issuers = [...new Set([leaf, ...chain.slice(-1)].map(issuerOf))].join('", under "');
+  const reason = `The certificate's issuer, "${issuers}", does not chain to a root in SIGNATURE_TRUST, so the holder's identity was not verified.`;
+  return { caveats: [], doubts: [{ code: 'untrusted', reason }, ...doubts] };
 };
 
 /**
  * Validates a certificate as of the signing time that a trusted timestamp proves, or else as of now (ETSI EN
  * 319 102-1, 5.3 and 5.5).
- * @returns the warnings (unchecked revocations) of the valid chain that has the fewest
+ * @returns the doubts and caveats (unchecked revocations) of the chain that has the fewest
  * @throws Refusal
  */
 export const validateCertificate = (
   leaf: Certificate,
   time: SigningTime,
   validation: Validation,
-): string[] => {
+): Findings => {
   if (validation.anchors.size === 0)
     throw new Refusal(
       'no_trust_store',
@@ -155,16 +226,16 @@ export const validateCertificate = (
   const results = chainsOf(leaf, validation).map((chain) =>
     attempt('A certificate of the chain', () => checkChain(chain, time, validation)),
   );
+  if (results.length === 0) return checkUnchained(leaf, time, validation);
+
   const [best] = results
-    .filter((result): result is string[] => Array.isArray(result))
-    .sort((one, other) => one.length - other.length);
+    .filter((result): result is Findings => !(result instanceof Refusal))
+    .sort(
+      (one, other) => one.doubts.length - other.doubts.length || one.caveats.length - other.caveats.length,
+    );
   const revoked = results.find((result) => result instanceof Revoked);
   // If one certificate chain shows a revocation, another chain that lacks revocation data must not override
   // it.
-  if (best && !(revoked && best.length > 0)) return best;
-  throw (
-    revoked ??
-    results[0] ??
-    new Refusal('untrusted', 'The certificate does not chain to a root in SIGNATURE_TRUST.')
-  );
+  if (best && !(revoked && best.caveats.length + best.doubts.length > 0)) return best;
+  throw revoked ?? results[0];
 };

@@ -11,6 +11,7 @@ export const cmsIds = {
   contentType: '1.2.840.113549.1.9.3',
   messageDigest: '1.2.840.113549.1.9.4',
   signingTime: '1.2.840.113549.1.9.5',
+  countersignature: '1.2.840.113549.1.9.6',
   timestampInfo: '1.2.840.113549.1.9.16.1.4',
   signingCertificate: '1.2.840.113549.1.9.16.2.12',
   timestampToken: '1.2.840.113549.1.9.16.2.14',
@@ -58,26 +59,37 @@ const signedAttribute = (signer: pkijs.SignerInfo, id: string): AsnType | undefi
 };
 
 /**
- * Parses a CMS signature. It accepts BER as well as DER, since the government's gov.br signing service writes
- * BER.
+ * Parses a CMS structure into one value for each signer. It accepts BER as well as DER, since the
+ * government's gov.br signing service writes BER.
  * @throws if the structure cannot be read
  */
-export const readCms = (bytes: Uint8Array): Cms => {
+export const readSigners = (bytes: Uint8Array): Cms[] => {
   const signedData = signedDataOf(bytes);
   const parts = childrenOf(signedData);
   const [type, content] = childrenOf(parts[2]);
-  const [schema, second] = childrenOf(parts.at(-1));
-  if (!schema || second) throw new Refusal('unsupported', 'A PDF signature must have exactly one signer.');
-  const signer = new pkijs.SignerInfo({ schema });
-  const archived = childrenOf(taggedChild(signedAttribute(signer, cmsIds.adobeRevocation), 0))[0];
-  return {
-    signer,
-    signature: bufferOf(signer.signature.valueBlock.valueHexView),
+  const shared = {
     contentType: idOf(type) ?? '',
     content: content && contentsOf(content),
     certificates: readable(encodedList(signedData, 0), readCertificate),
-    crls: [...encodedList(signedData, 1), ...childrenOf(archived).map(encodingOf)],
   };
+
+  return childrenOf(parts.at(-1)).map((schema) => {
+    const signer = new pkijs.SignerInfo({ schema });
+    const archived = childrenOf(taggedChild(signedAttribute(signer, cmsIds.adobeRevocation), 0))[0];
+    return {
+      ...shared,
+      signer,
+      signature: bufferOf(signer.signature.valueBlock.valueHexView),
+      crls: [...encodedList(signedData, 1), ...childrenOf(archived).map(encodingOf)],
+    };
+  });
+};
+
+/** Parses the CMS structure of a PDF signature or a timestamp. @throws unless it has exactly one signer */
+export const readCms = (bytes: Uint8Array): Cms => {
+  const [cms, second] = readSigners(bytes);
+  if (!cms || second) throw new Refusal('unsupported', 'A PDF signature must have exactly one signer.');
+  return cms;
 };
 
 export const claimedTimeOf = ({ signer }: Cms): Date | undefined => {

@@ -60,5 +60,8 @@ export const trustTimestamp = (
   validation: Validation,
 ): string[] => {
   checkTimestamp(timestamp, validation.now);
-  return validateCertificate(timestamp.authority, { proven }, validation);
+
+  const { caveats, doubts } = validateCertificate(timestamp.authority, { proven }, validation);
+  if (doubts[0]) throw new Refusal(doubts[0].code, doubts[0].reason);
+  return caveats;
 };

@@ -21,6 +21,7 @@ const words: Record<string, string> = {
   'order.document_refused': 'Enviou PDF que não é o contrato da ordem',
   'order.certificate_revoked':
     'Enviou ou confirmou um PDF, e uma assinatura de certificado revogado ou não mais aceito deixou de contar',
+  'order.document_accept': 'Aceitou um PDF assinado, após revisão',
   'order.document_confirm': 'Confirmou que um PDF é o contrato da ordem',
   'order.signed': 'Completou as assinaturas da ordem',
   'order.withdraw': 'Retirou ordem',

@@ -48,6 +48,7 @@ export const CheckDocument = ({ cnpj }: { cnpj: string }) => {
           />
         </div>
         <PdfDrop
+          isSigned
           label="PDF a conferir"
           action="Escolher PDF"
           busy={false}

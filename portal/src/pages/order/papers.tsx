@@ -2,6 +2,7 @@ import { Button, Checkbox, FileButton } from '@mantine/core';
 import { useId, useState } from 'react';
 import type { Order } from '../../../../src/client/openapi.ts';
 import type { Violation } from '../../api/problem.ts';
+import { isoDay } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Dialog } from '../../parts/dialog.tsx';
@@ -57,7 +58,7 @@ type Fields = { form: SignatureForm; change: (part: Partial<SignatureForm>) => v
 const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
   const { call } = useDesk();
   const formId = useId();
-  const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedAt: '', file: null });
+  const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedOn: '', file: null });
   const [refused, setRefused] = useState<readonly Violation[]>([]);
   const change: Fields['change'] = (part) => {
     setForm({ ...form, ...part });
@@ -70,16 +71,12 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
       query: { name: file.name },
       body: file,
     });
-    const signatures = signersOf(form).map((document) => ({ document, signedAt: form.signedAt, paper }));
+    const signatures = signersOf(form).map((document) => ({ document, signedOn: form.signedOn, paper }));
     await call('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
     close();
   });
   const submit = (): void => {
-    const violations = checkSignatureForm(form, {
-      createdAt: order.createdAt,
-      now: new Date(),
-      maxBytes: maxDocumentBytes,
-    });
+    const violations = checkSignatureForm(form, { today: isoDay(new Date()), maxBytes: maxDocumentBytes });
     setRefused(violations);
     if (violations.length === 0 && form.file) void send.run(form.file);
   };
@@ -104,8 +101,8 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
         <Form id={formId} send={submit} className="stack">
           {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={send.problem} />}
           <p>
-            Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em momentos
-            diferentes, registre uma de cada vez.
+            Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em dias
+            diferentes, registre um dia de cada vez.
           </p>
           <Checkbox.Group
             label="Quem assinou"
@@ -136,20 +133,16 @@ const WhenAndPaper = ({ form, change }: Fields) => (
   <>
     <TextField
       label="Assinado em"
-      type="instant"
-      pointer="/signedAt"
+      type="date"
+      pointer="/signedOn"
       required
-      hint="Hora de Brasília. Valem os poderes desse momento."
-      value={form.signedAt}
-      onChange={(signedAt) => change({ signedAt })}
+      hint="O dia que consta no papel, mesmo anterior à ordem. Valem os poderes desse dia; se já terminaram, outra pessoa confirma."
+      value={form.signedOn}
+      onChange={(signedOn) => change({ signedOn })}
     />
     <div className="actions">
-      <Button
-        variant="default"
-        size="xs"
-        onClick={() => change({ signedAt: new Date(Math.ceil(Date.now() / 1_000) * 1_000).toISOString() })}
-      >
-        Foi agora
+      <Button variant="default" size="xs" onClick={() => change({ signedOn: isoDay(new Date()) })}>
+        Foi hoje
       </Button>
     </div>
     <div className="actions">

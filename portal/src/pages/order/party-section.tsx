@@ -1,5 +1,5 @@
 import type { Order, OrderParty, PresentedPerson } from '../../../../src/client/openapi.ts';
-import { count, instantInWords } from '../../format.ts';
+import { count, date, instantInWords } from '../../format.ts';
 import { NotifyCompany } from '../../parts/notify-company.tsx';
 import { StandingGlyph } from '../../parts/people.tsx';
 import { Section } from '../../parts/section.tsx';
@@ -24,6 +24,8 @@ const situationOf = (order: Order, { id, standing, notes }: PresentedPerson): st
   const signature = signatureOf(order, id);
   if (signature?.reason === 'unconfirmed') return 'Assinou; falta confirmar os poderes';
   if (signature?.reason) return `Assinou, mas não conta: ${rejectionWords[signature.reason]}`;
+  if (signature?.signedOn)
+    return `Assinou ${signature.onPaper ? 'em papel, ' : ''}em ${date(signature.signedOn)}`;
   if (signature) return `Assinou ${instantInWords(signature.signedAt)}`;
   if (standing !== 'signs' || order.presentation.signable) return notes.join('. ');
   if (order.signingState === 'signed') return 'A assinatura não foi necessária';

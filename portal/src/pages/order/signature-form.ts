@@ -7,7 +7,7 @@ export type SignatureForm = {
   readonly chosen: readonly string[];
   /** The CPF of a signer who is not listed on the order, as the user typed it. */
   readonly other: string;
-  readonly signedAt: string;
+  readonly signedOn: string;
   readonly file: File | null;
 };
 
@@ -34,20 +34,21 @@ export const signersOf = ({ chosen, other }: SignatureForm): string[] => [
   ...new Set([...chosen, plainDocument(other)].filter(Boolean)),
 ];
 
-/** Tolerated clock skew, which matches the API's. */
-const clockSkewMs = 5 * 60_000;
+/** How far back the API accepts a day. */
+const maxYears = 5;
 
 /** Validates the form before its file is uploaded, because an uploaded scan stays attached to the order. */
 export const checkSignatureForm = (
   form: SignatureForm,
-  { createdAt, now, maxBytes }: { createdAt: string; now: Date; maxBytes: number },
+  { today, maxBytes }: { today: string; maxBytes: number },
 ): Violation[] => {
-  const at = Date.parse(form.signedAt);
-  const isInTime = at >= Date.parse(createdAt) - clockSkewMs && at <= now.getTime() + clockSkewMs;
+  const earliest = `${Number(today.slice(0, 4)) - maxYears}${today.slice(4)}`;
+  const isInTime = form.signedOn >= earliest && form.signedOn <= today;
+
   const checks: [isWrong: boolean, pointer: string, message: string][] = [
     [signersOf(form).length === 0, '/chosen', 'expected a signer'],
     [form.other.trim() !== '' && !isCpf(plainDocument(form.other)), '/other', 'expected a CPF'],
-    [!isInTime, '/signedAt', "expected an instant between the order's creation and now"],
+    [!isInTime, '/signedOn', `expected a day within the last ${maxYears} years`],
     [!form.file || form.file.size > maxBytes, '/file', 'expected the signed paper'],
   ];
   return checks.flatMap(([isWrong, pointer, message]) => (isWrong ? [{ pointer, message }] : []));

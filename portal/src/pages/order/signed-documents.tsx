@@ -13,6 +13,7 @@ import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
 import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { doubtWords } from '../../words/signed-pdf.ts';
+import { DocumentReview } from './document-review.tsx';
 
 const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${orderKey}/papers/${sha256}`;
 
@@ -63,24 +64,35 @@ export const SignedDocuments = ({ order }: { order: Order }) => {
         {error && <ProblemNotice problem={error} retry={refetch} />}
         <div role="status" className="pdf-stack" hidden={!data?.items.length}>
           {data?.items.map((item) => (
-            <Received key={item.sha256} order={order} item={item} />
+            <Received key={item.sha256} order={order} item={item} hasContract={data.contract !== null} />
           ))}
         </div>
         {mayDrop && (
-          <PdfDrop label="PDF assinado" action="Enviar PDF assinado" busy={upload.busy} onFile={upload.run}>
-            Arraste para cá o PDF assinado com ICP-Brasil ou gov.br.
+          <PdfDrop
+            isSigned
+            label="PDF assinado"
+            action="Enviar PDF assinado"
+            busy={upload.busy}
+            onFile={upload.run}
+          >
+            Arraste para cá o PDF ou o .p7s com as assinaturas digitais.
           </PdfDrop>
         )}
-        {upload.problem && <Refusal problem={upload.problem} />}
+        {upload.problem && <Refusal problem={upload.problem} lacksContract={data?.contract === null} />}
       </div>
     </Section>
   );
 };
 
-const Refusal = ({ problem }: { problem: ApiProblem }) =>
+const Refusal = ({ problem, lacksContract }: { problem: ApiProblem; lacksContract?: boolean }) =>
   problem.reason === 'other_contract' ? (
     <Notice tone="bad" title="Este PDF não é o contrato desta ordem">
       <p>Nada foi guardado. Use o arquivo indicado na ordem, sem alterá-lo nem salvá-lo de novo.</p>
+      {lacksContract && (
+        <p>
+          Se a plataforma regravou o arquivo, guarde antes o contrato nesta ordem e envie o PDF outra vez.
+        </p>
+      )}
     </Notice>
   ) : (
     <ProblemNotice problem={problem} />
@@ -119,7 +131,18 @@ const AttachContract = ({ order: { orderKey, contract } }: { order: Order }) => 
   );
 };
 
-const Received = ({ order, item }: { order: Order; item: SignedDocument }) => {
+const Received = ({
+  order,
+  item,
+  hasContract,
+}: {
+  order: Order;
+  item: SignedDocument;
+  hasContract: boolean;
+}) => {
+  const needsReview = item.reviewable.length > 0 || (item.rewritten && item.match === 'unconfirmed');
+  const hasOnlySeals =
+    item.standings.length > 0 && item.standings.every((one) => one === 'seal' || one === 'no_cpf');
   const match = {
     matches: 'confere com o contrato',
     confirmed: `conferido por ${item.confirmedBy}`,
@@ -131,10 +154,35 @@ const Received = ({ order, item }: { order: Order; item: SignedDocument }) => {
         <a href={address(order, item.sha256)} download>
           {item.name}
         </a>{' '}
+        {item.mediaType !== 'application/pdf' && (
+          <>
+            (
+            <a href={`/v1/orders/${order.orderKey}/signed-documents/${item.sha256}/pdf`} download>
+              PDF
+            </a>
+            ){' '}
+          </>
+        )}
         <small>{[item.uploadedBy, shortInstant(item.receivedAt), match].filter(Boolean).join(' · ')}</small>
         <PdfSigners check={item.check} standings={item.standings} />
       </div>
-      {item.standings.includes('awaits_confirmation') && isSignable(order) && (
+      {item.acceptances.map(({ by, at, reason, evidence }) => (
+        <div key={at}>
+          Aceito por {by} <small>{shortInstant(at)}</small>
+          <p className="soft">Motivo: {reason}</p>
+          {evidence && <p className="soft">Prova da identidade: {evidence}</p>}
+        </div>
+      ))}
+      {hasOnlySeals && order.signingState === 'awaiting_signatures' && (
+        <p className="soft">
+          O arquivo não traz o certificado de nenhuma pessoa. Veja no relatório da plataforma quem assinou, e
+          use “Registrar assinaturas” com este mesmo arquivo.
+        </p>
+      )}
+      {needsReview && isSignable(order) && (
+        <DocumentReview order={order} item={item} hasContract={hasContract} />
+      )}
+      {!needsReview && item.standings.includes('awaits_confirmation') && isSignable(order) && (
         <Confirmation order={order} item={item} />
       )}
     </div>

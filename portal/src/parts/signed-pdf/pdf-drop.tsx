@@ -9,9 +9,13 @@ const maxBytes = 20 * 1024 * 1024;
  * Returns an error message if the file cannot be sent. The size is checked here because the server would
  * close the connection partway through an oversized upload.
  */
-const refusalOf = async ([file, ...others]: readonly File[]): Promise<string | undefined> => {
+const refusalOf = async (
+  [file, ...others]: readonly File[],
+  isSigned: boolean,
+): Promise<string | undefined> => {
   if (!file || others.length > 0) return 'Envie um arquivo de cada vez.';
   if (file.size > maxBytes) return 'Envie um PDF de até 20 MB.';
+  if (isSigned && /\.p7[sm]$/i.test(file.name)) return undefined;
   const head = await file
     .slice(0, 5)
     .text()
@@ -24,6 +28,7 @@ export const PdfDrop = ({
   label,
   action,
   busy,
+  isSigned = false,
   onFile,
   children,
 }: {
@@ -31,6 +36,8 @@ export const PdfDrop = ({
   label: string;
   action: string;
   busy: boolean;
+  /** Whether the file is a signed document, which may also be a `.p7s`. */
+  isSigned?: boolean;
   onFile: (file: File) => void;
   children: ReactNode;
 }) => {
@@ -38,7 +45,7 @@ export const PdfDrop = ({
   const [refusal, setRefusal] = useState<string>();
   const reset = useRef<() => void>(null);
   const take = async (files: readonly File[]): Promise<void> => {
-    const found = await refusalOf(files);
+    const found = await refusalOf(files, isSigned);
     setRefusal(found);
     // Reset the input, or the browser fires no change event when the same file is chosen again.
     reset.current?.();
@@ -61,7 +68,11 @@ export const PdfDrop = ({
         }}
       >
         <p className="soft">{children}</p>
-        <FileButton resetRef={reset} accept=".pdf" onChange={(file) => file && void take([file])}>
+        <FileButton
+          resetRef={reset}
+          accept={isSigned ? '.pdf,.p7s,.p7m' : '.pdf'}
+          onChange={(file) => file && void take([file])}
+        >
           {(props) => (
             <Button variant="default" size="xs" loading={busy} {...props}>
               {action}

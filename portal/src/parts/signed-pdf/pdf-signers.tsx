@@ -1,6 +1,12 @@
 import type { SignedDocument } from '../../../../src/client/openapi.ts';
 import { day, time } from '../../format.ts';
-import { caveatWords, type PdfStanding, reasonWords, standingWords } from '../../words/signed-pdf.ts';
+import {
+  caveatWords,
+  coverWords,
+  type PdfStanding,
+  reasonWords,
+  standingWords,
+} from '../../words/signed-pdf.ts';
 import { Glyph } from '../state.tsx';
 import './signed-pdf.css';
 
@@ -30,6 +36,11 @@ export const PdfSigners = ({ check, standings }: { check: Check; standings: read
             <div>
               {signature.name ?? 'Signatário sem nome'} <small>{whenWords(signature)}</small>
               <p className="soft">{text}</p>
+              {coverWords(signature).map((line) => (
+                <p key={line} className="soft">
+                  {line}
+                </p>
+              ))}
             </div>
           </li>
         ))}

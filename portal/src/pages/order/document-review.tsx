@@ -1,0 +1,185 @@
+import { Button, Checkbox } from '@mantine/core';
+import { useId, useState } from 'react';
+import type { Order, SignedDocument } from '../../../../src/client/openapi.ts';
+import type { Violation } from '../../api/problem.ts';
+import { document as masked } from '../../format.ts';
+import { useChange } from '../../parts/action.ts';
+import { Dialog } from '../../parts/dialog.tsx';
+import { AreaField, fieldsOf, Violations } from '../../parts/field.tsx';
+import { Form } from '../../parts/form.tsx';
+import { FormErrors } from '../../parts/form-errors.tsx';
+import { Notice } from '../../parts/notice.tsx';
+import { TextDifferences } from '../../parts/signed-pdf/text-differences.tsx';
+import { useDesk } from '../../session/session.tsx';
+import { coverWords, doubtWords, signatureDoubtWords } from '../../words/signed-pdf.ts';
+
+type Props = { order: Order; item: SignedDocument; hasContract: boolean };
+type Review = { signatures: number[]; reason: string; evidence: string };
+
+/** Says that a signed PDF needs a review, and lets a second person accept it. */
+export const DocumentReview = (props: Props) => {
+  const { order, item, hasContract } = props;
+  const { may, person } = useDesk();
+  const [isOpen, setOpen] = useState(false);
+  const mayReview = may('orders:review') && order.createdBy.id !== person.id;
+  const lacksContract = item.rewritten && !hasContract;
+
+  return (
+    <Notice
+      tone="warn"
+      title={item.rewritten ? 'O arquivo assinado não é idêntico ao contrato' : 'Há assinaturas em dúvida'}
+    >
+      <p>
+        {lacksContract && 'Guarde o arquivo do contrato nesta ordem, para que os dois sejam comparados. '}
+        {mayReview
+          ? 'Revise o documento e decida se o aceita.'
+          : 'Quem revisa ordens, e não criou esta, pode aceitar o documento.'}
+      </p>
+      {mayReview && !lacksContract && (
+        <Button variant="default" size="xs" onClick={() => setOpen(true)}>
+          Revisar o documento
+        </Button>
+      )}
+      {isOpen && <ReviewDialog {...props} close={() => setOpen(false)} />}
+    </Notice>
+  );
+};
+
+const violationsOf = ({ reason, evidence }: Review, needsEvidence: boolean): Violation[] => [
+  ...(needsEvidence && evidence.trim().length < 3
+    ? [{ pointer: '/evidence', message: 'expected outside evidence' }]
+    : []),
+  ...(reason.trim().length < 3 ? [{ pointer: '/reason', message: 'expected the reason for accepting' }] : []),
+];
+
+const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
+  const { order, item } = props;
+  const { call } = useDesk();
+  const formId = useId();
+  const [review, setReview] = useState<Review>({ signatures: item.reviewable, reason: '', evidence: '' });
+  const [refused, setRefused] = useState<readonly Violation[]>([]);
+  const change = (part: Partial<Review>): void => {
+    setReview({ ...review, ...part });
+    setRefused([]);
+  };
+  const field = fieldsOf(review, change);
+  const needsEvidence = review.signatures.some((index) =>
+    item.check.signatures[index]?.doubts?.some(({ code }) => code === 'untrusted'),
+  );
+
+  const accept = useChange(async () => {
+    const { evidence, ...body } = review;
+    await call('POST /v1/orders/{orderKey}/signed-documents/{sha256}/accept', {
+      path: { orderKey: order.orderKey, sha256: item.sha256 },
+      body: needsEvidence ? { ...body, evidence } : body,
+    });
+    close();
+  });
+  const submit = (): void => {
+    const violations = violationsOf(review, needsEvidence);
+    setRefused(violations);
+    if (violations.length === 0) void accept.run();
+  };
+
+  return (
+    <Dialog
+      opened
+      size="xl"
+      onClose={close}
+      closeOnClickOutside={false}
+      title={`Revisar ${item.name}`}
+      actions={
+        <>
+          <Button variant="default" onClick={close} disabled={accept.busy}>
+            Voltar
+          </Button>
+          <Button type="submit" form={formId} loading={accept.busy}>
+            Aceitar o documento
+          </Button>
+        </>
+      }
+    >
+      <Violations value={refused}>
+        <Form id={formId} send={submit} className="stack">
+          {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={accept.problem} />}
+          <Documents {...props} />
+          <Doubts item={item} chosen={review.signatures} choose={(signatures) => change({ signatures })} />
+          {needsEvidence && (
+            <AreaField
+              label="Prova da identidade"
+              hint={evidenceHint}
+              required
+              maxLength={2_000}
+              {...field('evidence')}
+            />
+          )}
+          <AreaField label="Motivo" hint={reasonHint} required maxLength={2_000} {...field('reason')} />
+        </Form>
+      </Violations>
+    </Dialog>
+  );
+};
+
+const evidenceHint =
+  'Qualquer pessoa pode criar um certificado com esse nome e essa autoridade. Diga como confirmou quem assinou: no validador do emissor, com o cartório ou com a própria pessoa.';
+const reasonHint =
+  'O aceite fica registrado em seu nome e não pode ser desfeito. Os poderes de quem assinou ainda serão conferidos.';
+
+const Documents = ({ order: { orderKey, contract }, item, hasContract }: Props) => (
+  <div className="pdf-stack">
+    <div className="actions">
+      {hasContract && (
+        <a href={`/v1/orders/${orderKey}/papers/${contract?.sha256}`} download>
+          Contrato da ordem
+        </a>
+      )}
+      <a href={`/v1/orders/${orderKey}/signed-documents/${item.sha256}/pdf`} download>
+        Documento assinado
+      </a>
+    </div>
+    <p>
+      Abra e confira as partes, o ato, o valor e os carimbos. Imagens, carimbos e campos de formulário não são
+      comparados.
+    </p>
+    {hasContract && <TextDifferences orderKey={orderKey} sha256={item.sha256} />}
+    {!contract && <p>A ordem não indica um contrato. Ao aceitar, você confirma que é este.</p>}
+    {(item.otherOrders.length > 0 || item.check.signatures.some(({ undated }) => undated)) && (
+      <Notice tone="warn" title={doubtWords(item)} />
+    )}
+    {item.check.signatures
+      .flatMap((one) => coverWords(one).map((line) => `${one.name ?? 'Signatário sem nome'}. ${line}`))
+      .map((line) => (
+        <p key={line}>{line}</p>
+      ))}
+  </div>
+);
+
+const Doubts = ({
+  item,
+  chosen,
+  choose,
+}: {
+  item: SignedDocument;
+  chosen: number[];
+  choose: (chosen: number[]) => void;
+}) =>
+  item.reviewable.length > 0 && (
+    <Checkbox.Group
+      label="Assinaturas a aceitar"
+      value={chosen.map(String)}
+      onChange={(values) => choose(values.map(Number))}
+    >
+      <div className="stack signer-choices">
+        {[...item.check.signatures.entries()]
+          .filter(([index]) => item.reviewable.includes(index))
+          .map(([index, signature]) => (
+            <Checkbox
+              key={index}
+              value={String(index)}
+              label={`${signature.name ?? 'Signatário sem nome'} (${signature.cpf ? masked(signature.cpf) : 'sem CPF'})`}
+              description={signatureDoubtWords(signature).join(' ')}
+            />
+          ))}
+      </div>
+    </Checkbox.Group>
+  );

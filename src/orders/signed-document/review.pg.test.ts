@@ -1,0 +1,176 @@
+import { hash } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import { contractPdf, pageText, signPdf, updatePdf, withCrls } from '../../../test/services/signed-pdfs.ts';
+import { cmsOf, crlOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import type { OrderView } from '../view/view.ts';
+import type { SignedDocument } from './schema.ts';
+
+type Answer = OrderView & { signedDocument: SignedDocument; reason?: string };
+
+const { person, ca, writeTrust } = testAuthority();
+const [ana, bia] = [person('ANA REIS', cpfNumber(1)), person('BIA LUZ', cpfNumber(2))];
+const notary = issue('AC Notarial', undefined, { ca: true });
+const platform = issue('Plataforma', notary);
+const sha1 = { digest: 'sha1' } as const;
+const reason = 'Conferido com a cliente.';
+
+let desk: MandatesDesk;
+let folder: string;
+let contracts = 0;
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'lastro-review-'));
+  desk = await openMandatesDesk({ SIGNATURE_TRUST: await writeTrust(folder) });
+  const people = [1, 2].map((n) => ({ cpf: cpfNumber(n), name: `Pessoa ${n}`, role: 'diretor' }));
+  const rules = [{ power: '*', signers: [{ diretor: 2 }] }];
+  await desk.apply({ companies: [{ cnpj: cnpjNumber(0), name: 'Empresa Ltda', people, rules }] });
+});
+afterAll(async () => {
+  await desk.close();
+  await rm(folder, { recursive: true });
+});
+
+/** Creates an order that names a contract with these lines. */
+const newOrder = async (lines = [`CONTRATO ${++contracts}`, 'Valor: R$ 40.000,00']) => {
+  const contract = contractPdf(lines);
+  const named = { sha256: hash('sha256', contract), length: contract.length };
+  const { orderKey } = await desk.orderFor(cnpjNumber(0), { contract: named });
+  const [path, as] = [`/v1/orders/${orderKey}`, await desk.own()];
+  const reviewer = await desk.own('orders:read orders:review');
+
+  const send = async (file: Buffer, route = 'signed-document') =>
+    (await desk.upload<Answer>(`${path}/${route}`, as, file)).body;
+  const post = async (file: Buffer, step: string, body?: object) =>
+    (await desk.call<Answer>('POST', `${path}/${stepOf(file, step)}`, { as: reviewer, body })).body;
+  const get = async (route: string) => {
+    const response = await fetch(`${desk.url}${path}/${route}`, {
+      headers: { authorization: `Bearer ${as}` },
+    });
+    return Buffer.from(await response.arrayBuffer());
+  };
+  const accept = (file: Buffer, more = {}) => post(file, 'accept', { reason, ...more });
+  return { orderKey, lines, contract, send, post, get, accept };
+};
+const stepOf = (file: Buffer, step: string): string => `signed-documents/${hash('sha256', file)}/${step}`;
+
+it('a signature with SHA-1 counts once a reviewer accepts it, which the order, its PDF and the audit trail record once', async () => {
+  const { orderKey, contract, send, post, get, accept } = await newOrder();
+  const pdf = signPdf(signPdf(contract, ana, sha1), bia);
+  expect((await send(pdf)).signedDocument).toMatchObject({
+    standings: ['not_valid', 'counts'],
+    reviewable: [0],
+  });
+  expect((await post(pdf, 'confirm')).signingState).toBe('awaiting_signatures');
+
+  await accept(pdf);
+  const { signingState, signedDocument, timeline } = await accept(pdf);
+
+  expect(signingState).toBe('signed');
+  expect(signedDocument).toMatchObject({
+    check: { status: 'indeterminate' },
+    acceptances: [{ reason, signatures: [0] }],
+  });
+  expect(timeline.filter(({ type }) => type === 'document_accepted')).toMatchObject([
+    { detail: { doubts: ['weak_algorithm'] } },
+  ]);
+  const audit = await desk.db.query(
+    `SELECT FROM trilha_auditoria WHERE acao = 'order.document_accept' AND recurso = $1`,
+    [orderKey],
+  );
+  expect(audit.rowCount).toBe(1);
+  if (hasPoppler) expect(pagesOf(await get('document')).join(' ')).toMatch(/aceitos por uma pessoa.*SHA-1/is);
+});
+
+it('an unknown authority needs outside evidence, and its acceptance holds for a later file of the same order only', async () => {
+  const { orderKey, lines, contract, send, accept } = await newOrder();
+  const first = signPdf(contract, person('ANA REIS', cpfNumber(1), {}, notary), {
+    rect: [60, 100, 260, 150],
+  });
+  expect((await send(first)).signedDocument.match).toBe('unconfirmed');
+  expect(await accept(first)).toMatchObject({ violations: [{ pointer: '/evidence' }] });
+
+  await accept(first, { evidence: 'Certidão do cartório.' });
+
+  expect((await send(signPdf(first, bia))).signingState).toBe('signed');
+  expect((await (await newOrder(lines)).send(first)).signedDocument).toMatchObject({
+    standings: ['not_valid'],
+    otherOrders: [orderKey],
+  });
+});
+
+it('only the chosen signatures are accepted, and their signers still need the power', async () => {
+  const { contract, send, accept } = await newOrder();
+  const pdf = [ana, bia, person('CAIO', cpfNumber(9))].reduce(
+    (file, by) => signPdf(file, by, sha1),
+    contract,
+  );
+  await send(pdf);
+
+  expect((await accept(pdf, { signatures: [0, 2] })).signedDocument.standings).toEqual([
+    'counts',
+    'not_valid',
+    'not_a_representative',
+  ]);
+});
+
+it('no review accepts a self-signed certificate, and a revocation takes back an accepted signature', async () => {
+  const { contract, send, accept } = await newOrder();
+  const homemade = signPdf(contract, issue('ANA', undefined, { serialNumber: cpfNumber(1) }));
+  await send(homemade);
+  expect((await accept(homemade)).reason).toBe('not_acceptable');
+
+  const stolen = person('ANA REIS', cpfNumber(1));
+  const pdf = signPdf(contract, stolen, sha1);
+  await send(pdf);
+  expect((await accept(pdf)).signedDocument.standings).toEqual(['counts']);
+  await send(withCrls(pdf, [crlOf(ca, { revoked: [{ identity: stolen, at: inDays(-1) }] })]));
+  expect((await send(signPdf(contract, bia))).signingState).toBe('awaiting_signatures');
+  expect((await accept(pdf)).reason).toBe('not_acceptable');
+});
+
+it('a contract that a platform rewrote counts after a reviewer, who can compare both files, accepts it', async () => {
+  const { lines, contract, send, post, get, accept } = await newOrder();
+  const pdf = [ana, bia, platform].reduce(
+    (file, by) => signPdf(file, by),
+    contractPdf(['Envelope 7F3A', ...lines]),
+  );
+  expect((await send(pdf)).signedDocument).toMatchObject({ match: 'unconfirmed', rewritten: true });
+  expect((await post(pdf, 'confirm')).reason).toBe('needs_review');
+  expect((await accept(pdf)).reason).toBe('contract_missing');
+
+  await send(contract, 'contract');
+
+  expect(JSON.parse(String(await get(stepOf(pdf, 'comparison'))))).toMatchObject({
+    differences: [{ removed: '', added: 'Envelope 7F3A' }],
+  });
+  expect(await accept(pdf)).toMatchObject({
+    signingState: 'signed',
+    signedDocument: { standings: ['counts', 'counts', 'seal'] },
+  });
+});
+
+it('another document, and a page that was changed after a signature, are refused without a review', async () => {
+  const { lines, contract, send } = await newOrder();
+  await send(contract, 'contract');
+  const changed = updatePdf(signPdf(contract, ana), { 4: pageText([...lines, 'Sem juros']) });
+
+  for (const pdf of [contractPdf(['OUTRO']), changed])
+    expect((await send(signPdf(pdf, bia))).reason).toBe('other_contract');
+});
+
+it('a .p7s with the contract inside counts, and its PDF can be downloaded', async () => {
+  const { contract, send, get } = await newOrder();
+  const file = cmsOf(contract, ana, { attached: true, signingTime: inDays(0) });
+
+  expect((await send(file)).signedDocument).toMatchObject({
+    name: 'contrato-assinado.pdf.p7s',
+    standings: ['counts'],
+  });
+  expect(await get(stepOf(file, 'pdf'))).toEqual(contract);
+});

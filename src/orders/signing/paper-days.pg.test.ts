@@ -1,0 +1,126 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Bank, openBank } from '../../../test/guarantees/bank.ts';
+import { isDecided } from '../../../test/services/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import type { OrderView } from '../view/view.ts';
+
+const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));
+const director = (n: number, term = {}) => ({
+  cpf: cpfNumber(n),
+  name: `Pessoa ${n}`,
+  role: 'diretor',
+  ...term,
+});
+
+let bank: Bank;
+beforeAll(async () => {
+  bank = await openBank();
+});
+afterAll(() => bank.close());
+
+/** Places an order for a new company of three directors, any two of whom sign. `term` is the first one's. */
+const newOrder = async (term = {}) => {
+  const cnpj = cnpjNumber(bank.next());
+  const rules = [{ power: '*', signers: [{ diretor: 2 }] }];
+  const store = (people: object[]) =>
+    bank.desk.apply({ companies: [{ cnpj, name: 'Aurora', people, rules }] });
+  await store([director(1, term), director(2), director(3)]);
+
+  const { orderKey } = await bank.post('/v1/orders', bank.system, {
+    areaId: 'JUR01',
+    platform: 'bankline',
+    signatureMethod: 'digital',
+    power: 'sign_credit_contract',
+    amountCents: 100_000,
+    requester: { type: 'company', document: cnpj },
+  });
+  const path = `/v1/orders/${orderKey}`;
+  const until = (test: (order: OrderView) => boolean) => bank.desk.until(orderKey, test, { as: bank.system });
+  await until(isDecided);
+
+  const sign = async (signedOn: string): Promise<OrderView> => {
+    const signatures = [1, 2].map((n) => ({ document: cpfNumber(n), signedOn }));
+    return (await bank.call('POST', `${path}/signatures`, bank.author, { signatures })).body;
+  };
+  const answer = ({ signing }: OrderView, outcome: string, as = bank.approver) =>
+    bank.call('POST', `${path}/review`, as, {
+      reason: 'Conferida a data do reconhecimento de firma.',
+      evidence: 'Selo do cartório.',
+      settlements: signing?.hold?.questions.map(({ party, fact }) => ({
+        kind: 'fact',
+        party,
+        fact,
+        outcome,
+      })),
+    });
+  return { path, store, until, sign, answer };
+};
+
+const reasonOf = ({ signing }: OrderView) =>
+  signing?.signatures.find(({ document }) => document === cpfNumber(1))?.reason;
+
+it.for([0, 9])(
+  'paper signed %i days before the order counts once, and the receipt has its day',
+  async (days) => {
+    const { path, sign } = await newOrder();
+    const signedOn = daysAgo(days);
+
+    await sign(signedOn);
+    const { signing, createdAt } = await sign(signedOn);
+
+    const signature = { signedOn, onPaper: true, counts: true };
+    expect(signing).toMatchObject({ state: 'signed', signatures: [signature, signature] });
+    expect(Date.parse(signing?.endedAt ?? '')).toBeGreaterThanOrEqual(Date.parse(createdAt));
+    if (!hasPoppler) return;
+    const response = await fetch(`${bank.desk.url}${path}/document`, {
+      headers: { authorization: `Bearer ${bank.system}` },
+    });
+    const [page] = pagesOf(Buffer.from(await response.arrayBuffer()));
+    expect(page).toContain(`em papel, em ${signedOn.split('-').reverse().join('/')}.`);
+  },
+);
+
+it.for([{ from: daysAgo(8) }, { until: daysAgo(10) }])(
+  'a signature on a day outside the term of office does not count (%#)',
+  async (term) => {
+    const order = await (await newOrder(term)).sign(daysAgo(9));
+
+    expect([order.signingState, order.signing?.hold, reasonOf(order)]).toEqual([
+      'awaiting_signatures',
+      null,
+      'no_power',
+    ]);
+  },
+);
+
+it('if the term has ended since, a person other than the recorder confirms the day, in one review', async () => {
+  const { sign, answer, until } = await newOrder({ until: daysAgo(9) });
+  const held = await sign(daysAgo(9));
+  expect([held.signing?.hold?.reason, reasonOf(held)]).toEqual(['needs_review', 'unconfirmed']);
+
+  expect((await answer(held, 'holds', bank.author)).text).toContain('second-person-required');
+  await answer(held, 'holds');
+
+  expect(reasonOf(await until(({ signingState }) => signingState === 'signed'))).toBeNull();
+});
+
+it('the signature of a director who was removed that day does not count if the reviewer denies it', async () => {
+  const { store, sign, answer, until } = await newOrder();
+  await store([director(2), director(3)]);
+  const held = await sign(daysAgo(0));
+  expect(reasonOf(held)).toBe('unconfirmed');
+
+  await answer(held, 'does_not_hold');
+
+  const order = await until((one) => reasonOf(one) !== 'unconfirmed');
+  expect([order.signingState, reasonOf(order)]).toEqual(['awaiting_signatures', 'no_power']);
+});
+
+it('a day in the future, or with a mistyped year, is refused', async () => {
+  const { sign } = await newOrder();
+
+  for (const day of [daysAgo(-2), daysAgo(3_650)])
+    expect(await sign(day)).toMatchObject({ violations: [{ pointer: '/signatures/0/signedOn' }, {}] });
+});
