@@ -2,6 +2,7 @@
 
 import json
 import logging
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from io import BytesIO
 from pathlib import Path
@@ -96,7 +97,12 @@ def accepts(signature, policy):
         trust_roots=[certificate('root')], other_certs=[certificate('ca')], crls=crls, revocation_mode='require'
     )
     try:
-        return validate_pdf_signature(signature, context, **policy).bottom_line
+        status = validate_pdf_signature(signature, context, **policy)
+        stamp = status.timestamp_validity
+        # Lastro ignores an unknown authority's intact timestamp, so pyHanko judges the signature without it.
+        if stamp and stamp.intact and stamp.valid and stamp.signing_cert.dump() == certificate('unknown-tsa').dump():
+            status = replace(status, timestamp_validity=None)
+        return status.bottom_line
     except Exception:
         return False
 
