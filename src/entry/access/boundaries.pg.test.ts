@@ -31,6 +31,15 @@ const withdraw = async (subject: string, scope?: string): Promise<void> => {
   await withdrawRight(desk.parts, 'test', { clientId: '*', subject, right, reason: 'Desligada' });
 };
 
+it('a data-access request that ends in the past is told to give a future time', async () => {
+  const { body } = await desk.call('POST', '/v1/data-access', {
+    as: await token('c', 'lake:read', ['CRD01']),
+    body: { table: 'gold.envelopes', purpose: 'fraude', reason: 'Caso 4711', until: '2020-01-01T00:00:00Z' },
+  });
+
+  expect(body).toMatchObject({ violations: [{ pointer: '/until', message: expect.stringContaining('future') }] });
+});
+
 describe('tokens limited to a bank department (area) or a customer', () => {
   it("denies the administrator of one bank area access to /v1/feedback and to other areas' data-access requests", async () => {
     const [own, all] = [await token('a', 'admin', ['CRD02']), await token('b', 'admin', ['*'])];

@@ -95,7 +95,7 @@ export const requestAccess = async (
         ]),
     ...(new Date(until) > now && new Date(until) <= latest
       ? []
-      : [{ pointer: '/until', message: `expected a time no later than ${latest.toISOString()}` }]),
+      : [{ pointer: '/until', message: `expected a future time, no later than ${latest.toISOString()}` }]),
   ];
   if (violations.length > 0) throw new Problem('validation-failed', 'See violations.', { violations });
   const id = newId('acc', now);
