@@ -1,5 +1,7 @@
-const timeZone = 'America/Sao_Paulo';
-const day = new Intl.DateTimeFormat('sv-SE', { timeZone });
+/** The time zone in which the order desk counts days. */
+export const brazilZone = 'America/Sao_Paulo';
+
+const day = new Intl.DateTimeFormat('sv-SE', { timeZone: brazilZone });
 
 let last = { second: Number.NaN, day: '' };
 
@@ -15,7 +17,7 @@ export const dayInBrazil = (instant: Date): string => {
 
 /** Formats a date and time in São Paulo for display: `18/12/2026, 14:30`. */
 export const timeInBrazil = new Intl.DateTimeFormat('pt-BR', {
-  timeZone,
+  timeZone: brazilZone,
   dateStyle: 'short',
   timeStyle: 'short',
 });

@@ -1,4 +1,5 @@
-import { dayInBrazil } from './brazil-time.ts';
+import { brazilZone } from './brazil-time.ts';
+import { startOf } from './zones.ts';
 
 const dayMs = 86_400_000;
 
@@ -11,22 +12,6 @@ export const isLocalDate = (text: string): boolean => {
   return !Number.isNaN(instant) && new Date(instant).toISOString().startsWith(text);
 };
 
-/**
- * Finds the first instant of a date in São Paulo. Midnight is unreliable, because daylight saving time began
- * at 00:00 (2018-11-04 starts at 01:00 −02:00) and also ended at 00:00 (2018-02-17 has 23:00 twice).
- */
-const firstInstant = (date: string): number => {
-  // West of Greenwich the day starts within 24 hours after UTC midnight, so bisect that range.
-  let before = midnightInUtc(date);
-  let begun = before + dayMs;
-  while (begun - before > 1000) {
-    const middle = Math.floor((before + begun) / 2000) * 1000;
-    if (dayInBrazil(new Date(middle)) >= date) begun = middle;
-    else before = middle;
-  }
-  return begun;
-};
-
 // Results are cached, since the same dates recur ("until the end of the year") and Intl costs tens of
 // microseconds.
 const remembered = new Map<string, string>();
@@ -36,7 +21,7 @@ export const startOfDay = (date: string): string => {
   const known = remembered.get(date);
   if (known !== undefined) return known;
   if (!isLocalDate(date)) throw new RangeError(`expected a date like 2026-12-31, found ${date}`);
-  const start = new Date(firstInstant(date)).toISOString().replace('.000Z', 'Z');
+  const start = startOf(date, brazilZone).toISOString().replace('.000Z', 'Z');
   if (remembered.size >= 10_000) remembered.clear();
   remembered.set(date, start);
   return start;
