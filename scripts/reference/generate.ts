@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { configurationDocs } from '../../src/entry/commands/config-docs.ts';
 import { commandsPage } from './commands.ts';
 import { errorsPage, httpApiPage } from './http-api.ts';
+import { schemaPage } from './schema.ts';
 import { tablesPage } from './tables.ts';
 
 const pages = {
@@ -11,6 +12,7 @@ const pages = {
   'docs/reference/commands.md': await commandsPage(),
   'docs/reference/errors.md': errorsPage(),
   'docs/reference/http-api.md': await httpApiPage(),
+  'docs/reference/schema.sql': await schemaPage(),
   'docs/reference/tables.md': await tablesPage(),
 };
 
