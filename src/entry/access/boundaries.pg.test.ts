@@ -37,7 +37,9 @@ it('a data-access request that ends in the past is told to give a future time', 
     body: { table: 'gold.envelopes', purpose: 'fraude', reason: 'Caso 4711', until: '2020-01-01T00:00:00Z' },
   });
 
-  expect(body).toMatchObject({ violations: [{ pointer: '/until', message: expect.stringContaining('future') }] });
+  expect(body).toMatchObject({
+    violations: [{ pointer: '/until', message: expect.stringContaining('future') }],
+  });
 });
 
 describe('tokens limited to a bank department (area) or a customer', () => {
