@@ -242,6 +242,8 @@ CREATE TABLE assinaturas (
   informada_em timestamp with time zone NOT NULL,
   papel_sha256 text,
   recebida_em timestamp with time zone,
+  assinada_no_dia date,
+  informada_por text,
   PRIMARY KEY (envelope_id, pessoa_id, assinada_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
@@ -434,6 +436,8 @@ CREATE TABLE documentos_assinados (
   confere boolean NOT NULL,
   confirmado_por text,
   confirmado_em timestamp with time zone,
+  reescrito boolean NOT NULL DEFAULT false,
+  aceites jsonb NOT NULL DEFAULT '[]'::jsonb,
   PRIMARY KEY (envelope_id, hash_sha256),
   FOREIGN KEY (envelope_id, hash_sha256) REFERENCES papeis_assinados(envelope_id, hash_sha256) ON DELETE CASCADE
 );
@@ -487,12 +491,29 @@ CREATE TABLE entregas (
   tentativas integer NOT NULL DEFAULT 0,
   ultimo_erro text,
   data_entrega timestamp with time zone,
+  reenviada_em timestamp with time zone,
   PRIMARY KEY (mensagem_id, canal),
   FOREIGN KEY (mensagem_id) REFERENCES mensagens(mensagem_id) ON DELETE CASCADE,
   CHECK (canal = ANY (ARRAY['webhook'::text, 'sqs'::text])),
   CHECK (status_entrega = ANY (ARRAY['pendente'::text, 'entregue'::text, 'morta'::text]))
 );
 CREATE INDEX entregas_pendentes ON entregas USING btree (mensagem_id) WHERE status_entrega <> 'entregue'::text;
+
+CREATE TABLE entregas_area (
+  mensagem_id text NOT NULL,
+  canal text NOT NULL,
+  destino text NOT NULL,
+  status_entrega text NOT NULL DEFAULT 'pendente'::text,
+  tentativas integer NOT NULL DEFAULT 0,
+  ultimo_erro text,
+  data_entrega timestamp with time zone,
+  reenviada_em timestamp with time zone,
+  PRIMARY KEY (mensagem_id, canal),
+  FOREIGN KEY (mensagem_id) REFERENCES mensagens(mensagem_id) ON DELETE CASCADE,
+  CHECK (canal = 'area'::text),
+  CHECK (status_entrega = ANY (ARRAY['pendente'::text, 'entregue'::text, 'morta'::text]))
+);
+CREATE INDEX entregas_area_mensagem_id_idx ON entregas_area USING btree (mensagem_id) WHERE status_entrega <> 'entregue'::text;
 
 CREATE TABLE envelopes (
   envelope_id text NOT NULL,
@@ -527,6 +548,8 @@ CREATE TABLE envelopes (
   decisao_suspensa json,
   contradita_em timestamp with time zone,
   conferencias integer NOT NULL DEFAULT 0,
+  vence_em timestamp with time zone,
+  versao_decisao text,
   PRIMARY KEY (envelope_id),
   CHECK ((status_envelope = 'falha'::text) = (motivo_falha IS NOT NULL)),
   CHECK (status_envelope <> 'concluido'::text OR coro_completo),
@@ -550,6 +573,10 @@ CREATE INDEX envelopes_por_autor ON envelopes USING btree (criado_por, envelope_
 CREATE INDEX envelopes_a_expirar ON envelopes USING btree (prazo_assinatura) WHERE prazo_assinatura IS NOT NULL AND desfecho_assinatura IS NULL;
 CREATE INDEX envelopes_por_desfecho ON envelopes USING btree (desfecho_assinatura, envelope_id) WHERE desfecho_assinatura IS NOT NULL;
 CREATE INDEX envelopes_a_espera_de_limite ON envelopes USING gin ((suspensao -> 'overLimit'::text)) WHERE suspensao IS NOT NULL;
+CREATE INDEX envelopes_a_vencer ON envelopes USING btree (vence_em) WHERE vence_em IS NOT NULL;
+CREATE INDEX envelopes_por_atualizacao ON envelopes USING btree (data_atualizacao);
+CREATE INDEX envelopes_suspensos ON envelopes USING btree (envelope_id) WHERE suspensao IS NOT NULL;
+CREATE INDEX envelopes_contraditos ON envelopes USING btree (envelope_id) WHERE contradita_em IS NOT NULL;
 CREATE TRIGGER envelopes_alterados AFTER UPDATE ON envelopes REFERENCING OLD TABLE AS antes NEW TABLE AS depois FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes_alterados();
 CREATE TRIGGER envelopes_com_desfecho AFTER UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW EXECUTE FUNCTION anotar_desfecho();
 CREATE TRIGGER envelopes_excluidos AFTER DELETE ON envelopes REFERENCING OLD TABLE AS mudados FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes();
@@ -845,6 +872,7 @@ CREATE TABLE mensagens (
 CREATE INDEX mensagens_por_area ON mensagens USING btree (area_id, transacao, sequencia);
 CREATE INDEX mensagens_em_ordem ON mensagens USING btree (transacao, sequencia);
 CREATE INDEX mensagens_por_data ON mensagens USING btree (data_criacao);
+CREATE INDEX mensagens_por_ordem ON mensagens USING btree (envelope_id);
 
 CREATE TABLE metric_readings (
   instance text NOT NULL,
@@ -912,6 +940,7 @@ CREATE TABLE model_change_requests (
   cut_off integer,
   probability double precision,
   overruled jsonb NOT NULL DEFAULT '[]'::jsonb,
+  overruled_details jsonb,
   PRIMARY KEY (model, change),
   CHECK (change = ANY (ARRAY['promote'::text, 'cut_off'::text]))
 );
@@ -959,6 +988,7 @@ CREATE TABLE model_roles (
   given_by text NOT NULL,
   reason text NOT NULL,
   overruled jsonb NOT NULL DEFAULT '[]'::jsonb,
+  overruled_details jsonb,
   EXCLUDE USING gist (text_range((model || ' '::text) || role, (model || ' '::text) || role, '[]'::text) WITH &&, during WITH &&),
   FOREIGN KEY (model, number) REFERENCES model_versions(model, number),
   CHECK (NOT isempty(during)),
@@ -1048,6 +1078,7 @@ CREATE TABLE ordens_por_dia (
   ordens bigint NOT NULL,
   com_coro bigint NOT NULL,
   sem_coro bigint NOT NULL,
+  suspensas bigint NOT NULL DEFAULT 0,
   PRIMARY KEY (dia, area_id, plataforma_id, meio_assinatura_id, status_envelope, motivo_falha)
 );
 
@@ -1160,6 +1191,15 @@ CREATE TABLE pipeline_captures (
 );
 CREATE INDEX pipeline_captures_by_id ON pipeline_captures USING btree (capture_id) WHERE file IS NOT NULL;
 CREATE INDEX pipeline_captures_by_request ON pipeline_captures USING btree (pipeline, request_hash, fetched_at DESC);
+
+CREATE TABLE pipeline_checks (
+  pipeline text NOT NULL,
+  check_hash text NOT NULL,
+  outcome text NOT NULL,
+  checked_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (pipeline, check_hash),
+  CHECK (outcome = ANY (ARRAY['pass'::text, 'fail'::text, 'error'::text]))
+);
 
 CREATE TABLE pipeline_deletions (
   set_id text NOT NULL,
@@ -1429,6 +1469,8 @@ CREATE TABLE runs (
   cancelled_by text,
   started_at timestamp with time zone NOT NULL,
   finished_at timestamp with time zone,
+  interactive boolean NOT NULL DEFAULT false,
+  job_id uuid,
   PRIMARY KEY (run_id),
   CHECK ((state = 'running'::text) = (finished_at IS NULL)),
   CHECK (state = ANY (ARRAY['running'::text, 'done'::text, 'failed'::text, 'cancelled'::text, 'rolled_back'::text])),
@@ -1437,6 +1479,7 @@ CREATE TABLE runs (
 CREATE INDEX runs_by_start ON runs USING btree (seq DESC);
 CREATE INDEX runs_by_subject ON runs USING btree (kind, subject, seq DESC);
 CREATE INDEX runs_running ON runs USING btree (lease) WHERE state = 'running'::text;
+CREATE INDEX runs_by_job ON runs USING btree (job_id) WHERE job_id IS NOT NULL;
 
 CREATE TABLE segredos_instalacao (
   nome text NOT NULL,
@@ -1609,6 +1652,214 @@ CREATE VIEW consolidated_objects AS
     consolidate_objects.run_id
    FROM consolidate_objects,
     LATERAL UNNEST(consolidate_objects.names, consolidate_objects.versions, consolidate_objects.hashes) o(name, version, hash);
+
+CREATE VIEW order_states AS
+ SELECT envelope_id,
+    area_id,
+    contrato_id,
+    status_envelope,
+    plataforma_id,
+    meio_assinatura_id,
+    poder,
+    valor_centavos,
+    requisitante_id,
+    tipo_requisitante,
+    numero_participantes,
+    coro_completo,
+    motivo_falha,
+    motivo_espera,
+    parceiro_esperado,
+    tentativas,
+    pedido,
+    parametros,
+    prazo_decisao,
+    decidido_em,
+    excluir_em,
+    data_criacao,
+    criado_por,
+    data_atualizacao,
+    atualizado_por,
+    desfecho_assinatura,
+    desfecho_em,
+    prazo_assinatura,
+    suspensao,
+    decisao_suspensa,
+    contradita_em,
+    conferencias,
+    vence_em,
+    versao_decisao,
+    is_undecided,
+    is_open,
+    is_signed,
+    signing_state,
+    stable_until,
+    changed_at,
+    recorded_state,
+    recorded_hold,
+        CASE
+            WHEN is_open AND changed_at IS NOT NULL THEN 'on_hold'::text
+            ELSE recorded_state
+        END AS state,
+        CASE
+            WHEN is_open AND changed_at IS NOT NULL THEN COALESCE(suspensao, jsonb_build_object('since', changed_at, 'verdict', 'quorum', 'failureReason', NULL::unknown, 'questions', '[]'::jsonb)) || '{"reason": "changed"}'::jsonb
+            ELSE suspensao
+        END AS hold,
+    decisao_suspensa AS held_parties,
+        CASE
+            WHEN suspensao IS NOT NULL THEN suspensao ->> 'verdict'::text
+            WHEN coro_completo THEN 'quorum'::text
+            WHEN NOT coro_completo THEN 'no_quorum'::text
+            WHEN motivo_espera IS NOT NULL OR motivo_falha = 'undetermined'::text THEN 'undetermined'::text
+            ELSE NULL::text
+        END AS verdict,
+    COALESCE(suspensao ->> 'failureReason'::text, motivo_falha) AS failure_reason,
+    motivo_espera AS wait_reason,
+    contradita_em AS contradicted_at,
+        CASE desfecho_assinatura
+            WHEN 'expirada'::text THEN 'deadline'::text
+            WHEN 'retirada'::text THEN COALESCE(( SELECT v.detalhe ->> 'cause'::text
+               FROM eventos_envelope v
+              WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'withdrawn'::text
+             LIMIT 1), 'not_signed'::text)
+            ELSE motivo_falha
+        END AS end_cause,
+    status_envelope AS first_status,
+    coro_completo AS first_quorum,
+    motivo_falha AS first_failure,
+        CASE
+            WHEN status_envelope = 'concluido'::text THEN COALESCE(desfecho_assinatura, 'aguardando_assinaturas'::text)
+            ELSE NULL::text
+        END AS situacao_assinatura
+   FROM ( SELECT stored.envelope_id,
+            stored.area_id,
+            stored.contrato_id,
+            stored.status_envelope,
+            stored.plataforma_id,
+            stored.meio_assinatura_id,
+            stored.poder,
+            stored.valor_centavos,
+            stored.requisitante_id,
+            stored.tipo_requisitante,
+            stored.numero_participantes,
+            stored.coro_completo,
+            stored.motivo_falha,
+            stored.motivo_espera,
+            stored.parceiro_esperado,
+            stored.tentativas,
+            stored.pedido,
+            stored.parametros,
+            stored.prazo_decisao,
+            stored.decidido_em,
+            stored.excluir_em,
+            stored.data_criacao,
+            stored.criado_por,
+            stored.data_atualizacao,
+            stored.atualizado_por,
+            stored.desfecho_assinatura,
+            stored.desfecho_em,
+            stored.prazo_assinatura,
+            stored.suspensao,
+            stored.decisao_suspensa,
+            stored.contradita_em,
+            stored.conferencias,
+            stored.vence_em,
+            stored.versao_decisao,
+            stored.is_undecided,
+            stored.is_open,
+            stored.is_signed,
+            stored.signing_state,
+            stored.stable_until,
+            stored.changed_at,
+                CASE
+                    WHEN stored.is_undecided THEN
+                    CASE stored.motivo_espera
+                        WHEN 'needs_review'::text THEN 'needs_review'::text
+                        ELSE 'deciding'::text
+                    END
+                    WHEN stored.motivo_falha = 'cancelada'::text THEN 'cancelled'::text
+                    WHEN stored.motivo_falha = ANY (ARRAY['undetermined'::text, 'abandoned'::text]) THEN 'timed_out'::text
+                    WHEN stored.status_envelope = 'falha'::text THEN 'refused'::text
+                    WHEN NOT stored.is_open THEN stored.signing_state
+                    WHEN stored.suspensao IS NOT NULL THEN 'on_hold'::text
+                    WHEN stored.stable_until <= now() THEN 'outdated'::text
+                    ELSE 'awaiting_signatures'::text
+                END AS recorded_state,
+            stored.suspensao AS recorded_hold
+           FROM ( SELECT e_1.envelope_id,
+                    e_1.area_id,
+                    e_1.contrato_id,
+                    e_1.status_envelope,
+                    e_1.plataforma_id,
+                    e_1.meio_assinatura_id,
+                    e_1.poder,
+                    e_1.valor_centavos,
+                    e_1.requisitante_id,
+                    e_1.tipo_requisitante,
+                    e_1.numero_participantes,
+                    e_1.coro_completo,
+                    e_1.motivo_falha,
+                    e_1.motivo_espera,
+                    e_1.parceiro_esperado,
+                    e_1.tentativas,
+                    e_1.pedido,
+                    e_1.parametros,
+                    e_1.prazo_decisao,
+                    e_1.decidido_em,
+                    e_1.excluir_em,
+                    e_1.data_criacao,
+                    e_1.criado_por,
+                    e_1.data_atualizacao,
+                    e_1.atualizado_por,
+                    e_1.desfecho_assinatura,
+                    e_1.desfecho_em,
+                    e_1.prazo_assinatura,
+                    e_1.suspensao,
+                    e_1.decisao_suspensa,
+                    e_1.contradita_em,
+                    e_1.conferencias,
+                    e_1.vence_em,
+                    e_1.versao_decisao,
+                    e_1.status_envelope = ANY (ARRAY['rascunho'::text, 'em_processamento'::text]) AS is_undecided,
+                    e_1.status_envelope = 'concluido'::text AND e_1.desfecho_assinatura IS NULL AS is_open,
+                    e_1.desfecho_assinatura IS NOT NULL AND e_1.desfecho_assinatura = 'assinada'::text AS is_signed,
+                        CASE
+                            WHEN e_1.status_envelope = 'concluido'::text THEN
+                            CASE e_1.desfecho_assinatura
+                                WHEN 'assinada'::text THEN 'signed'::text
+                                WHEN 'retirada'::text THEN 'withdrawn'::text
+                                WHEN 'expirada'::text THEN 'expired'::text
+                                ELSE 'awaiting_signatures'::text
+                            END
+                            ELSE NULL::text
+                        END AS signing_state,
+                    ( SELECT min((p.saida::json ->> 'stableUntil'::text)::timestamp with time zone) AS min
+                           FROM partes p
+                          WHERE p.envelope_id = e_1.envelope_id) AS stable_until,
+                    ( SELECT r.marcada_em
+                           FROM reconferencias r
+                          WHERE r.envelope_id = e_1.envelope_id AND r.mudou) AS changed_at
+                   FROM envelopes e_1) stored) e;
+
+CREATE VIEW todas_entregas AS
+ SELECT entregas.mensagem_id,
+    entregas.canal,
+    entregas.destino,
+    entregas.status_entrega,
+    entregas.tentativas,
+    entregas.ultimo_erro,
+    entregas.data_entrega,
+    entregas.reenviada_em
+   FROM entregas
+UNION ALL
+ SELECT entregas_area.mensagem_id,
+    entregas_area.canal,
+    entregas_area.destino,
+    entregas_area.status_entrega,
+    entregas_area.tentativas,
+    entregas_area.ultimo_erro,
+    entregas_area.data_entrega,
+    entregas_area.reenviada_em
+   FROM entregas_area;
 
 CREATE OR REPLACE FUNCTION public.analyse_changed_mandates()
  RETURNS trigger
@@ -1879,7 +2130,8 @@ BEGIN
     'order', envelope_id, 'area', area_id, 'event', NEW.tipo_evento, 'cause', NEW.detalhe->>'cause',
     'endedAt', coalesce(desfecho_em, NEW.data_evento),
     'signatures', ARRAY(
-      SELECT jsonb_build_object('person', pessoa_id, 'signedAt', assinada_em) FROM assinaturas a
+      SELECT jsonb_strip_nulls(jsonb_build_object('person', pessoa_id, 'signedAt', assinada_em, 'signedOn', assinada_no_dia))
+      FROM assinaturas a
       WHERE NEW.tipo_evento = 'signed' AND a.envelope_id = NEW.envelope_id AND motivo_recusa IS NULL))
   FROM envelopes WHERE envelope_id = NEW.envelope_id;
   RETURN NULL;
