@@ -10,6 +10,7 @@ import { parseConfig } from '../platform/config.ts';
 import { migrate, readMigrations } from '../platform/postgres/migrations.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { dayInBrazil } from '../shared/brazil-time.ts';
 import { prepareRollback } from './rollback.ts';
 
 let desk: MandatesDesk;
@@ -17,15 +18,14 @@ beforeAll(async () => {
   desk = await openMandatesDesk();
 });
 afterAll(() => desk.close());
-beforeEach(() => transaction(desk.db, allowRollback));
+beforeEach(() => transaction(desk.db, (tx) => allowRollback(tx, '0.3.0')));
 
 /**
- * The migrations of release 0.3.0. Applying them simulates its start, because the migration runner has not
+ * Applying the migrations of a release simulates its start, because the migration runner has not
  * changed since. `npm run test:upgrade` runs the real release.
  */
-const migrationsOfRelease = (await readMigrations()).slice(0, 34);
-const releaseStarts = (): Promise<boolean> =>
-  migrate(desk.db, migrationsOfRelease).then(
+const releaseStarts = async (release = '0.3.0'): Promise<boolean> =>
+  migrate(desk.db, (await readMigrations()).slice(0, { '0.3.0': 34, '0.4.0': 55 }[release])).then(
     () => true,
     (error: Error) => {
       expect(error.message).toContain('run `lastro schema allow-rollback`');
@@ -34,7 +34,7 @@ const releaseStarts = (): Promise<boolean> =>
   );
 
 const configOf = (env: Record<string, string> = {}) => parseConfig({ LASTRO_HOME: desk.home, ...env });
-const prepare = (env?: Record<string, string>) => prepareRollback(configOf(env), desk.db);
+const prepare = (env?: Record<string, string>) => prepareRollback(configOf(env), desk.db, '0.3.0');
 
 const company = (n: number, rita: object = {}, more: object = {}) => ({
   cnpj: cnpjNumber(n),
@@ -66,6 +66,34 @@ it('release 0.3.0 can still start on the database after mandates are applied and
   await sign(orderKey, 1);
   expect((await sign(orderKey, 2)).body.signingState).toBe('signed');
   expect(await releaseStarts()).toBe(true);
+});
+
+describe('data that blocks a rollback to release 0.4.0', () => {
+  const prepareFourth = () => prepareRollback(configOf(), desk.db, '0.4.0');
+
+  it('a restriction that release 0.4.0 enforces keeps only earlier releases from starting', async () => {
+    await desk.apply(citing({ until: '2099-01-01' }));
+    expect(await releaseStarts('0.4.0')).toBe(true);
+
+    await prepareFourth();
+    expect(await releaseStarts('0.3.0')).toBe(false);
+  });
+
+  it('release 0.4.0 refuses to start while an open order has a signature dated by its day', async () => {
+    await desk.apply({ companies: [company(1)] });
+    const { orderKey } = await desk.orderFor(cnpjNumber(1));
+    await post(`${orderKey}/signatures`, {
+      signatures: [{ document: cpfNumber(1), signedOn: dayInBrazil(new Date()) }],
+    });
+
+    expect(await releaseStarts('0.4.0')).toBe(false);
+    await expect(prepareFourth()).rejects.toThrow(orderKey);
+    await expect(prepare()).rejects.toThrow(orderKey);
+
+    await sign(orderKey, 2);
+    await prepareFourth();
+    expect(await releaseStarts('0.4.0')).toBe(true);
+  });
 });
 
 describe('data that blocks a rollback to release 0.3.0', () => {
@@ -152,7 +180,7 @@ describe('data that blocks a rollback to release 0.3.0', () => {
 
     await declarePersonal(lake, source, { cpf: 'masked' });
     expect(await releaseStarts()).toBe(false);
-    await transaction(pool, allowRollback);
+    await transaction(pool, (tx) => allowRollback(tx, '0.3.0'));
     await build('gold.depois');
     expect(await releaseStarts()).toBe(false);
     await expect(prepare()).rejects.toThrow(/gold\.depois, gold\.pessoas/);

@@ -4,16 +4,19 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import type { Config } from '../platform/config.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
+import {
+  allowRollback,
+  type RollbackTarget,
+  releasesFrom,
+} from '../platform/postgres/upgrade/rollback-guard.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 
 const openOrders = 'SELECT envelope_id AS name FROM order_states e WHERE is_open';
 
-/**
- * The stored restrictions, such as a mandate's revocation date, that Lastro 0.3.0 would ignore after a
- * downgrade. Each query returns the names of the records that still have that restriction.
- */
-const restrictions = [
+/** A kind of stored restriction. Its query returns the names of the records that still have it. */
+type Restriction = { what: string; advice: string; sql: string };
+
+const addedAfterThirdRelease: Restriction[] = [
   {
     what: 'Mandates with revokedAt, hasAmount or the term of an instrument',
     advice: 'Give the entries that it ends their own from and until, or remove them; then remove the field',
@@ -50,6 +53,35 @@ const restrictions = [
   },
 ];
 
+const addedAfterFourthRelease: Restriction[] = [
+  {
+    what: 'Mandates with a prevailing rule, a title, or the powers or upTo of an instrument',
+    advice: 'State the same with separate roles and rules; then remove the field',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_restriction_after_0_4(conteudo)`,
+  },
+  {
+    what: 'Pending changes with a prevailing rule, a title, or the powers or upTo of an instrument',
+    advice: 'Approve or reject them',
+    sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
+      WHERE situacao = 'pending' AND has_restriction_after_0_4(registros)`,
+  },
+  {
+    what: 'Open orders with a signature dated by its day, or with a rewritten or accepted document',
+    advice: 'Complete or withdraw them',
+    sql: `${openOrders} AND (
+      EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND assinada_no_dia IS NOT NULL)
+      OR EXISTS (SELECT FROM documentos_assinados d
+        WHERE d.envelope_id = e.envelope_id AND (reescrito OR aceites <> '[]')))`,
+  },
+];
+
+/** The restrictions that each release is the last to ignore. */
+const ignoredBy: Record<RollbackTarget, Restriction[]> = {
+  '0.3.0': addedAfterThirdRelease,
+  '0.4.0': addedAfterFourthRelease,
+};
+
 const maxNamed = 20;
 
 const describe = ({ what, advice }: { what: string; advice: string }, names: readonly string[]): string[] => {
@@ -69,15 +101,16 @@ const describeExposedTables = async (config: Config, pool: Pool): Promise<string
 };
 
 /**
- * Prepares the database for a downgrade, so that Lastro 0.3.0 can start on it again.
- * @throws ExpectedError that lists the stored restrictions, such as a mandate's revocation date, that 0.3.0
+ * Prepares the database for a downgrade, so that the release `to` can start on it again.
+ * @throws ExpectedError that lists the stored restrictions, such as a mandate's revocation date, that it
  * would ignore
  */
-export const prepareRollback = async (config: Config, pool: Pool): Promise<void> => {
-  const found = await describeExposedTables(config, pool);
+export const prepareRollback = async (config: Config, pool: Pool, to: RollbackTarget): Promise<void> => {
+  const found = to === '0.3.0' ? await describeExposedTables(config, pool) : [];
+
   await transaction(pool, async (tx) => {
-    await allowRollback(tx);
-    for (const restriction of restrictions) {
+    await allowRollback(tx, to);
+    for (const restriction of releasesFrom(to).flatMap((release) => ignoredBy[release])) {
       const { rows } = await tx.query<{ name: string }>(
         `${restriction.sql} ORDER BY 1 LIMIT ${maxNamed + 1}`,
       );
@@ -86,10 +119,11 @@ export const prepareRollback = async (config: Config, pool: Pool): Promise<void>
     }
     if (found.length > 0)
       throw new ExpectedError(
-        `release 0.3.0 would ignore these restrictions, so nothing was changed:\n${found.join('\n')}`,
+        `release ${to} would ignore these restrictions, so nothing was changed:\n${found.join('\n')}`,
         1,
       );
+
     const by = `local:${localUser()}`;
-    await recordAudit(tx, { at: new Date(), by, action: 'schema.allow-rollback', resource: '0.3.0' });
+    await recordAudit(tx, { at: new Date(), by, action: 'schema.allow-rollback', resource: to });
   });
 };

@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import { escapeIdentifier, type Pool } from 'pg';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
@@ -8,6 +9,7 @@ import { schemaStatus } from '../../platform/postgres/migrations.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { checkRightsToInstall } from '../../platform/postgres/requirements.ts';
 import { schemaOfTables } from '../../platform/postgres/table-schema.ts';
+import { type RollbackTarget, rollbackTargets } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { upgradeDatabase } from '../../platform/postgres/upgrade/upgrade.ts';
 import { allQueues } from '../queues.ts';
 import { openCommandPostgres } from './postgres.ts';
@@ -46,9 +48,14 @@ Examples:
     .action((options: UpgradeOptions) => upgrade(context, options));
   schema
     .command('allow-rollback')
-    .description('let release 0.3.0 start again, or list the stored restrictions that it would ignore')
+    .description('let an earlier release start again, or list the stored restrictions that it would ignore')
+    .addOption(
+      new Option('--to <release>', 'the release; 0.3.0 covers 0.2.0 too')
+        .choices(rollbackTargets)
+        .default('0.3.0'),
+    )
     .option(...jsonOption)
-    .action((options: { json?: boolean }) => allowRollback(context, options));
+    .action((options: RollbackOptions) => allowRollback(context, options));
 };
 
 const status = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
@@ -62,17 +69,19 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
   if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) process.exitCode = 1;
 };
 
-const allowRollback = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
+type RollbackOptions = { to: RollbackTarget; json?: boolean };
+
+const allowRollback = async (context: CliContext, { to, json }: RollbackOptions): Promise<void> => {
   const { prepareRollback } = await import('../rollback.ts');
   const postgres = await openCommandPostgres(context.config(), context.stderr, undefined, {
     mustExist: true,
   });
   try {
-    await prepareRollback(context.config(), postgres.pool);
+    await prepareRollback(context.config(), postgres.pool, to);
   } finally {
     await postgres.close();
   }
-  const text = 'Release 0.3.0 can start, until this version stores another restriction.';
+  const text = `Release ${to} can start, until this version stores another restriction.`;
   await writeOutput(context, json, { allowed: true }, text);
 };
 

@@ -1,10 +1,22 @@
 import type { Db, Tx } from '../pool.ts';
 
 /**
- * The migration that blocks a downgrade: while it is marked incompatible in the database, release 0.3.0
- * refuses to start.
+ * The migration that blocks a downgrade to each release: while it is marked incompatible in the database, that
+ * release and earlier ones refuse to start.
  */
-const guard = { number: 55, name: '0055_rollback_guard.sql' };
+const guards = {
+  '0.3.0': { number: 55, name: '0055_rollback_guard.sql' },
+  '0.4.0': { number: 62, name: '0062_rollback_guard_0_4.sql' },
+};
+
+export type RollbackTarget = keyof typeof guards;
+
+/** The releases that have a guard, oldest first. */
+export const rollbackTargets = Object.keys(guards) as RollbackTarget[];
+
+/** Returns a release and the later ones. It would ignore whatever any of them would. */
+export const releasesFrom = (release: RollbackTarget): RollbackTarget[] =>
+  rollbackTargets.slice(rollbackTargets.indexOf(release));
 
 /**
  * Makes releases up to 0.3.0 refuse to start on this database. Call it before storing a restriction that
@@ -17,14 +29,16 @@ export const forbidRollback = async (db: Db): Promise<void> => {
 };
 
 /**
- * Lets releases up to 0.3.0 start on this database again. They ignore newer restrictions, such as a hold on
+ * Lets an earlier release start on this database again. It ignores newer restrictions, such as a hold on
  * an order. No such restriction can be committed until this transaction ends: look for stored ones after this
  * call, and abort the transaction if there are any. Needs the role that owns the tables.
  */
-export const allowRollback = async (tx: Tx): Promise<void> => {
+export const allowRollback = async (tx: Tx, to: RollbackTarget): Promise<void> => {
   await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('rollback guard', 0))");
-  await tx.query('UPDATE lastro_migrations SET compatible = true, name = $2 WHERE number = $1', [
-    guard.number,
-    guard.name,
-  ]);
+
+  for (const guard of releasesFrom(to).map((release) => guards[release]))
+    await tx.query('UPDATE lastro_migrations SET compatible = true, name = $2 WHERE number = $1', [
+      guard.number,
+      guard.name,
+    ]);
 };
