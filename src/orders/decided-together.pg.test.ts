@@ -6,7 +6,9 @@ import { recordChanges } from '../partners/partners.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import type { Outcome } from './assembly/outcome.ts';
 import { writeOutcomeInBatch } from './assembly/outcome.ts';
-import { insertEvidence, loadOrder, markProcessing } from './store.ts';
+import { insertEvidence } from './evidence.ts';
+import { readEvidence } from './signing/source-history.ts';
+import { loadOrder, markProcessing } from './store.ts';
 
 // Concurrent orders share batched statements. These tests check that one order never affects another.
 
@@ -178,4 +180,36 @@ describe('batched order loading', () => {
     );
     expect(loaded.map((found) => found?.order.orderKey)).toEqual([one, undefined, other, one]);
   });
+});
+
+it('an unchanged response is stored once per order, with every time at which it was received', async () => {
+  const [orderKey, other] = [await placed(), await placed()];
+  const items = ['"a"', '"a"', '"a"', '"b"', '"b"', '"a"'].map((raw, second) => ({
+    partner: 'powers' as const,
+    query: 'q',
+    raw,
+    sha256: raw.charAt(1).repeat(64),
+    receivedAt: new Date(second * 1_000).toISOString(),
+  }));
+
+  await insertEvidence(desk.db, { orderKey: other, items: items.slice(0, 1) });
+  // The last two batches are retries.
+  for (const [from, to] of [
+    [0, 1],
+    [1, 3],
+    [3, 4],
+    [4, 5],
+    [5, 6],
+    [0, 1],
+    [0, 6],
+  ])
+    await insertEvidence(desk.db, { orderKey, items: items.slice(from, to) });
+
+  const { rows } = await desk.db.query(
+    'SELECT corpo FROM evidencias WHERE envelope_id = $1 ORDER BY recebida_em',
+    [orderKey],
+  );
+  expect(rows.map(({ corpo }) => corpo)).toEqual(['"a"', '"b"', '"a"']);
+  expect(await readEvidence(desk.db, orderKey)).toEqual(items);
+  expect(await readEvidence(desk.db, other)).toEqual(items.slice(0, 1));
 });

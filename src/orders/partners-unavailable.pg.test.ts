@@ -189,7 +189,7 @@ describe('an outage of the people partner', () => {
     const later = await desk.order(order.orderKey);
     expect(later.parties[0]?.people[0]?.email).toMatch(/^l\*\*\*@/);
     const { rows } = await desk.db.query(
-      `SELECT parceiro FROM evidencias WHERE envelope_id = $1 AND parceiro = 'people'`,
+      `SELECT parceiro FROM evidence_receipts WHERE envelope_id = $1 AND parceiro = 'people'`,
       [order.orderKey],
     );
     expect(rows).toHaveLength(1);

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { type ResponseToStore, storedResponseRow, storeResponsesSql } from '../platform/http/idempotency.ts';
-import { batched, batchLockTimeout } from '../platform/postgres/coalesce.ts';
+import { batched } from '../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../platform/postgres/pool.ts';
 import type { QuorumInput } from '../quorum/contract.ts';
 import type { EvidenceItem } from './assembly/facts.ts';
@@ -112,7 +112,7 @@ const loadOrdersSql = prepared(
   `SELECT q.n::int, e.area_id, e.status_envelope, e.pedido, e.parametros, e.data_criacao, e.prazo_decisao,
        e.criado_por, e.tentativas, e.motivo_espera,
        to_json(ARRAY(SELECT json_build_object('partner', v.parceiro, 'query', v.consulta, 'raw', v.corpo, 'sha256', v.hash_sha256,
-           'receivedAt', v.recebida_em) FROM evidencias v
+           'receivedAt', v.recebida_em) FROM evidence_receipts v
         WHERE v.envelope_id = e.envelope_id AND v.recebida_em >= q.agora - make_interval(
            secs => greatest(q.segundos, (e.parametros->>'evidenceMaxAgeSeconds')::int))
           AND NOT EXISTS (SELECT FROM mudancas_parceiros m WHERE m.parceiro = v.parceiro AND m.alterada_em >= v.recebida_em
@@ -170,57 +170,6 @@ const loadedOrder = (orderKey: string, row: OpenOrderRow): LoadedOrder => ({
   settlements: (row.acertos ?? []).reverse().flat(),
   reviews: row.revisoes,
 });
-
-const evidenceSql = prepared(
-  'orders.evidence',
-  `WITH assincrono AS MATERIALIZED (
-       SELECT set_config('synchronous_commit', 'off', true),
-         set_config('lock_timeout', coalesce($1, current_setting('lock_timeout')), true)
-     )
-     INSERT INTO evidencias (envelope_id, parceiro, consulta, recebida_em, hash_sha256, corpo, endereco)
-     SELECT v.* FROM assincrono,
-       unnest($2::text[], $3::text[], $4::text[], $5::timestamptz[], $6::text[], $7::text[], $8::text[]) v
-     ON CONFLICT DO NOTHING`,
-);
-
-/**
- * Stores partner responses as evidence, with `synchronous_commit` off. The WAL is flushed in order, so a
- * durable decision implies durable evidence. An unused response that is lost in a crash is simply fetched
- * again.
- */
-export const insertEvidence = batched<Pool, { orderKey: string; items: readonly EvidenceItem[] }, void>(
-  async (db, kept) => {
-    const rows = kept.flatMap(({ orderKey, items }) => items.map((item) => ({ orderKey, ...item })));
-    await db.query(
-      evidenceSql([
-        batchLockTimeout(kept),
-        rows.map(({ orderKey }) => orderKey),
-        rows.map(({ partner }) => partner),
-        rows.map(({ query }) => query),
-        rows.map(({ receivedAt }) => receivedAt),
-        rows.map(({ sha256 }) => sha256),
-        rows.map(({ raw }) => raw),
-        rows.map(({ address }) => address ?? null),
-      ]),
-    );
-    return kept.map(() => undefined);
-  },
-);
-
-/** Stores partner responses as evidence, within the caller's transaction. */
-export const appendEvidence = async (
-  tx: Tx,
-  orderKey: string,
-  items: readonly EvidenceItem[],
-): Promise<void> => {
-  if (items.length === 0) return;
-  await tx.query(
-    `INSERT INTO evidencias (envelope_id, parceiro, consulta, recebida_em, hash_sha256, corpo, endereco)
-     SELECT $1, v.* FROM json_to_recordset($2) AS v (partner text, query text, "receivedAt" timestamptz, sha256 text, raw text, address text)
-     ON CONFLICT DO NOTHING`,
-    [orderKey, JSON.stringify(items)],
-  );
-};
 
 const processingSql = prepared(
   'orders.processing',

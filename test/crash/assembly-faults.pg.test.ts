@@ -87,7 +87,7 @@ describe('order jobs interrupted at failpoints', () => {
     const { orderKey } = await desk.place(joint.request);
     await assembleThrough(orderKey, ['evidence-kept', 'decided', 'outcome-written']);
     const { rows } = await desk.db.query(
-      `SELECT parceiro, count(*)::int AS answers FROM evidencias
+      `SELECT parceiro, count(*)::int AS answers FROM evidence_receipts
        WHERE envelope_id = $1 AND parceiro IN ('powers', 'registry') GROUP BY parceiro ORDER BY parceiro`,
       [orderKey],
     );

@@ -9,9 +9,10 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
+import { insertEvidence } from '../evidence.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
-import { insertEvidence, type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
+import { type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
 import { certify } from './certify.ts';
 import { decideOrder, UndecidableOrder } from './decision.ts';
 import {

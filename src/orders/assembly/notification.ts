@@ -5,9 +5,9 @@ import type { Log } from '../../platform/log.ts';
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
+import { insertEvidence } from '../evidence.ts';
 import type { FailureReason, OpenOrder, OrderDecision } from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
-import { insertEvidence } from '../store.ts';
 import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
 

@@ -74,16 +74,17 @@ export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision
   const certificates = await certify(deps, loaded, decision, facts);
   await supersede(tx, orderKey);
   await replaceParties(tx, { orderKey, at, parties: decision.parties, certificates });
-  const { rows: charged } = await tx.query('DELETE FROM usos_de_limite WHERE envelope_id = $1 RETURNING *', [
-    orderKey,
-  ]);
+  const { rows: charged } = await tx.query<{ use: string }>(
+    'DELETE FROM usos_de_limite u WHERE envelope_id = $1 RETURNING to_json(u)::text AS use',
+    [orderKey],
+  );
   await insertUses(tx, loaded.order, { facts, decision, at });
   // Keep the order's amount reserved against the period limits of people who are no longer signers, since
   // they may have signed already.
   if (charged.length > 0)
     await tx.query(
       `INSERT INTO usos_de_limite SELECT * FROM json_populate_recordset(NULL::usos_de_limite, $1) ON CONFLICT DO NOTHING`,
-      [JSON.stringify(charged)],
+      [`[${charged.map(({ use }) => use).join()}]`],
     );
 
   return certificates;

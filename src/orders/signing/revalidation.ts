@@ -1,16 +1,17 @@
 import { isOnlyFromMandates } from '../../mandates/mandates.ts';
 import type { PartnerName } from '../../partners/partners.ts';
-import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { preparing, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
 import { limitedCompanies, lockLimits, readUses } from '../assembly/period-limits.ts';
+import { appendEvidence } from '../evidence.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
 import { type Cause, causes } from '../lifecycle/recheck-rules.ts';
 import type { Actor } from '../model.ts';
 import { partnerUnavailableProblem } from '../request/check-order.ts';
-import { appendEvidence, type LoadedOrder, loadOrder } from '../store.ts';
+import { type LoadedOrder, loadOrder } from '../store.ts';
 import { type ReportedSignature, readSignatures } from './check-signatures.ts';
 import { finishRecheck, retryRecheck } from './recheck-queue.ts';
 import { settleOpen, settleSigned } from './settle.ts';
@@ -69,8 +70,11 @@ const gather = async (
   const facts = await gatherFacts({ partners: deps.partners, waitsForContacts: true }, order, call);
   if (!before.hasSignatures || facts.missing.length > 0)
     return { before, loaded, facts, signatures: [], hasEvidence: true };
-  const evidence = await readEvidence(deps.db, orderKey);
-  const signatures = await readSignatures(deps, { order, current: facts, evidence, call });
+  const evidence = await readEvidence(preparing(deps.db), orderKey);
+  const signatures = await readSignatures(
+    { ...deps, db: preparing(deps.db) },
+    { order, current: facts, evidence, call },
+  );
   return {
     before,
     loaded,
@@ -180,7 +184,7 @@ export const revalidate = async (
     if (!isDue(before, cause, now)) return cause === 'change' ? finishRecheck(deps.db, before) : undefined;
     const gathered = await gather(deps, before, requestId);
     const result = gathered
-      ? await transaction(deps.db, (tx) => commit(deps, tx, gathered, options))
+      ? await transaction(deps.db, (tx) => commit(deps, preparing(tx), gathered, options))
       : 'done';
     if (result === 'stale') continue;
     if (result === 'done' || causes[cause].runs === 'queued') return;

@@ -4,7 +4,7 @@ import type { Routes } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
-import { getOrder } from '../view/find-orders.ts';
+import { getOrder, requireOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import type { OrderView } from '../view/view.ts';
 import { remind } from './reminder.ts';
@@ -36,7 +36,8 @@ const revalidateOrder = async (
   orderKey: string,
   keepsOpen: boolean,
 ): Promise<OrderView> => {
-  await getOrder(deps, reader, orderKey);
+  await requireOrder(deps, reader, orderKey);
+
   assertAwaiting(await readSigning(deps.db, orderKey));
   await revalidate(deps, orderKey, { ...actorOf(reader), cause: 'request', keepsOpen });
   const after = await readSigning(deps.db, orderKey);
@@ -90,7 +91,8 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
         description:
           '`signing.sufficient` in the response says whether the signatures were sufficient at that time, and `signing.missing` who would complete them. Signatures that were already reported are ignored. If the source of the powers is down, they are stored as `unconfirmed` and checked later.',
       },
-      { serialPerClient: true },
+      // A signing platform is one client. Four lanes leave part of the default pool to the others.
+      { serialPerClient: true, lanes: 4 },
     ),
     async (request) => reportSignatures(deps, readerOf(deps, request), request.params.orderKey, request.body),
   );

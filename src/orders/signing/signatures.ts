@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { sha256Parameter } from '../../mandates/mandates.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
-import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { preparing, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import type { Actor } from '../model.ts';
-import { getOrder } from '../view/find-orders.ts';
+import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { recordEvent } from './close.ts';
 import { problemOfDay } from './paper-days.ts';
@@ -200,12 +200,13 @@ export const reportSignatures = async (
   orderKey: string,
   report: Report,
 ): Promise<OrderView> => {
-  await getOrder(deps, reader, orderKey);
+  await requireOrder(deps, reader, orderKey);
+
   const actor = actorOf(reader);
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });
     if (order?.state !== 'signed') assertAwaiting(order);
-    return recordSignatures(deps, tx, order, report, actor);
+    return recordSignatures(deps, preparing(tx), order, report, actor);
   });
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return getOrder(deps, reader, orderKey);

@@ -25,7 +25,7 @@ export type SourceHistory = {
 export const readEvidence = async (db: Db, orderKey: string): Promise<EvidenceItem[]> => {
   const { rows } = await db.query<Omit<EvidenceItem, 'receivedAt'> & { receivedAt: Date }>(
     `SELECT parceiro AS partner, consulta AS query, corpo AS raw, hash_sha256 AS sha256, recebida_em AS "receivedAt"
-     FROM evidencias WHERE envelope_id = $1 ORDER BY recebida_em`,
+     FROM evidence_receipts WHERE envelope_id = $1 ORDER BY recebida_em`,
     [orderKey],
   );
   return rows.map((row) => ({ ...row, receivedAt: row.receivedAt.toISOString() }));

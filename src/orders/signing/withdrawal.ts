@@ -3,7 +3,7 @@ import { actorOf, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
-import { getOrder } from '../view/find-orders.ts';
+import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { assertAwaiting, readSigning } from './state.ts';
 
@@ -18,7 +18,8 @@ export const withdrawOrder = async (
   orderKey: string,
   withdrawal: Omit<OrderEvent<'withdrawn'>, 'type'>,
 ): Promise<OrderView> => {
-  await getOrder(deps, reader, orderKey);
+  await requireOrder(deps, reader, orderKey);
+
   await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });
     if (order?.state === 'withdrawn' || (order?.state === 'expired' && withdrawal.cause === 'not_signed'))

@@ -1,5 +1,6 @@
 import { mayUseArea, requestedAreas, visibleAreas } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { preparing } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
@@ -22,7 +23,9 @@ export const getOrder = async (
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
   orderKey: string,
 ): Promise<OrderView> => {
-  const order = isOrderKey(orderKey) ? await readOrder(db, orderKey, visibleAreas(principal), voice) : null;
+  const order = isOrderKey(orderKey)
+    ? await readOrder(preparing(db), orderKey, visibleAreas(principal), voice)
+    : null;
   if (order) return order;
   const archived = isStorableText(orderKey) ? await archivedOrder?.(orderKey) : undefined;
   // Do not disclose an archived order to other areas either.
@@ -33,6 +36,18 @@ export const getOrder = async (
     `Order ${orderKey} was archived on ${since}. Orders older than six months are available only in reports. Request one for this order with POST /v1/reports.`,
     { headers: { link: '</v1/reports>; rel="related"' } },
   );
+};
+
+/** Checks that a reader may see an order, without building it. @throws Problem as `getOrder` does */
+export const requireOrder = async (
+  ...[deps, reader, orderKey]: Parameters<typeof getOrder>
+): Promise<void> => {
+  const { rows } = await preparing(deps.db).query<{ area_id: string }>(
+    'SELECT area_id FROM envelopes WHERE envelope_id = $1',
+    [isOrderKey(orderKey) ? orderKey : ''],
+  );
+
+  if (!rows[0] || !mayUseArea(reader.principal, rows[0].area_id)) await getOrder(deps, reader, orderKey);
 };
 
 /**

@@ -66,7 +66,7 @@ export const readOrder = async (
          FROM eventos_envelope v LEFT JOIN usuarios_portal u ON u.usuario_id = v.autor
          WHERE v.envelope_id = e.envelope_id ORDER BY v.sequencia)) AS eventos,
        to_json(ARRAY(SELECT json_build_object('partner', p.parceiro, 'receivedAt', p.recebida_em, 'sha256', p.hash_sha256)
-         FROM evidencias p WHERE p.envelope_id = e.envelope_id ORDER BY p.recebida_em, p.parceiro, p.consulta)) AS evidencias,
+         FROM evidence_receipts p WHERE p.envelope_id = e.envelope_id ORDER BY p.recebida_em, p.parceiro, p.consulta)) AS evidencias,
        to_json(ARRAY(SELECT json_build_object('person', nullif(n.destinatario, 'area'), 'template', n.modelo, 'channel', n.canal,
            'sentAt', n.enviada_em, 'statusAt', n.situacao_em,
            'status', CASE n.situacao WHEN 'enviada' THEN 'sent' WHEN 'entregue' THEN 'delivered' ELSE 'returned' END)

@@ -3,9 +3,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { expect, it } from 'vitest';
 import { openClientSerializer } from './rate-limits.ts';
 
-const requestOf = (clientId: string) => {
+const requestOf = (clientId: string, url = '/') => {
   const raw = Object.assign(new EventEmitter(), { closed: false });
-  const request = { principal: { clientId }, ip: '10.0.0.1' } as unknown as FastifyRequest;
+  const request = { principal: { clientId }, ip: '10.0.0.1', url } as unknown as FastifyRequest;
   return { raw, request, reply: { raw } as unknown as FastifyReply };
 };
 
@@ -56,4 +56,19 @@ it('skips a request whose client disconnected before or while it was queued', as
   busy.raw.emit('finish');
   await left;
   await served;
+});
+
+it('runs one request per lane, and never two to the same URL', async () => {
+  const takeTurn = openClientSerializer();
+  const running: string[] = [];
+
+  for (let index = 0; index < 100; index++) {
+    const { request, reply } = requestOf('a', `/orders/${Math.floor(index / 2)}`);
+    void takeTurn(request, reply, 4).then(() => running.push(request.url));
+  }
+  await new Promise(setImmediate);
+  expect([running.length, new Set(running).size]).toEqual([4, 4]);
+
+  const { request, reply } = requestOf('a');
+  await expect(takeTurn(request, reply, 4)).rejects.toMatchObject({ type: 'rate-limited' });
 });

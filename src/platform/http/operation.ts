@@ -9,7 +9,7 @@ export const operationsOf =
   <const Schema extends object>(
     access: Access,
     schema: Schema,
-    options: { serialPerClient?: boolean; parsesInThread?: boolean } = {},
+    options: { serialPerClient?: boolean; lanes?: number; parsesInThread?: boolean } = {},
   ) => ({
     config: { access, ...options },
     schema: { tags: [tag], ...schema },

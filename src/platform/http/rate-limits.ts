@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callerKey } from './auth.ts';
@@ -140,14 +141,19 @@ const maxWaiting = 100;
 
 /**
  * Handles a client's requests that block the event loop for long (a large body, a whole order) one at a time, so that
- * other clients wait for at most one of them.
+ * other clients wait for at most one of them. A route that mostly waits for the database can have several `lanes`,
+ * which run in parallel. Requests to the same URL share a lane.
  * @throws Problem `rate-limited` if too many of the client's requests are waiting
  */
-export const openClientSerializer = (): ((request: FastifyRequest, reply: FastifyReply) => Promise<void>) => {
-  const clients = new Map<string, { last: Promise<void>; waiting: number }>();
-  return async ({ principal, ip }, { raw }) => {
+export const openClientSerializer = (): ((
+  request: FastifyRequest,
+  reply: FastifyReply,
+  lanes?: number,
+) => Promise<void>) => {
+  const clients = new Map<string, { last: Promise<void>[]; waiting: number }>();
+  return async ({ principal, ip, url }, { raw }, lanes = 1) => {
     const client = principal ? callerKey(principal) : ip;
-    const line = clients.get(client) ?? { last: Promise.resolve(), waiting: 0 };
+    const line = clients.get(client) ?? { last: [], waiting: 0 };
     if (line.waiting >= maxWaiting)
       throw new Problem(
         'rate-limited',
@@ -156,17 +162,20 @@ export const openClientSerializer = (): ((request: FastifyRequest, reply: Fastif
       );
     clients.set(client, line);
     line.waiting += 1;
-    const before = line.last;
+
+    const lane = lanes > 1 ? crc32(url) % lanes : 0;
+    const before = line.last[lane];
     const responded = new Promise<void>((resolve) => {
       // If the client has already disconnected, no `close` event will follow.
       if (raw.closed) resolve();
       raw.once('finish', resolve);
       raw.once('close', resolve);
     });
-    line.last = Promise.all([before, responded]).then(() => {
+    line.last[lane] = Promise.all([before, responded]).then(() => {
       line.waiting -= 1;
       if (line.waiting === 0) clients.delete(client);
     });
+
     await before;
     // Skip the work for a disconnected client, so that queued requests run sooner.
     if (raw.closed)

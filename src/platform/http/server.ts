@@ -33,6 +33,8 @@ declare module 'fastify' {
     access?: Access;
     /** Handle each client's requests to this route one at a time, because the response is large. */
     serialPerClient?: boolean;
+    /** With `serialPerClient`: how many of a client's requests may run at once, if their URLs differ. */
+    lanes?: number;
     /** A large JSON body reaches the handler as a Buffer, for it to parse in a thread. */
     parsesInThread?: boolean;
   }
@@ -132,8 +134,9 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
   app.addHook('preValidation', async (request, reply) => {
     const { body, routeOptions } = request;
     const isUnread = Buffer.isBuffer(body) && unread.has(body);
-    if (routeOptions.config.serialPerClient || (isUnread && body.length > ordinaryBody))
-      await waitInClientQueue(request, reply);
+    if (isUnread && body.length > ordinaryBody) await waitInClientQueue(request, reply);
+    else if (routeOptions.config.serialPerClient)
+      await waitInClientQueue(request, reply, routeOptions.config.lanes);
     if (!isUnread || (routeOptions.config.parsesInThread && body.length > threadBodyBytes)) return;
 
     // Many clients send a JSON content type with every request, also to routes that take no body.

@@ -22,6 +22,29 @@ export const prepared =
   (name: string, text: string) =>
   (values: unknown[]): PreparedStatement => ({ name, text, values });
 
+const statementNames = new Map<string, string>();
+
+/** A connection keeps each prepared statement until it closes, so further texts run unprepared. */
+const maxStatementNames = 200;
+
+/**
+ * Returns `db` with every parameterised statement prepared, for a frequent flow that runs many of them. Their best plans
+ * must not depend on the values, and they must name their result columns: `*` would fail after a migration adds one.
+ */
+export const preparing = <Client extends Db>(db: Client): Client extends Tx ? Tx : Db => {
+  const query = (text: string | PreparedStatement, values?: unknown[]): Promise<pg.QueryResult> => {
+    if (typeof text !== 'string') return db.query(text);
+    if (!values?.length) return db.query(text);
+
+    if (!statementNames.has(text) && statementNames.size < maxStatementNames)
+      statementNames.set(text, `statement.${statementNames.size}`);
+
+    const name = statementNames.get(text);
+    return name ? db.query({ name, text, values }) : db.query(text, values);
+  };
+  return { query } as Tx;
+};
+
 /**
  * Builds a UNION ALL of one query per bank department (area), or a single query if `areas` is null (all
  * departments). An index returns one department's rows in order, but for several departments PostgreSQL would

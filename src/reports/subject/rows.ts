@@ -30,7 +30,7 @@ const ordersSql = `
      FROM documentos_assinados s WHERE s.envelope_id = e.envelope_id AND ${isSignerSql}) AS "signedDocuments",
     (SELECT coalesce(json_agg(json_build_object('partner', v.parceiro, 'receivedAt', v.recebida_em, 'sha256', v.hash_sha256)
        ORDER BY v.recebida_em), '[]')
-     FROM evidencias v WHERE v.envelope_id = e.envelope_id AND strpos(v.corpo, $1) > 0) AS evidence,
+     FROM evidence_receipts v WHERE v.envelope_id = e.envelope_id AND strpos(v.corpo, $1) > 0) AS evidence,
     (SELECT coalesce(json_agg(json_build_object('channel', d.canal, 'host', d.destino, 'at', d.data_entrega)), '[]')
      FROM mensagens m JOIN todas_entregas d USING (mensagem_id)
      WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith"
