@@ -9,6 +9,8 @@ import { type Running, start } from '../processes.ts';
 export type Desk = {
   readonly url: string;
   readonly issuer: string;
+  readonly home: string;
+  readonly settings: Record<string, string>;
   readonly api: Running;
   readonly worker: Running;
   readonly sandbox: Running;
@@ -34,10 +36,13 @@ const secretsIn = async (home: string): Promise<Record<string, string>> => {
  */
 export const openDesk = async ({
   home: kept,
+  source = '.',
   latencyMs = 0,
   env = {},
 }: {
   home?: string | undefined;
+  /** The folder of the version of Lastro to run. */
+  source?: string;
   latencyMs?: number;
   env?: Record<string, string>;
 }): Promise<Desk> => {
@@ -72,16 +77,18 @@ export const openDesk = async ({
     OIDC_ISSUER: issuer,
     ...env,
   };
-  const worker = await run(['src/entry/lastro.ts', 'worker'], settings);
+  const worker = await run([join(source, 'src/entry/lastro.ts'), 'worker'], settings);
   const db = new pg.Pool({ connectionString: postgres.url, max: 2 });
   opened.defer(() => db.end());
   // On a new installation every pipeline is due at once, and would compete for CPU.
   await db.query("DELETE FROM pgboss.schedule WHERE name = 'pipelines_due'");
-  const api = await run(['src/entry/lastro.ts', 'api'], settings);
+  const api = await run([join(source, 'src/entry/lastro.ts'), 'api'], settings);
   const closing = opened.move();
   return {
     url: String(api.line.url),
     issuer,
+    home,
+    settings,
     api,
     worker,
     sandbox,

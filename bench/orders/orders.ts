@@ -8,11 +8,14 @@ import { transaction } from '../../src/platform/postgres/pool.ts';
 import { machine, quantile } from '../machine.ts';
 import { cpuSecondsOf, postmasterPid, residentMiB } from '../processes.ts';
 import { type Desk, openDesk } from './desk.ts';
+import { measureSignedOrders } from './signed-orders.ts';
 
 // Benchmarks the order desk on one machine, shared with this load generator. Partners respond in 20 ms.
 
 const { values } = parseArgs({
   options: {
+    signed: { type: 'string', default: '500' },
+    companies: { type: 'string', default: '100' },
     orders: { type: 'string', default: '6000' },
     alone: { type: 'string', default: '200' },
     rate: { type: 'string', default: '100' },
@@ -29,7 +32,9 @@ const { values } = parseArgs({
 if (values.help) {
   process.stdout.write(`npm run bench:orders -- [--orders 6000] [--alone 200] [--rate 100] [--memory 20000]
   [--stored 200000] [--concurrency 48] [--latency-ms 20] [--home FOLDER, kept] [--json]
---rate (orders a second, for 20 s), --memory and --stored take 0 to leave that part out.\n`);
+  [--signed 500] [--companies 100]
+--signed: orders per round that are taken to their second signature, beside 0.4.0. With --orders 0, only this part runs.
+--signed, --rate (orders a second, for 20 s), --memory and --stored take 0 to leave that part out.\n`);
   process.exit(0);
 }
 
@@ -267,52 +272,68 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
   await db.query('CHECKPOINT');
 };
 
-notice(machine());
-await using closing = new AsyncDisposableStack();
-const opened = closing.use(
-  await openDesk({
-    home: values.home,
-    latencyMs: Number(values['latency-ms']),
-    env: { RATE_LIMIT_PER_MINUTE: '100000000' },
-  }),
-);
-const http = closing.adopt(new HttpPool(opened.url, { connections: Number(values.concurrency) }), (pool) =>
-  pool.close(),
-);
-const { token } = await mintToken({
-  issuer: opened.issuer,
-  area: 'CRD01',
-  scope: 'orders:write orders:read',
-});
-const desk: Bench = { ...opened, http, token, postgresPid: await postmasterPid(opened.db) };
-await flood(desk, 500);
-const result: Record<string, unknown> = {
-  machine: machine(),
-  partnersAnswerInMs: Number(values['latency-ms']),
+const measurePlacing = async (): Promise<Record<string, unknown>> => {
+  await using closing = new AsyncDisposableStack();
+  const opened = closing.use(
+    await openDesk({
+      home: values.home,
+      latencyMs: Number(values['latency-ms']),
+      env: { RATE_LIMIT_PER_MINUTE: '100000000' },
+    }),
+  );
+  const http = closing.adopt(new HttpPool(opened.url, { connections: Number(values.concurrency) }), (pool) =>
+    pool.close(),
+  );
+  const { token } = await mintToken({
+    issuer: opened.issuer,
+    area: 'CRD01',
+    scope: 'orders:write orders:read',
+  });
+  const desk: Bench = { ...opened, http, token, postgresPid: await postmasterPid(opened.db) };
+  await flood(desk, 500);
+
+  const result: Record<string, unknown> = {};
+  notice('alone …');
+  result.alone = await measureAlone(desk, Number(values.alone));
+  notice(JSON.stringify(result.alone));
+  if (Number(values.rate) > 0) {
+    notice('steady …');
+    result.steady = await measureSteady(desk, Number(values.rate));
+    notice(JSON.stringify(result.steady));
+  }
+  notice('under load …');
+  const fresh = await measureThroughput(desk, Number(values.orders));
+  result.underLoad = fresh;
+  notice(JSON.stringify(fresh));
+  if (Number(values.memory) > 0) {
+    notice('memory …');
+    result.memory = await measureMemory(desk, Number(values.memory));
+    notice(JSON.stringify(result.memory));
+  }
+  if (Number(values.stored) > 0) {
+    notice(`with ${values.stored} orders stored …`);
+    await store(desk.db, Number(values.stored));
+    await flood(desk, 2_000);
+    const stored = await measureThroughput(desk, Number(values.orders));
+    result.withStored = { stored: Number(values.stored), ...stored };
+    result.ratioWithStored = round(stored.ordersPerSecond / fresh.ordersPerSecond, 2);
+  }
+  return result;
 };
-notice('alone …');
-result.alone = await measureAlone(desk, Number(values.alone));
-notice(JSON.stringify(result.alone));
-if (Number(values.rate) > 0) {
-  notice('steady …');
-  result.steady = await measureSteady(desk, Number(values.rate));
-  notice(JSON.stringify(result.steady));
-}
-notice('under load …');
-const fresh = await measureThroughput(desk, Number(values.orders));
-result.underLoad = fresh;
-notice(JSON.stringify(fresh));
-if (Number(values.memory) > 0) {
-  notice('memory …');
-  result.memory = await measureMemory(desk, Number(values.memory));
-  notice(JSON.stringify(result.memory));
-}
-if (Number(values.stored) > 0) {
-  notice(`with ${values.stored} orders stored …`);
-  await store(desk.db, Number(values.stored));
-  await flood(desk, 2_000);
-  const stored = await measureThroughput(desk, Number(values.orders));
-  result.withStored = { stored: Number(values.stored), ...stored };
-  result.ratioWithStored = round(stored.ordersPerSecond / fresh.ordersPerSecond, 2);
-}
+
+notice(machine());
+const latencyMs = Number(values['latency-ms']);
+const signed = {
+  orders: Number(values.signed),
+  companies: Number(values.companies),
+  concurrency: Number(values.concurrency),
+  latencyMs,
+};
+
+const result = {
+  machine: machine(),
+  partnersAnswerInMs: latencyMs,
+  ...(signed.orders > 0 && { signed: await measureSignedOrders(signed) }),
+  ...(Number(values.orders) > 0 && (await measurePlacing())),
+};
 process.stdout.write(`${JSON.stringify(result, null, values.json ? 0 : 2)}\n`);

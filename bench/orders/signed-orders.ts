@@ -1,0 +1,169 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Pool as HttpPool } from 'undici';
+import { mintToken } from '../../sandbox/token.ts';
+import type { OrderView } from '../../src/orders/view/view.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { checkout, installRelease } from '../../test/upgrade/releases.ts';
+import { quantile } from '../machine.ts';
+import { writeMandates } from '../mandates/mandates-data.ts';
+import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
+import { type Desk, openDesk } from './desk.ts';
+
+// Measures orders from the request to the second signature, beside a released version. One client places the orders
+// and reports each signature in a request of its own. Powers come from stored mandates.
+
+const baseline = '0.4.0';
+const rounds = 3;
+
+export type SignedOptions = { orders: number; companies: number; concurrency: number; latencyMs: number };
+
+type Client = { desk: Desk; post: (path: string, body: object) => Promise<OrderView> };
+
+const openClient = async (
+  closing: AsyncDisposableStack,
+  source: string,
+  options: SignedOptions,
+): Promise<Client> => {
+  const env = {
+    RATE_LIMIT_PER_MINUTE: '100000000',
+    MANDATES_SERVE: 'parameters,domains,powers,people,registry',
+  };
+  const desk = closing.use(await openDesk({ source, latencyMs: options.latencyMs, env }));
+  // One version's periodic jobs would run while the other is measured.
+  await desk.db.query('DELETE FROM pgboss.schedule');
+
+  const file = join(desk.home, 'mandates.json');
+  await writeMandates(file, options.companies);
+  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+    env: desk.settings,
+  });
+
+  const { token } = await mintToken({
+    issuer: desk.issuer,
+    area: 'CRD01',
+    scope: 'orders:write orders:read',
+  });
+  const http = closing.adopt(new HttpPool(desk.url), (pool) => pool.close());
+  const post: Client['post'] = async (path, body) => {
+    const headers = {
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/json',
+      'idempotency-key': randomUUID(),
+    };
+    const response = await http.request({ method: 'POST', path, headers, body: JSON.stringify(body) });
+
+    const text = await response.body.text();
+    if (response.statusCode >= 300) throw new Error(`${path} returned ${response.statusCode}: ${text}`);
+    return JSON.parse(text) as OrderView;
+  };
+  return { desk, post };
+};
+
+const forEachOrder = async (
+  { orders, concurrency }: SignedOptions,
+  work: (index: number) => Promise<void>,
+): Promise<void> => {
+  let next = 0;
+  await Promise.all(
+    Array.from({ length: concurrency }, async () => {
+      while (next < orders) await work(next++);
+    }),
+  );
+};
+
+const pendingJobSql = `SELECT FROM pgboss.job WHERE name IN ('assembly', 'notification') AND state < 'completed' LIMIT 1`;
+
+/** Returns the orders' keys once their signers have been notified. */
+const placeOrders = async ({ desk, post }: Client, options: SignedOptions): Promise<string[]> => {
+  const keys: string[] = [];
+  await forEachOrder(options, async (index) => {
+    const { orderKey } = await post('/v1/orders', {
+      areaId: 'CRD01',
+      platform: 'bankline',
+      signatureMethod: 'digital',
+      power: 'sign_credit_contract',
+      amountCents: 6_000_000 + index,
+      requester: { type: 'company', document: cnpjNumber(index % options.companies) },
+    });
+    keys[index] = orderKey;
+  });
+
+  while ((await desk.db.query(pendingJobSql)).rowCount) await sleep(25);
+  return keys;
+};
+
+const signOrders = ({ post }: Client, options: SignedOptions, keys: readonly string[]): Promise<void> =>
+  forEachOrder(options, async (index) => {
+    for (const [director, expected] of ['awaiting_signatures', 'signed'].entries()) {
+      const document = cpfNumber((index % options.companies) * 5 + director);
+      const signatures = [{ document, signedAt: new Date().toISOString() }];
+
+      const { signing } = await post(`/v1/orders/${keys[index]}/signatures`, { signatures });
+      if (signing?.state !== expected) throw new Error(`expected ${expected}, found ${signing?.state}`);
+    }
+  });
+
+const measureRound = async (client: Client, options: SignedOptions) => {
+  const { api, worker, db } = client.desk;
+  const postgres = await postmasterPid(db);
+  const before = new Map([api.pid, worker.pid, postgres].map((pid) => [pid, cpuSecondsOf(pid)]));
+
+  const began = performance.now();
+  const keys = await placeOrders(client, options);
+  const placed = performance.now();
+  await signOrders(client, options, keys);
+  const signed = performance.now();
+
+  const perSecond = (ms: number): number => (options.orders * 1_000) / ms;
+  const cpuMsOf = (pid: number): number =>
+    ((cpuSecondsOf(pid) - (before.get(pid) ?? 0)) * 1_000) / options.orders;
+  return {
+    signedOrdersPerSecond: perSecond(signed - began),
+    placingPerSecond: perSecond(placed - began),
+    signingPerSecond: perSecond(signed - placed),
+    apiCpuMsPerOrder: cpuMsOf(api.pid),
+    workerCpuMsPerOrder: cpuMsOf(worker.pid),
+    postgresCpuMsPerOrder: cpuMsOf(postgres),
+  };
+};
+
+type Figures = Record<string, number>;
+
+const mediansOf = (results: readonly Figures[]): Figures => {
+  const medianOf = (name: string): number =>
+    quantile(
+      results.map((result) => result[name] ?? NaN),
+      0.5,
+    );
+  return Object.fromEntries(
+    Object.keys(results[0] ?? {}).map((name) => [name, Number(medianOf(name).toFixed(2))]),
+  );
+};
+
+const ratiosOf = (ours: Figures, theirs: Figures): Figures =>
+  Object.fromEntries(Object.entries(ours).map(([name, value]) => [name, value / (theirs[name] ?? NaN)]));
+
+/** After a warm-up, the two versions take turns. Each figure is the median of the rounds. */
+export const measureSignedOrders = async (options: SignedOptions): Promise<object> => {
+  await using closing = new AsyncDisposableStack();
+  const released = await openClient(closing, installRelease(baseline), options);
+  const current = await openClient(closing, checkout, options);
+
+  for (const client of [released, current]) await measureRound(client, options);
+
+  const results: { theirs: Figures; ours: Figures }[] = [];
+  while (results.length < rounds)
+    results.push({
+      theirs: await measureRound(released, options),
+      ours: await measureRound(current, options),
+    });
+
+  return {
+    ...options,
+    [baseline]: mediansOf(results.map(({ theirs }) => theirs)),
+    current: mediansOf(results.map(({ ours }) => ours)),
+    ratio: mediansOf(results.map(({ ours, theirs }) => ratiosOf(ours, theirs))),
+  };
+};
