@@ -346,7 +346,8 @@ export type Order = {
       | 'order_refused'
       | 'quorum_missing'
       | 'order_withdrawn'
-      | 'order_expired';
+      | 'order_expired'
+      | 'order_held';
     channel: string | null;
     sentAt: string;
     status: 'sent' | 'delivered' | 'returned';
@@ -2340,6 +2341,7 @@ export type WorkItem = {
     | 'quorum'
     | 'holding'
     | 'change'
+    | 'order'
     | 'document'
     | 'unconfirmed';
   day: string;
@@ -3319,7 +3321,8 @@ export type OrderWithSignedDocument = {
       | 'order_refused'
       | 'quorum_missing'
       | 'order_withdrawn'
-      | 'order_expired';
+      | 'order_expired'
+      | 'order_held';
     channel: string | null;
     sentAt: string;
     status: 'sent' | 'delivered' | 'returned';

@@ -34,10 +34,10 @@ import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
 import { reportRoutes } from '../reports/http.ts';
 import { liveReports } from '../reports/reports.ts';
+import { version } from '../shared/version.ts';
 import { forRequests, openPdfChecker, watchDocumentSigner } from '../signed-pdf/signed-pdf.ts';
 import { listenAt } from './ports.ts';
 import { checkReadiness, type Parts, rateLimits } from './services.ts';
-import { version } from './version.ts';
 
 export type RunningApi = {
   url: string;

@@ -3,9 +3,9 @@ import { expectedError } from '../platform/cli/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/cli/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
 import { firstError } from '../shared/errors.ts';
+import { version } from '../shared/version.ts';
 import { type OpenCliContext, openCliContext } from './commands/context.ts';
 import { commandGroups, commandSections } from './commands/groups.ts';
-import { version } from './version.ts';
 
 const helpForAll = (): Command => {
   const program = newProgram().helpCommand(false);

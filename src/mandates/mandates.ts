@@ -22,6 +22,7 @@ export { usesStoredRecords, withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings, type OpenCeiling } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
 export { readCompanyAsKnown } from './store/as-known.ts';
+export { readChangedSince } from './store/changed-since.ts';
 export {
   type DocumentFacts,
   downloadName,

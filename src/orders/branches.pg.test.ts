@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
 import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
+import { openDecisions } from '../quorum/quorum.ts';
+import { checkEarlierDecisions, findUpgradedOrders } from './changes/upgrade.ts';
 import type { OrderView } from './view/view.ts';
 
 const byEnd = Object.groupBy(sandboxCases(), ({ expect: end }) =>
@@ -114,4 +116,19 @@ describe('order simulation', () => {
     );
     expect(rows).toEqual([{ n: simulated.length, quem: 'area-CRD01', with_id: simulated.length }]);
   });
+});
+
+it('an upgrade that reads nothing differently leaves every open order as it is', async ({
+  onTestFinished,
+}) => {
+  const decisions = openDecisions();
+  onTestFinished(() => decisions.close());
+  const { orders, keys, log } = desk.parts;
+  await desk.db.query('UPDATE envelopes SET versao_decisao = NULL');
+  expect((await findUpgradedOrders(desk.db)).unchecked).toBeGreaterThan(10);
+
+  await checkEarlierDecisions({ ...orders, keys, log, decisions });
+
+  expect(await findUpgradedOrders(desk.db)).toEqual({ held: [], unchecked: 0 });
+  expect((await desk.db.query('SELECT envelope_id FROM outras_decisoes')).rows).toEqual([]);
 });

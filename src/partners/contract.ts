@@ -285,7 +285,13 @@ export type Notification = {
   orderKey: string;
   areaId: string;
   /** The message type. `quorum_missing` goes to people at the company who can fix what prevents a quorum. */
-  template: 'signature_requested' | 'order_refused' | 'quorum_missing' | 'order_withdrawn' | 'order_expired';
+  template:
+    | 'signature_requested'
+    | 'order_refused'
+    | 'quorum_missing'
+    | 'order_withdrawn'
+    | 'order_expired'
+    | 'order_held';
   /** The decision in pt-BR, as plain text that is ready to send. Absent for orders placed by releases up to 0.2. */
   message?: { subject: string; text: string };
   /** The recipient. `document` is null for an area's mailbox. */

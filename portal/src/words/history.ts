@@ -16,6 +16,7 @@ const notices: Record<Order['notifications'][number]['template'], string> = {
   signature_requested: 'Pedido de assinatura',
   quorum_missing: 'Aviso de pendência',
   order_refused: 'Aviso',
+  order_held: 'Aviso de suspensão',
   order_withdrawn: 'Aviso de retirada',
   order_expired: 'Aviso de prazo vencido',
 };

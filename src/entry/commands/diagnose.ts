@@ -21,6 +21,7 @@ import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
 import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts';
 import { identityChecks } from '../doctor/identity-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
+import { checkOrders } from '../doctor/order-checks.ts';
 import { signatureChecks } from '../doctor/signature-checks.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { listenError, servesPort } from '../ports.ts';
@@ -100,6 +101,7 @@ const checksFor = (config: Config): Partial<Record<Group, Checks>> & { data: Che
       ...signatureChecks(config),
       'table readers': () => checkTableReaders(config),
       mandates: () => checkMandates(config),
+      orders: () => checkOrders(config),
     },
     reachable: {
       database: () => checkDatabase(config),

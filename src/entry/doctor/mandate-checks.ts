@@ -1,8 +1,6 @@
 import type { Config } from '../../platform/config.ts';
-import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
-import { pendingMigrations } from '../../platform/postgres/migrations.ts';
-import { openPool } from '../../platform/postgres/pool.ts';
 import { type Finding, ok, warn } from './finding.ts';
+import { checkStoredData } from './stored-data.ts';
 
 const descriptions = {
   needs_binds: 'an approval binds other rules',
@@ -25,14 +23,8 @@ const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : N
  * The `lastro doctor` check that lists the companies whose stored mandates have warnings, such as a rule that
  * needs a role that nobody holds.
  */
-export const checkMandates = async (config: Config): Promise<Finding> => {
-  const unchecked = ok('not checked: the database is not running or not migrated');
-  const url = config.DATABASE_URL ?? (await findEmbeddedPostgres(config.LASTRO_HOME));
-  if (url === undefined) return unchecked;
-  const pool = openPool({ url, max: 2, name: 'lastro doctor' });
-  try {
-    // Skip this check if the database is down or not migrated. The `database` check reports the cause.
-    if ((await pendingMigrations(pool).catch(() => undefined))?.length !== 0) return unchecked;
+export const checkMandates = (config: Config): Promise<Finding> =>
+  checkStoredData(config, async (pool) => {
     const { findWarnings } = await import('../../mandates/mandates.ts');
     const { checked, companies } = await findWarnings(pool, new Date());
     if (companies.length === 0) return ok(`no warnings (companies checked: ${checked})`);
@@ -48,7 +40,4 @@ export const checkMandates = async (config: Config): Promise<Finding> => {
       lines.join('; '),
       'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/desk/mandates.md.',
     );
-  } finally {
-    await pool.end();
-  }
-};
+  });

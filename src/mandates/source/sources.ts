@@ -34,8 +34,9 @@ import {
 } from './stored-partners.ts';
 
 export type SourcesDeps = NotificationDeps &
-  Pick<SourceDeps, 'asOf' | 'powersAsOf'> & {
-    config: Pick<Config, 'MANDATES_SERVE' | 'MANDATES_FIRST' | 'MANDATES_ADD_APPROVALS' | 'SMTP_URL'>;
+  Pick<SourceDeps, 'asOf' | 'powersAsOf' | 'ignoresCorrections'> & {
+    config: Pick<Config, 'MANDATES_SERVE' | 'MANDATES_FIRST' | 'MANDATES_ADD_APPROVALS' | 'SMTP_URL'> &
+      Partial<Pick<Config, 'NOTIFY_PARTNER_OF_HOLDS'>>;
   };
 
 const partnerNames: readonly PartnerName[] = [
@@ -71,7 +72,12 @@ type Route = <T>(partner: PartnerName, call: Call, question: Question<T>) => Pro
 export const withMandates = (
   deps: SourcesDeps,
   external: OpenPartners | undefined,
-): OpenPartners & ApprovalSource & { asOf: (at: Date, powersAt?: Date) => Partners } => {
+): OpenPartners &
+  ApprovalSource & {
+    notifiesOfHolds: (areaId: string) => Promise<boolean>;
+    asOf: (at: Date, powersAt?: Date) => Partners;
+    asStoredAt: (at: Date) => Partners;
+  } => {
   const { MANDATES_SERVE: served = external ? [] : partnerNames, MANDATES_FIRST: isFirst } = deps.config;
   const unserved = external ? [] : partnerNames.filter((partner) => !served.includes(partner));
   if (unserved.length > 0)
@@ -100,9 +106,14 @@ export const withMandates = (
     ...people(deps, route),
     ...notifications(deps, route, external),
     approvals: async (parties, call) => recordedResponse('powers', call) ?? storedApprovals(deps, parties),
+    notifiesOfHolds: async (areaId) =>
+      deps.config.NOTIFY_PARTNER_OF_HOLDS ||
+      served.includes('notifications') ||
+      (isFirst === true && (await mailsFor(deps, areaId))),
     storesPeople: !external || served.includes('people') || isFirst,
     // Only stored mandates are read as of the past instant. Partner systems still return current data.
     asOf: (asOf, powersAsOf) => withMandates({ ...deps, asOf, powersAsOf }, external),
+    asStoredAt: (asOf) => withMandates({ ...deps, asOf, ignoresCorrections: true }, external),
     states: () => external?.states() ?? closed,
     close: async () => external?.close(),
   };
@@ -249,6 +260,10 @@ const people = (
     }),
 });
 
+/** Whether Lastro e-mails an area's signers itself when stored mandates come before the partners. */
+const mailsFor = async ({ db, config }: SourcesDeps, areaId: string): Promise<boolean> =>
+  config.SMTP_URL !== undefined && (await readRecord(db, 'areas', areaId)) !== null;
+
 const notifications = (
   deps: SourcesDeps,
   route: Route,
@@ -258,10 +273,8 @@ const notifications = (
     route('notifications', call, {
       theirs: (partners) => partners.notify(input, call),
       own: async (fallback) => {
-        const hasMail = deps.config.SMTP_URL !== undefined;
-        if (fallback && !(hasMail && (await readRecord(deps.db, 'areas', input.areaId))))
-          return fallback.notify(input, call);
-        if (!hasMail)
+        if (fallback && !(await mailsFor(deps, input.areaId))) return fallback.notify(input, call);
+        if (deps.config.SMTP_URL === undefined)
           throw new PartnerUnavailable(
             'notifications',
             'rejected',

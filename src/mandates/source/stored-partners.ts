@@ -9,10 +9,17 @@ import type {
 } from '../../partners/partners.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { withoutFormerPeople } from '../model/former.ts';
+import type { Versioned } from '../model/holdings.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
-import { readHoldings, readOwnOrHeadOffice, readRecord, readStoredCatalog } from '../store/records.ts';
+import {
+  readHoldings,
+  readOwnOrHeadOffice,
+  readRecord,
+  readStoredCatalog,
+  readVersionAt,
+} from '../store/records.ts';
 import { citationsOf } from './citations.ts';
 import { responseOf } from './responses.ts';
 
@@ -25,6 +32,8 @@ export type SourceDeps = {
   clock: () => Date;
   asOf?: Date | undefined;
   powersAsOf?: Date | undefined;
+  /** Reads powers from the versions stored at `asOf`, without the dates that later versions give. */
+  ignoresCorrections?: boolean;
 };
 
 /**
@@ -69,15 +78,23 @@ export const storedParameters = async (
 export const storedReferenceData = async ({ db, clock }: SourceDeps): Promise<PartnerResult<ReferenceData>> =>
   responseOf('domains', referenceDataOf(withBuiltIn(await readCatalog(db))), clock());
 
+const readCompany = async (
+  { db, asOf, powersAsOf, ignoresCorrections }: SourceDeps,
+  cnpj: string,
+): Promise<Versioned | null> => {
+  if (powersAsOf) return readCompanyAsKnown(db, cnpj, powersAsOf, { undated: 'assumed' });
+
+  const stored = asOf && ignoresCorrections ? await readVersionAt(db, cnpj, asOf) : null;
+  return stored ?? readRecord(db, 'companies', cnpj, asOf);
+};
+
 /** A company's powers; null if it is not stored. */
 export const storedPowers = async (
-  { db, clock, asOf, powersAsOf }: SourceDeps,
+  deps: SourceDeps,
   { company, power }: { company: string; power: string },
-  read = (cnpj: string) =>
-    powersAsOf
-      ? readCompanyAsKnown(db, cnpj, powersAsOf, { undated: 'assumed' })
-      : readRecord(db, 'companies', cnpj, asOf),
+  read = (cnpj: string) => readCompany(deps, cnpj),
 ): Promise<PartnerResult<CompanyPowers> | null> => {
+  const { clock, asOf, powersAsOf } = deps;
   const own = await readOwnOrHeadOffice(company, read);
   if (!own) return null;
   const holdings = await readHoldings(own, read);

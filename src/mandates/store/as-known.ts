@@ -15,7 +15,7 @@ const startUnknown = 'O cadastro é posterior a esta data e não diz desde quand
  * not. A representative is marked uncertain unless their instrument was already issued. Omitting such a
  * representative would lower the number of signers that `all` and `majority` require.
  */
-const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
+export const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
   const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;
   const isUndated = (entry: Pick<Representative, 'from' | 'instrument'>): boolean =>
     termOf(first, entry).from === undefined;

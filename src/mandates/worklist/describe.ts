@@ -20,6 +20,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   kept_answer: 'Resposta guardada de revisão',
   quorum: 'Fim de poderes ou início de restrição',
   holding: 'Fim de poderes em empresa que a representa',
+  order: 'Ordem a revisar após a atualização do Lastro',
   change: 'Alteração à espera de aprovação',
   document: 'Documento enviado pela empresa',
   unconfirmed: 'Cadastro a confirmar após uma restauração',
@@ -32,7 +33,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
 const readDetails = async (db: Db, rows: readonly ItemRow[]): Promise<Map<string, string>> => {
   const ofKind = (wanted: WorkItem['kind']): ItemRow[] => rows.filter(({ kind }) => kind === wanted);
   const [changes, documents, answers] = [ofKind('change'), ofKind('document'), ofKind('kept_answer')];
-  const details = new Map<string, string>();
+  const details = new Map(ofKind('order').map(({ cnpj, ref }) => [`${cnpj} ${ref}`, ref]));
   if (changes.length > 0)
     for (const { id, subjects, author } of await readChangeSummaries(
       db,

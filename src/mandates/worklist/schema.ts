@@ -29,6 +29,7 @@ const itemSchema = z
         'quorum',
         'holding',
         'change',
+        'order',
         'document',
         'unconfirmed',
       ])
@@ -37,7 +38,9 @@ const itemSchema = z
     company: z.object({ cnpj: z.string(), name: z.string().nullable() }).nullable(),
     ref: z
       .string()
-      .describe("A change's or kept answer's id, a document's hash, or a position in the record."),
+      .describe(
+        "A change's or kept answer's id, an order's key, a document's hash, or a position in the record.",
+      ),
     what: z.string().describe('A description in Portuguese.'),
     losesQuorum: z
       .boolean()

@@ -40,6 +40,9 @@ const itemsSql = (paging = ''): string => `
   WHERE $1 = 'lapses' AND valida_ate > $4 AND valida_ate <= $5 AND revogada_em IS NULL AND length(parte) = 14
     AND ($6::text[] IS NULL OR area_id = ANY ($6))
   UNION ALL
+  SELECT 'waiting', ${localDay('since')}, cnpj, 'order', envelope_id, true
+  FROM orders_held_by_upgrade WHERE $1 = 'waiting' AND ($6::text[] IS NULL OR area_id = ANY ($6))
+  UNION ALL
   SELECT 'waiting', ${localDay('proposta_em')},
     CASE WHEN cardinality(chaves) = 1 AND chaves[1] LIKE 'companies %' THEN split_part(chaves[1], ' ', 2) ELSE '' END,
     'change', alteracao_id, false

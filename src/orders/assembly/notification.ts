@@ -42,7 +42,7 @@ export const notificationQueue: Queue<NotificationJob> = {
 
 export type NotificationDeps = {
   db: Pool;
-  partners: Pick<Partners, 'people' | 'notify'>;
+  partners: Pick<Partners, 'people' | 'notify'> & { notifiesOfHolds?: (areaId: string) => Promise<boolean> };
   decisions: Pick<Decisions, 'present'>;
   clock: () => Date;
   log: Log;
@@ -59,7 +59,11 @@ export const notificationFailpoints = [
 const areaRecipient = 'area';
 
 /** A notification to send. `to` is the person's opaque id, or `area`. */
-type Notice = Pick<Notification, 'template' | 'recipient' | 'reason' | 'message'> & { to: string };
+type Notice = Pick<Notification, 'template' | 'recipient' | 'reason' | 'message'> & {
+  to: string;
+  /** 0 or absent: the first notification. Reminders count up from 1, and holds and reopenings down from -2. */
+  round?: number;
+};
 
 /**
  * Returns the notifications for a decided order: a signature request for each signer, or a refusal notice for
@@ -100,7 +104,7 @@ export const noticesOf = (
 /** An unsent notification, as returned by `pendingNoticesSql` and `reminderSql`. */
 type PendingNotice = Omit<Notice, 'reason'> & { reason: string | null };
 
-const pendingColumns = `destinatario AS "to", modelo AS template, motivo AS reason,
+const pendingColumns = `destinatario AS "to", modelo AS template, motivo AS reason, rodada AS round,
   json_build_object('document', documento, 'name', coalesce(nome, destinatario), 'email', email, 'phone', telefone)
     AS recipient`;
 
@@ -114,13 +118,15 @@ const isWantedSql = `e.is_open AND e.recorded_hold IS NULL AND p.signatario
       WHERE t.envelope_id = $1 AND t.parte = p.parte AND c ? p.pessoa_id))
   AND NOT EXISTS (SELECT FROM partes t WHERE t.envelope_id = $1 AND t.parte = p.parte AND (t.conferencia->>'sufficient')::boolean)`;
 
+// A signer is asked once, is told if the order then goes on hold, and is asked again when it reopens.
 const pendingNoticesSql = prepared(
   'notification.owed',
   `WITH devidas AS (
-     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, 'signature_requested' AS modelo,
+     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario,
+       CASE WHEN e.recorded_hold IS NULL THEN 'signature_requested' ELSE 'order_held' END AS modelo,
        p.documento, p.nome, p.email, p.telefone, NULL AS motivo
      FROM order_states e JOIN participantes p USING (envelope_id)
-     WHERE e.envelope_id = $1 AND ${isWantedSql}
+     WHERE e.envelope_id = $1 AND (${isWantedSql} OR e.recorded_hold->>'reason' IN ('no_quorum', 'needs_review'))
        AND (e.parametros->>'notifyParticipants')::boolean
      ORDER BY p.pessoa_id, p.parte
    )
@@ -131,8 +137,12 @@ const pendingNoticesSql = prepared(
      FROM order_states
      WHERE envelope_id = $1 AND recorded_state IN ('refused', 'timed_out')
        AND parametros->>'refusalEmail' IS NOT NULL
-   ) d
-   WHERE NOT EXISTS (SELECT FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = d.destinatario)`,
+   ) d, LATERAL (
+     SELECT (array_agg(n.modelo ORDER BY n.enviada_em DESC))[1] AS latest,
+       CASE count(*) WHEN 0 THEN 0 ELSE least(min(n.rodada), ${endRound}) - 1 END AS rodada
+     FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = d.destinatario
+   ) sent
+   WHERE CASE modelo WHEN 'order_held' THEN latest = 'signature_requested' ELSE latest IS NULL OR latest = 'order_held' END`,
 );
 
 /**
@@ -142,7 +152,7 @@ const pendingNoticesSql = prepared(
 const reminderSql = `
   SELECT ${pendingColumns} FROM (
     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, $2 AS modelo, p.documento, p.nome, p.email,
-      p.telefone, e.first_failure AS motivo
+      p.telefone, e.first_failure AS motivo, $4::int AS rodada
     FROM order_states e JOIN participantes p USING (envelope_id)
     WHERE e.envelope_id = $1
       AND CASE $2::text WHEN 'signature_requested' THEN ${isWantedSql} WHEN 'quorum_missing' THEN p.pessoa_id = ANY ($3)
@@ -205,7 +215,6 @@ const withMessages = async (
 
 type Sent = {
   orderKey: string;
-  round: number;
   sent: readonly (Notice & { id: string; channel: string | null })[];
   at: Date;
 };
@@ -226,15 +235,15 @@ const sentSql = prepared(
 );
 
 const recordSent = batched<Pool, Sent, void>(async (db, orders) => {
-  const rows = orders.flatMap(({ orderKey, round, sent, at }) =>
-    sent.map((notice) => ({ ...notice, orderKey, round, at })),
+  const rows = orders.flatMap(({ orderKey, sent, at }) =>
+    sent.map((notice) => ({ ...notice, orderKey, at })),
   );
   await db.query(
     sentSql([
       batchLockTimeout(orders),
       rows.map(({ orderKey }) => orderKey),
       rows.map(({ to }) => to),
-      rows.map(({ round }) => round),
+      rows.map(({ round = 0 }) => round),
       rows.map(({ template }) => template),
       rows.map(({ id }) => id),
       rows.map(({ channel }) => channel),
@@ -280,7 +289,7 @@ export const notifyNow = async (
   const deadline = limit === undefined ? null : new Date(at.getTime() + limit * 1_000);
   const known = notices.filter(isReachable);
   const notified = { ...order, parties: partiesAsStored(decision), deadline, redecided: 0 };
-  const { refused } = await send(deps, notified, { round: 0, notices: known }, call);
+  const { refused } = await send(deps, notified, known, call);
   return refused === undefined && known.length === notices.length;
 };
 
@@ -310,13 +319,21 @@ export const notifyParticipants = async (
   if (await learnContacts(deps, orderKey, pending, call)) pending = await readPendingNotices(deps.db, job);
   const order = pending.length > 0 && (await readNotifiedOrder(deps.db, orderKey));
   if (!order) return;
+
+  const isHold = pending.some(({ template }) => template === 'order_held');
+  if (isHold && !(await deps.partners.notifiesOfHolds?.(order.areaId))) return;
+
   // Omit a null `reason`: a retry must send the same body, or the partner rejects its idempotency key.
   const notices = pending.map(({ reason, ...notice }) => (reason === null ? notice : { ...notice, reason }));
   for (const { to } of notices.filter((notice) => !isReachable(notice)))
     deps.log.warn({ orderKey, person: to }, 'participant has no contact details and was not notified');
-  const round = laterRound(job)?.round ?? 0;
-  const { refused } = await send(deps, order, { round, notices: notices.filter(isReachable) }, call);
+
+  const { refused } = await send(deps, order, notices.filter(isReachable), call);
   if (refused) throw refused.reason;
+
+  // If the order reopened or went on hold meanwhile, that job may have run before these notices were recorded.
+  if (notices.some((notice) => isReachable(notice) && (notice.round ?? 0) < endRound))
+    await notifyParticipants(deps, job, { signal });
 };
 
 /**
@@ -325,7 +342,7 @@ export const notifyParticipants = async (
 const send = async (
   deps: NotificationDeps,
   order: NotifiedOrder,
-  { round, notices: bare }: { round: number; notices: readonly Notice[] },
+  bare: readonly Notice[],
   call: Call,
 ): Promise<{ refused: PromiseRejectedResult | undefined }> => {
   const { db, partners, clock, reached } = deps;
@@ -333,13 +350,16 @@ const send = async (
   // An idempotency key must always be sent with the same body. A re-decided order has a different
   // notification text, so it gets new keys. Release 0.2 may already have sent an order's first notifications
   // without a text, so those are retried without one.
-  const keySuffix = `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
+  const keySuffix = (round = 0): string =>
+    `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
   const notices =
-    keySuffix === '' && terms.powerName === undefined ? bare : await withMessages(deps, order, bare, call);
+    bare.every(({ round }) => keySuffix(round) === '') && terms.powerName === undefined
+      ? bare
+      : await withMessages(deps, order, bare, call);
   const answers = await Promise.allSettled(
-    notices.map(({ to, ...notice }) =>
+    notices.map(({ to, round, ...notice }) =>
       partners.notify(
-        { ...notice, idempotencyKey: `${orderKey}:${to}${keySuffix}`, orderKey, areaId },
+        { ...notice, idempotencyKey: `${orderKey}:${to}${keySuffix(round)}`, orderKey, areaId },
         { ...call, account: { areaId, flow: 'notification' } },
       ),
     ),
@@ -349,7 +369,7 @@ const send = async (
     const answer = answers[index];
     return answer?.status === 'fulfilled' ? [{ ...notice, ...answer.value.value }] : [];
   });
-  if (sent.length > 0) await recordSent(db, { orderKey, round, sent, at: clock() });
+  if (sent.length > 0) await recordSent(db, { orderKey, sent, at: clock() });
   await reached?.('notification-noted');
   return { refused: answers.find((outcome) => outcome.status === 'rejected') };
 };

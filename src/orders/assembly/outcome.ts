@@ -1,6 +1,7 @@
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { searchWords } from '../../shared/search-words.ts';
+import { version } from '../../shared/version.ts';
 import { upsertCompaniesSql } from '../companies.ts';
 import { inState, type OrderEvent, type Transition, transition } from '../lifecycle/transitions.ts';
 import {
@@ -51,6 +52,7 @@ const writeOutcomes = async (db: Db, outcomes: readonly Outcome[]): Promise<bool
       JSON.stringify(outcomes.map(orderRow)),
       JSON.stringify(outcomes.flatMap(partyRows)),
       JSON.stringify(outcomes.flatMap(personRows)),
+      version,
     ]),
   );
   const written = new Set(rows.map(({ n }) => n));
@@ -146,7 +148,7 @@ const outcomesSql = prepared(
     UPDATE envelopes e SET
       status_envelope = o.status_envelope, coro_completo = o.coro_completo, motivo_falha = o.motivo_falha,
       motivo_espera = o.motivo_espera, parceiro_esperado = o.parceiro_esperado, tentativas = tentativas + 1,
-      numero_participantes = o.pessoas, vence_em = o.vence_em,
+      numero_participantes = o.pessoas, vence_em = o.vence_em, versao_decisao = $5,
       data_atualizacao = o.em, atualizado_por = 'lastro',
       decidido_em = CASE WHEN o.status_envelope IN ('concluido', 'falha') THEN o.em END,
       prazo_assinatura = CASE WHEN o.status_envelope = 'concluido'
@@ -208,7 +210,7 @@ export const replaceParties = async (
      ), participante AS (
        INSERT INTO participantes SELECT * FROM json_populate_recordset(NULL::participantes, $3)
      )
-     UPDATE envelopes SET numero_participantes = $4, data_atualizacao = $5, atualizado_por = 'lastro'
+     UPDATE envelopes SET numero_participantes = $4, data_atualizacao = $5, atualizado_por = 'lastro', versao_decisao = $6
      WHERE envelope_id = $1`,
     [
       envelope_id,
@@ -216,6 +218,7 @@ export const replaceParties = async (
       json(personRows(decided, 0)),
       new Set(peopleWhoMaySign(parties)).size,
       at,
+      version,
     ],
   );
 };

@@ -1,5 +1,10 @@
 import type { Pool } from 'pg';
-import { isOrBranchOfSql, type OpenOrders, withRepresented } from '../../mandates/mandates.ts';
+import {
+  isOrBranchOfSql,
+  type OpenOrders,
+  readChangedSince,
+  withRepresented,
+} from '../../mandates/mandates.ts';
 import { hasScope, type Principal, visibleAreas } from '../../platform/http/auth.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 
@@ -34,6 +39,40 @@ const markSql = (orders: string): string => `
   ON CONFLICT (envelope_id) DO UPDATE SET mudou = true, marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em,
     tentativas = 0, posicao = least(reconferencias.posicao, excluded.posicao)`;
 
+/** Marks one open order for a recheck. It is on hold until then. */
+export const markOrder = async (db: Db, orderKey: string): Promise<void> => {
+  await db.query(markSql('envelope_id = $1 AND is_open'), [orderKey]);
+};
+
+type Change = { documento: string; versao: number | null };
+
+const involvesSql = `envelope_id = ANY (ARRAY(${takingPartSql}))`;
+
+/**
+ * Marks the orders that were signed since the earliest instant at which a change alters a power. An order's last
+ * update is no earlier than any instant at which its signatures are judged. Contradicted orders are always marked,
+ * because a correction without a date can lift the flag.
+ */
+const markSignedOrders = async (db: Db, changes: readonly Change[]): Promise<void> => {
+  const dated: { documento: string; since: number }[] = [];
+  for (const { documento, versao } of changes)
+    dated.push({
+      documento,
+      since: versao === null ? 0 : (await readChangedSince(db, documento, versao)).getTime(),
+    });
+
+  for (const [since, group] of Map.groupBy(dated, ({ since }) => since)) {
+    const documents = await withRepresented(
+      db,
+      group.map(({ documento }) => documento),
+    );
+    await db.query(
+      markSql(`${involvesSql} AND is_signed AND (data_atualizacao >= $2 OR contradicted_at IS NOT NULL)`),
+      [documents, new Date(since)],
+    );
+  }
+};
+
 const documentsPerBatch = 500;
 
 /**
@@ -46,15 +85,21 @@ export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
     // Process one batch at a time: two batches that share orders could deadlock, and a caller must see the
     // recheck marks that a concurrent caller is writing.
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('affected orders', 0))");
-    const { rows } = await tx.query<{ documento: string }>(
+    const { rows } = await tx.query<Change>(
       `DELETE FROM mudancas_a_propagar WHERE sequencia = ANY (ARRAY(
-         SELECT sequencia FROM mudancas_a_propagar ORDER BY sequencia LIMIT ${documentsPerBatch})) RETURNING documento`,
+         SELECT sequencia FROM mudancas_a_propagar ORDER BY sequencia LIMIT ${documentsPerBatch})) RETURNING documento, versao`,
     );
+
     const changed = rows.map(({ documento }) => documento);
     if (changed.includes('*')) await tx.query(markSql(isOpenSql));
-    await tx.query(markSql(`envelope_id = ANY (ARRAY(${takingPartSql})) AND (${isOpenSql} OR is_signed)`), [
-      await withRepresented(tx, changed),
+    const affected = await withRepresented(tx, changed);
+    await tx.query(markSql(`${involvesSql} AND ${isOpenSql}`), [affected]);
+
+    const signed = await tx.query(`SELECT FROM order_states WHERE ${involvesSql} AND is_signed LIMIT 1`, [
+      affected,
     ]);
+    if (signed.rowCount) await markSignedOrders(tx, rows);
+
     return rows.length === documentsPerBatch;
   });
 };

@@ -6,6 +6,7 @@ import { retryOrders } from '../assembly/assembly.ts';
 import { postponeRecheck } from '../signing/recheck-queue.ts';
 import { type RevalidationDeps, revalidate } from '../signing/revalidation.ts';
 import { markAffectedOrders } from './affected.ts';
+import { checkEarlierDecisions } from './upgrade.ts';
 
 export type FollowDeps = RevalidationDeps & { log: Log };
 
@@ -79,6 +80,16 @@ export const followChanges = async (deps: FollowDeps): Promise<boolean> => {
   return hasMoreChanges || rows.length > 0;
 };
 
+/** Repeats hourly, because a partner may be down, and an earlier release may still decide orders during a deployment. */
+const watchUpgrade = async (deps: FollowDeps, signal: AbortSignal): Promise<void> => {
+  while (!signal.aborted) {
+    await checkEarlierDecisions(deps, signal).catch((err: unknown) =>
+      deps.log.warn({ err }, 'could not look for orders of earlier releases; retrying in an hour'),
+    );
+    await sleep(3_600_000, undefined, { signal }).catch(() => {});
+  }
+};
+
 /**
  * Processes mandate and partner changes until `close` is called. It polls, because the command line and
  * database triggers record changes without the job system.
@@ -98,10 +109,12 @@ export const watchChanges = (deps: FollowDeps): { close: () => Promise<void> } =
       await sleep(pauseMs, undefined, { signal }).catch(() => {});
     }
   })();
+  const upgrading = watchUpgrade(deps, signal);
+
   return {
-    close: () => {
+    close: async () => {
       stopping.abort();
-      return running;
+      await Promise.all([running, upgrading]);
     },
   };
 };

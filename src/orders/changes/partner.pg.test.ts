@@ -173,3 +173,12 @@ it("a signed order's contradiction flag is cleared by a correction, but not by t
   }
   expect(flags).toEqual([true, true, false, false]);
 });
+
+it("does not blame a new release for a change in the partner's data", async () => {
+  const order = await place();
+  await desk.db.query('UPDATE envelopes SET versao_decisao = NULL WHERE envelope_id = $1', [order.orderKey]);
+
+  serve(order, { P: '2020-01-01' });
+  await announce(order);
+  expect((await desk.read(order)).hold).toBe('no_quorum');
+});

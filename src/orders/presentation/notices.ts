@@ -79,6 +79,11 @@ const bodyOf = (
       const party = parties[decidingParty(parties.map(({ verdict }) => verdict))];
       return party?.verdict === 'no_quorum' ? about(party, refusalLines(party)) : [words.timedOutDetail];
     }
+    case 'order_held':
+      return [
+        'A ordem está suspensa enquanto o banco confere os poderes de assinatura. Não a assine por enquanto.',
+        'Se a sua assinatura ainda for necessária, você receberá um novo pedido.',
+      ];
     case 'order_withdrawn':
       return ['A ordem foi retirada. Não a assine: o pedido de assinatura perdeu o efeito.'];
     case 'order_expired':
@@ -104,6 +109,7 @@ const subjects: Record<Notification['template'], string> = {
   signature_requested: 'Assinatura pendente',
   quorum_missing: 'Pendência de poderes',
   order_refused: 'Ordem não aprovada',
+  order_held: 'Ordem suspensa',
   order_withdrawn: 'Ordem retirada',
   order_expired: 'Ordem expirada',
 };

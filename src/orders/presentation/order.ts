@@ -2,6 +2,7 @@ import type { Verdict } from '../../quorum/contract.ts';
 import { withSingleStops } from '../../shared/written/sentence.ts';
 import { decidingParty, type FailureReason, type OrderTerms, type WaitReason } from '../model.ts';
 import type { Signing } from '../signing/schema.ts';
+import { upgradeFactPrefix } from '../signing/state.ts';
 import type { OrderPresentation, PartyPresentation } from './schema.ts';
 import type { OrderWording } from './wording.ts';
 
@@ -101,6 +102,13 @@ const heldState = (
       label,
       headline: words.hold.headline[reason],
       details: [words.hold.automatic, ...signed],
+    };
+  if (questions.some(({ fact }) => fact.startsWith(upgradeFactPrefix)))
+    return {
+      tone: 'warn',
+      label,
+      headline: headlineOf(party),
+      details: [words.hold.upgraded, ...reasoning(party), ...signed],
     };
   if (questions.length > 0)
     return {

@@ -117,6 +117,8 @@ const ptBr = {
     changed: 'Os poderes mudaram depois da decisão: não assine por enquanto.',
     automatic:
       'Não assine por enquanto. A conferência continua sozinha, e as assinaturas informadas ficam guardadas.',
+    upgraded:
+      'A nova versão do Lastro lê de outro modo os poderes que deram quórum a esta ordem. Uma segunda pessoa precisa conferir os documentos. Se eles dão quórum, corrija o cadastro, e a ordem reabre sozinha.',
     reopens: 'Se o cadastro for corrigido, a ordem reabre sozinha.',
   },
   contradicted: (when: string) =>
@@ -210,6 +212,8 @@ const english: OrderWording = {
     },
     changed: 'The powers changed after the decision: do not sign for now.',
     automatic: 'Do not sign for now. The check continues by itself, and reported signatures are kept.',
+    upgraded:
+      'The new release of Lastro has a different reading of the powers that gave this order its quorum. A second person must check the documents. If they give a quorum, correct the mandate, and the order reopens by itself.',
     reopens: 'If the mandate is corrected, the order reopens by itself.',
   },
   contradicted: (when) =>

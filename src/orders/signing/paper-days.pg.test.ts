@@ -4,6 +4,7 @@ import { isDecided } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { markAffectedOrders } from '../changes/affected.ts';
 import type { OrderView } from '../view/view.ts';
 
 const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));
@@ -27,6 +28,8 @@ const newOrder = async (term = {}) => {
   const store = (people: object[]) =>
     bank.desk.apply({ companies: [{ cnpj, name: 'Aurora', people, rules }] });
   await store([director(1, term), director(2), director(3)]);
+  // Otherwise the worker could take the new company for a change to the order.
+  await markAffectedOrders(bank.desk.db);
 
   const { orderKey } = await bank.post('/v1/orders', bank.system, {
     areaId: 'JUR01',

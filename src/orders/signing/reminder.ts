@@ -3,6 +3,8 @@ import { notificationQueue } from '../assembly/notification.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
 import { withoutDeparted } from '../changes/departed.ts';
+import { needsReplay } from '../changes/earlier-release.ts';
+import { checkEarlierDecision } from '../changes/upgrade.ts';
 import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -45,6 +47,7 @@ export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: str
   if (!isRefused) assertAwaiting(found);
   if (!found?.notifies) throw conflict('notifications_disabled', 'This area notifies its signers itself.');
   if (!isRefused) {
+    if (needsReplay(found)) await checkEarlierDecision(deps, orderKey);
     await markAffectedOrders(deps.db);
     await revalidate(deps, orderKey, { ...actor, cause: 'reminder' });
     order = await getOrder(deps, reader, orderKey);

@@ -5,6 +5,7 @@ import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
 import { limitedCompanies, lockLimits, readUses } from '../assembly/period-limits.ts';
+import { needsReplay, type Replay, replayDecision } from '../changes/earlier-release.ts';
 import { appendEvidence } from '../evidence.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
@@ -42,6 +43,7 @@ type Gathered = {
   signatures: ReportedSignature[];
   /** False if retention has removed the evidence, so that past facts cannot be reconstructed. */
   hasEvidence: boolean;
+  replay: Replay;
 };
 
 /**
@@ -68,8 +70,10 @@ const gather = async (
   const { order } = loaded;
   const call = { requestId, account: { areaId, flow: 'assembly' } } as const;
   const facts = await gatherFacts({ partners: deps.partners, waitsForContacts: true }, order, call);
+  const replay = needsReplay(before) ? await replayDecision(deps, loaded, requestId) : 'same';
   if (!before.hasSignatures || facts.missing.length > 0)
-    return { before, loaded, facts, signatures: [], hasEvidence: true };
+    return { before, loaded, facts, signatures: [], hasEvidence: true, replay };
+
   const evidence = await readEvidence(preparing(deps.db), orderKey);
   const signatures = await readSignatures(
     { ...deps, db: preparing(deps.db) },
@@ -80,6 +84,7 @@ const gather = async (
     loaded,
     facts,
     signatures,
+    replay,
     hasEvidence: evidence.length > 0 || !order.terms.consultsPowers,
   };
 };
@@ -103,12 +108,13 @@ const awaitSource = async (
   await retryRecheck(tx, signing);
   if (signing.state === 'signed' || signing.hold?.reason === 'source_unavailable') return;
 
-  const { verdict = 'quorum', failureReason = null } = signing.hold ?? {};
+  const { verdict = 'quorum', failureReason = null, isFromUpgrade } = signing.hold ?? {};
   const hold = {
     reason: 'source_unavailable',
     verdict,
     failureReason,
     questions: [],
+    ...(isFromUpgrade && { isFromUpgrade }),
   } as const;
   await applyEvent(deps, tx, signing, { type: 'held', hold }, actor);
 };
@@ -123,7 +129,7 @@ const commit = async (
   gathered: Gathered,
   { cause, keepsOpen = false, ...actor }: Options,
 ): Promise<'done' | 'stale' | PartnerName> => {
-  const { before, loaded, facts, signatures, hasEvidence } = gathered;
+  const { before, loaded, facts, signatures, hasEvidence, replay } = gathered;
   const { order, settlements } = loaded;
   const { orderKey } = order;
   // Lock the period limits before the order's row, because the assembly job takes its locks in that sequence.
@@ -147,7 +153,18 @@ const commit = async (
     return down;
   }
   await finishRecheck(tx, before);
-  const settling = { signing: before, loaded, facts, signatures, decision, at, cause, keepsOpen, actor };
+  const settling = {
+    signing: before,
+    loaded,
+    facts,
+    signatures,
+    decision,
+    at,
+    cause,
+    keepsOpen,
+    replay,
+    actor,
+  };
   if (before.state === 'signed') {
     const isDisputed = (hasEvidence || cause === 'signatures') && (await settleSigned(deps, tx, settling));
     // Keep these partner responses as evidence of why the order's contradiction flag was set or cleared,

@@ -4,6 +4,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { chargeSigners, peopleOverLimit } from '../assembly/limit-charges.ts';
+import { type Replay, upgradeReviewOf } from '../changes/earlier-release.ts';
 import { applyEvent, type LifecycleDeps, type LockedOrder } from '../lifecycle/apply-event.ts';
 import { type Cause, causes, planRecheck, type RecheckPlan } from '../lifecycle/recheck-rules.ts';
 import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
@@ -20,7 +21,7 @@ import { isOutdated, type SignatureQuestion } from './state.ts';
 
 export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 
-export type Settling = Redecision & { cause: Cause; keepsOpen: boolean };
+export type Settling = Redecision & { cause: Cause; keepsOpen: boolean; replay: Replay };
 
 /** Checks the order's signatures and stores the results. Returns null if there are none. */
 const judgeSignatures = async (
@@ -101,7 +102,12 @@ const settleWithoutQuorum = async (
   deps: SettleDeps,
   tx: Tx,
   settling: Settling,
-  { step, storesDecision, questions }: RecheckPlan & { questions: SignatureQuestion[] },
+  {
+    step,
+    storesDecision,
+    questions,
+    isFromUpgrade,
+  }: RecheckPlan & { questions: SignatureQuestion[]; isFromUpgrade: boolean },
 ): Promise<LockedOrder> => {
   const { signing, decision, at, actor } = settling;
   const { verdict, failureReason } = decision;
@@ -121,7 +127,14 @@ const settleWithoutQuorum = async (
   if (Number.isFinite(next)) await scheduleRecheck(tx, signing.orderKey, new Date(next));
 
   const reason = step === 'hold_for_review' ? 'needs_review' : 'no_quorum';
-  const hold = { reason, verdict, failureReason, questions, overLimit } as const;
+  const hold = {
+    reason,
+    verdict,
+    failureReason,
+    questions,
+    overLimit,
+    ...(isFromUpgrade && { isFromUpgrade }),
+  } as const;
   return applyEvent(deps, tx, signing, { type: 'held', hold, parties }, actor);
 };
 
@@ -177,7 +190,7 @@ const settleWithQuorum = async (
  * @returns whether a decision was stored or the order was signed
  */
 export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
-  const { signing, decision, cause, keepsOpen, at } = settling;
+  const { signing, decision, cause, keepsOpen, replay, at } = settling;
 
   const check = await judgeSignatures(deps, tx, settling);
   if (check?.completedAt) {
@@ -185,22 +198,24 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     return true;
   }
 
-  const questions = check?.questions ?? [];
+  const upgrade = upgradeReviewOf(settling.loaded, decision, replay);
+  const isReadDifferently = replay !== 'same' && signing.hold === null;
+  const questions = [...upgrade.questions, ...(check?.questions ?? [])];
   // The signatures of a party that has finished stay valid, so the other parties can still complete the order.
   const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null) ?? false;
   const plan = planRecheck(cause, {
     hold: signing.hold,
     verdict: decision.verdict,
-    isChanged: await isFromOtherData(tx, signing.orderKey, decision),
+    isChanged: isReadDifferently || (await isFromOtherData(tx, signing.orderKey, decision)),
     isOutdated: isOutdated(signing, at),
     hasQuestions: questions.length > 0,
-    mustStayOpen: keepsOpen || hasCompleteParty,
+    mustStayOpen: keepsOpen || hasCompleteParty || upgrade.isFromUpgrade,
   });
 
   const settled =
     plan.step === 'keep' || plan.step === 'redecide'
       ? await settleWithQuorum(deps, tx, settling, { ...plan, check })
-      : { order: await settleWithoutQuorum(deps, tx, settling, { ...plan, questions }), check };
+      : { order: await settleWithoutQuorum(deps, tx, settling, { ...plan, ...upgrade, questions }), check };
   if (settled.check) await applySignatures(deps, tx, settling, { ...settled, check: settled.check });
 
   return plan.storesDecision;

@@ -7,8 +7,11 @@ import type { Sources } from './sufficiency.ts';
 
 type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies'>;
 
-/** `asOf` reads stored mandates at a past instant. It is absent if stored mandates are not in use. */
-export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date, powersAt?: Date) => Source } };
+/** `asOf` reads stored mandates at a past instant with later corrections, and `asStoredAt` without them. */
+export type HistoryDeps = {
+  db: Db;
+  partners: Source & { asOf?: (at: Date, powersAt?: Date) => Source; asStoredAt?: (at: Date) => Source };
+};
 
 /**
  * The current data on an order's parties, and the earlier partner and stored-mandate responses kept as

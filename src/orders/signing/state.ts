@@ -21,10 +21,13 @@ export const holdReasons = ['changed', 'no_quorum', 'needs_review', 'source_unav
 export type HoldReason = (typeof holdReasons)[number];
 
 /**
- * A question to a reviewer about a signature. Like a review question of kind `fact`, it is answered by
+ * A question to a reviewer about a signature or an upgrade. Like a review question of kind `fact`, it is answered by
  * stating whether it holds.
  */
 export type SignatureQuestion = { party: number; fact: string; text: string };
+
+/** Starts the `fact` of the question whether a new release's verdict is right. */
+export const upgradeFactPrefix = 'upgrade:';
 
 /**
  * A hold that suspends the signing of an order, as stored in `envelopes.suspensao`. `verdict` and
@@ -41,6 +44,8 @@ export type StoredHold = {
    * releases limit usage of one of these people.
    */
   overLimit?: readonly string[];
+  /** A new release changed the verdict, and no reviewer has confirmed it. */
+  isFromUpgrade?: true;
 };
 
 /** The columns that decide whether somebody may be asked to sign now. */
@@ -61,6 +66,8 @@ export type SigningRow = {
   hold: StoredHold | null;
   contradictedAt: Date | null;
   hasSignatures: boolean;
+  /** The latest release that made the decision, or would have made the same one. Null: 0.4.0 or earlier. */
+  release: string | null;
   /**
    * Counter incremented by each recheck of the order, each report of signatures and each review. Used as a
    * version for optimistic locking.
@@ -82,7 +89,7 @@ const signingSql = prepared(
   'orders.signing',
   `SELECT ${lifecycleColumns}, area_id AS "areaId", decidido_em IS NOT NULL AS "isDecided",
      signing_state AS state, prazo_assinatura AS deadline, stable_until AS "stableUntil", conferencias AS checks,
-     (parametros->>'notifyParticipants')::boolean AS notifies, data_criacao AS "createdAt",
+     (parametros->>'notifyParticipants')::boolean AS notifies, data_criacao AS "createdAt", versao_decisao AS release,
      (SELECT max(em) FROM usos_de_limite u WHERE u.envelope_id = $1) AS "chargedAt",
      EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1) AS "hasSignatures",
      r.marcada_em::text AS "markedAt", coalesce(r.mudou, false) AS "isChanged"

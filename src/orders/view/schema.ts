@@ -194,6 +194,7 @@ const order = orderSummary.extend({
           'quorum_missing',
           'order_withdrawn',
           'order_expired',
+          'order_held',
         ]),
         channel: z.string().nullable().describe('As the notification system names it: `email`, `sms`, …'),
         sentAt: instant,

@@ -17,6 +17,7 @@ const subjects = {
   signature_requested: 'Sua assinatura foi solicitada',
   order_refused: 'Ordem de assinatura recusada',
   quorum_missing: 'Há uma pendência na representação da empresa',
+  order_held: 'Ordem de assinatura suspensa',
   order_withdrawn: 'Ordem de assinatura retirada',
   order_expired: 'Ordem de assinatura vencida',
 };

@@ -24,6 +24,11 @@ export const mandatesTopic = {
       about: "Add a stored company's `approvals` to the response of an external powers system.",
       schema: flag.default(false),
     },
+    NOTIFY_PARTNER_OF_HOLDS: {
+      about:
+        "The notification partner accepts the template `order_held`. Lastro's own e-mail always tells signers of a hold.",
+      schema: flag.default(false),
+    },
     MANDATES_RETENTION_DAYS: {
       about: 'How long a superseded version of a mandate and an unused document are kept, in days.',
       schema: count(1, 36_500).default(3_650),

@@ -48,6 +48,12 @@ const Company = ({ company }: WorkItem) =>
   );
 
 const What = ({ kind, ref: id, what, company }: WorkItem) => {
+  if (kind === 'order')
+    return (
+      <Link to="/ordens/$orderKey" params={{ orderKey: id }}>
+        {what}
+      </Link>
+    );
   if (kind === 'change')
     return (
       <Link to="/empresas/alteracoes/$changeId" params={{ changeId: id }}>

@@ -1,0 +1,24 @@
+import type { Pool } from 'pg';
+import type { Config } from '../../platform/config.ts';
+import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
+import { pendingMigrations } from '../../platform/postgres/migrations.ts';
+import { openPool } from '../../platform/postgres/pool.ts';
+import { type Finding, ok } from './finding.ts';
+
+/** Runs a check of stored data, unless the database is down or not migrated. The `database` check reports that. */
+export const checkStoredData = async (
+  config: Config,
+  check: (pool: Pool) => Promise<Finding>,
+): Promise<Finding> => {
+  const unchecked = ok('not checked: the database is not running or not migrated');
+  const url = config.DATABASE_URL ?? (await findEmbeddedPostgres(config.LASTRO_HOME));
+  if (url === undefined) return unchecked;
+
+  const pool = openPool({ url, max: 2, name: 'lastro doctor' });
+  try {
+    const pending = await pendingMigrations(pool).catch(() => undefined);
+    return pending?.length === 0 ? await check(pool) : unchecked;
+  } finally {
+    await pool.end();
+  }
+};

@@ -1,0 +1,112 @@
+import type { Db } from '../../platform/postgres/pool.ts';
+import { canonicalJson } from '../../shared/canonical-json.ts';
+import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
+import type { Term } from '../model/instruments.ts';
+import type { Company } from '../model/schema.ts';
+import { undatedPart } from './as-known.ts';
+import { companyAsKnown } from './known-at.ts';
+
+type CompanyVersion = { content: Company; storedAt: number };
+
+type Entry = Term & { instrument?: string | undefined };
+
+/** The work grows with the square of the versions. For a company with more, its whole past is taken as changed. */
+const maxVersions = 60;
+
+const instantOf = (date: string | undefined, absent: number): number =>
+  date === undefined ? absent : Date.parse(isLocalDate(date) ? startOfDay(date) : date);
+
+const undatedText = ({ from, until, afterTerm, afterTermUntil, revokedAt, ...rest }: Entry): string =>
+  canonicalJson(rest);
+
+/** The earliest instant that two datings of one entry can treat differently. */
+const firstRedated = (one: Entry, other: Entry): number => {
+  const earlier = (field: 'from' | 'until' | 'revokedAt', absent: number): number =>
+    Math.min(instantOf(one[field], absent), instantOf(other[field], absent));
+  const staysAlike = one.afterTerm === other.afterTerm && one.afterTermUntil === other.afterTermUntil;
+  // Without an end of its own, an entry has its instrument's, which may be earlier.
+  const inheritedEnd = one.instrument === undefined ? Infinity : -Infinity;
+
+  return Math.min(
+    one.from === other.from ? Infinity : earlier('from', -Infinity),
+    one.until === other.until && staysAlike ? Infinity : earlier('until', inheritedEnd),
+    one.revokedAt === other.revokedAt ? Infinity : earlier('revokedAt', Infinity),
+  );
+};
+
+const firstDifferenceIn = (
+  before: readonly Entry[],
+  after: readonly Entry[],
+  startOf: (entry: Entry) => number,
+): number => {
+  const [old, now] = [Map.groupBy(before, undatedText), Map.groupBy(after, undatedText)];
+
+  const instants = [...new Set([...old.keys(), ...now.keys()])].flatMap((text) => {
+    const [ones = [], others = []] = [old.get(text), now.get(text)];
+    return [
+      ...ones.map((one, index) => (others[index] ? firstRedated(one, others[index]) : startOf(one))),
+      ...others.slice(ones.length).map(startOf),
+    ];
+  });
+  return Math.min(...instants);
+};
+
+/** A lower bound for the first instant at which two readings of a company give different powers. */
+const firstDifference = (before: Company, after: Company): number => {
+  const [known = [], instruments = []] = [before.instruments, after.instruments];
+  const startOf = ({ from, instrument }: Entry): number =>
+    instantOf(from ?? instruments.find(({ id }) => id === instrument)?.from, -Infinity);
+  // A new instrument matters only through the entries that cite it.
+  const kept = instruments.filter(({ id }) => known.some((one) => one.id === id));
+
+  return Math.min(
+    firstDifferenceIn(known, kept, () => -Infinity),
+    ...(['people', 'rules', 'approvals'] as const).map((list) =>
+      firstDifferenceIn(before[list] ?? [], after[list] ?? [], startOf),
+    ),
+  );
+};
+
+const textWithoutContacts = ({ people = [], ...company }: Company): string =>
+  canonicalJson({ ...company, people: people.map(({ email, phone, ...entry }) => entry) });
+
+/**
+ * Returns the earliest instant, in milliseconds, at which the last of a company's versions can change a power. That is
+ * when it was stored, unless its dates correct the past. The result may be too early, but never too late.
+ * @param stored oldest first
+ */
+export const companyChangedSince = (stored: readonly CompanyVersion[]): number => {
+  const [oldest, previous, last] = [stored[0], stored.at(-2), stored.at(-1)];
+  if (!oldest || !previous || !last) return -Infinity;
+  if (textWithoutContacts(previous.content) === textWithoutContacts(last.content)) return last.storedAt;
+  if (stored.length > maxVersions) return -Infinity;
+
+  // A signature on paper can precede the oldest version.
+  const versions = [{ content: undatedPart(oldest.content, '', true), storedAt: -Infinity }, ...stored];
+  const contents = versions.map(({ content }) => content);
+
+  const instants = versions.slice(0, -1).map(({ content, storedAt }, index) => {
+    // Repeating the previous version puts both readings in the same normal form.
+    const between = contents.slice(index + 1, -1);
+    const before = companyAsKnown(content, between.length > 0 ? between : [content]);
+    const after = companyAsKnown(content, contents.slice(index + 1));
+
+    // The oldest version also stands for those that retention has removed.
+    const first = Math.max(firstDifference(before, after), content === oldest.content ? -Infinity : storedAt);
+    return first < (versions[index + 1] as CompanyVersion).storedAt ? first : Infinity;
+  });
+  return Math.min(last.storedAt, ...instants);
+};
+
+/** Returns the earliest instant at which a version of a stored company or person can change a power. */
+export const readChangedSince = async (db: Db, document: string, version: number): Promise<Date> => {
+  const isCompany = document.length === 14;
+  const { rows } = await db.query<CompanyVersion>(
+    `SELECT conteudo::json AS content, floor(extract(epoch FROM vigente_desde) * 1000)::float8 AS "storedAt"
+     FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND versao <= $3 ORDER BY versao DESC LIMIT ${maxVersions + 1}`,
+    [isCompany ? 'companies' : 'people', document, version],
+  );
+
+  if (!isCompany) return new Date(rows[0]?.storedAt ?? 0);
+  return new Date(Math.max(0, companyChangedSince(rows.reverse())));
+};

@@ -1,0 +1,68 @@
+import type { Log } from '../../platform/log.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { newId } from '../../shared/ids.ts';
+import { version } from '../../shared/version.ts';
+import type { RevalidationDeps } from '../signing/revalidation.ts';
+import { loadOrder } from '../store.ts';
+import { markOrder } from './affected.ts';
+import { replayDecision } from './earlier-release.ts';
+
+type Deps = RevalidationDeps & { log: Log };
+
+const uncheckedSql = 'is_open AND recorded_hold IS NULL AND versao_decisao IS DISTINCT FROM $1';
+
+/** Marks an open order of an earlier release for a recheck if this release would have decided it differently. */
+export const checkEarlierDecision = async (deps: RevalidationDeps, orderKey: string): Promise<void> => {
+  const now = deps.clock();
+  const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: 0 });
+  if (!loaded) return;
+
+  const replay = await replayDecision(deps, loaded, newId('req', now));
+  if (replay === 'same')
+    await deps.db.query('UPDATE envelopes SET versao_decisao = $2 WHERE envelope_id = $1', [
+      orderKey,
+      version,
+    ]);
+  else if (replay !== 'unknown') await markOrder(deps.db, orderKey);
+};
+
+/**
+ * Finds the open orders that this release would have decided differently, newest first, and marks them for a recheck.
+ * The others keep their decision and certificate. Safe to interrupt and to run concurrently.
+ */
+export const checkEarlierDecisions = async (deps: Deps, signal?: AbortSignal): Promise<void> => {
+  for (let before: string | null | undefined = null; before !== undefined; ) {
+    const { rows }: { rows: { orderKey: string }[] } = await deps.db.query(
+      `SELECT envelope_id AS "orderKey" FROM order_states WHERE ${uncheckedSql} AND ($2::text IS NULL OR envelope_id < $2)
+       ORDER BY envelope_id DESC LIMIT 200`,
+      [version, before],
+    );
+
+    for (const { orderKey } of rows) {
+      if (signal?.aborted) return;
+      await checkEarlierDecision(deps, orderKey).catch((err: unknown) =>
+        deps.log.error(
+          { err, orderKey },
+          'could not repeat the decision of an earlier release; retrying in an hour',
+        ),
+      );
+    }
+    before = rows.at(-1)?.orderKey;
+  }
+};
+
+export type UpgradedOrders = {
+  /** The orders whose verdict a new release changed and no reviewer has confirmed. */
+  held: { orderKey: string; company: string | null }[];
+  /** How many open orders of earlier releases no worker has checked yet. */
+  unchecked: number;
+};
+
+export const findUpgradedOrders = async (db: Db): Promise<UpgradedOrders> => {
+  const { rows } = await db.query<UpgradedOrders>(
+    `SELECT (SELECT count(*)::int FROM order_states WHERE ${uncheckedSql}) AS unchecked, to_json(ARRAY(
+       SELECT json_build_object('orderKey', envelope_id, 'company', nullif(cnpj, '')) FROM orders_held_by_upgrade ORDER BY envelope_id)) AS held`,
+    [version],
+  );
+  return rows[0] as UpgradedOrders;
+};
