@@ -26,14 +26,14 @@ describe('docs/desk/orders.md', () => {
     expect(statuses).toEqual([]);
   });
 
-  it('docs/desk/orders.md names exactly the message types that have no orderKey field in the OpenAPI document', async () => {
+  it('its reference names exactly the message types that have no orderKey field in the OpenAPI document', async () => {
     const schemas: Record<string, Schema> = JSON.parse(await read('surface/current/openapi.json')).components
       .schemas;
     const types = (schemas['Message']?.anyOf ?? []).flatMap(({ $ref = '' }) => {
       const { properties = {} } = schemas[$ref.split('/').at(-1) ?? ''] ?? {};
       return (properties['type']?.enum ?? []).map((type) => ({ type, hasKey: 'orderKey' in properties }));
     });
-    const [, sentence = ''] = /`metadata`; (.*) do not\./.exec(await read('docs/desk/orders.md')) ?? [];
+    const [, sentence = ''] = /`metadata`; (.*) do not\./.exec(await read('docs/reference/orders.md')) ?? [];
     const named = [...sentence.matchAll(/`([\w.]+)\*?`/g)].map(([, prefix = '']) => prefix);
     expect(types.filter(({ hasKey }) => !hasKey)).not.toEqual([]);
     for (const { type, hasKey } of types)

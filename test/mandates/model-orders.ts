@@ -1,5 +1,5 @@
 /**
- * The reference model of orders over time, written from docs/desk/orders.md and signing-rules.md. Time is
+ * The reference model of orders over time, written from docs/reference/orders.md and signing-rules.md. Time is
  * measured in scenario step ids, and all steps fall on the same day.
  */
 
