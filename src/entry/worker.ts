@@ -144,6 +144,7 @@ export const startWorker = async (
     clock,
     metrics: parts.metrics,
     folder: config.LASTRO_MODELS,
+    home: config.LASTRO_HOME,
   });
   log.info('worker started');
   return {

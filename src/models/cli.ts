@@ -125,7 +125,7 @@ const addTraining = (model: Command, context: CliContext): void => {
 const addShowing = (model: Command, context: CliContext): void => {
   model
     .command('list')
-    .description('list the models in LASTRO_MODELS with their champions')
+    .description('list the declared models with their champions')
     .option(...jsonOption)
     .action(async (options) => (await showing()).listCommand(context, options));
   model

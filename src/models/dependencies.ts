@@ -42,7 +42,7 @@ export const openLakeReading = async (
 /** Opens the dependencies of training and monitoring from the settings. */
 export const openModelDeps = async (context: CliContext): Promise<ModelDeps> => {
   const config = context.config();
-  const catalogue = await loadModels(config.LASTRO_MODELS);
+  const catalogue = await loadModels(config.LASTRO_MODELS, config.LASTRO_HOME);
   for (const each of catalogue.broken) context.stderr.write(`${formatBrokenFile(each)}\n`);
   const pool = await context.postgres();
   await using opened = new AsyncDisposableStack();

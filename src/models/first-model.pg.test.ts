@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../test/models/applicants.ts';
 import { openModelDesk } from '../../test/models/model-desk.ts';
+import { loadModels } from './definition/registry.ts';
+import { scheduledModels } from './jobs.ts';
 import { findVersion, readProvenance } from './versions/versions.ts';
 
 const draw = seeded(3);
@@ -95,4 +97,13 @@ test('monitoring the same population raises no alert, and reports no conversion 
     hasApprovals: false,
     figures: [{ conversion: null }],
   });
+});
+
+test('a new model is found without a setting, and scheduled only once it has been trained', async () => {
+  await desk.text('new', 'rascunho', '--folder', join(desk.home, 'elsewhere'));
+  expect(await desk.text('list')).toContain('rascunho');
+
+  const { listed } = await loadModels(undefined, desk.home);
+  expect(listed.map(({ model }) => model.name)).toEqual(expect.arrayContaining(['p', 'rascunho']));
+  expect(await scheduledModels(desk.db, listed)).toEqual(['p']);
 });

@@ -8,10 +8,11 @@ import {
   runQueue,
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
+import { hasSucceeded } from '../platform/jobs/runs.ts';
 import type { Metrics } from '../platform/metrics.ts';
-import { transaction } from '../platform/postgres/pool.ts';
+import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { type RetentionDeps, removeExpiredDecisions } from './decisions/retention.ts';
-import { loadModels } from './definition/registry.ts';
+import { type Listed, loadModels } from './definition/registry.ts';
 import { openModelMetrics } from './monitoring/metrics.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
 import { trainKind } from './training/train.ts';
@@ -70,17 +71,31 @@ export const modelQueues: readonly Queue<object>[] = [dueQueue, runQueue(trainRu
 
 export const modelRetries = { [trainKind]: retryOf(trainRun), [monitorKind]: retryOf(monitorRun) };
 
-/** Starts the workers that train models, monitor those in `folder` daily, and delete expired decisions. */
+/** The names of the models to monitor. A registered file is a draft until its first successful training. */
+export const scheduledModels = async (db: Db, listed: readonly Listed[]): Promise<string[]> => {
+  const names: string[] = [];
+  for (const { model, isRegistered } of listed)
+    if (!isRegistered || (await hasSucceeded(db, trainKind, model.name))) names.push(model.name);
+  return names;
+};
+
+/** Starts the workers that train models, monitor them daily, and delete expired decisions. */
 export const workOnModels = async (
-  deps: RunWorkDeps & RetentionDeps & { readonly folder: string | undefined; readonly metrics: Metrics },
+  deps: RunWorkDeps &
+    RetentionDeps & {
+      readonly folder: string | undefined;
+      readonly home?: string;
+      readonly metrics: Metrics;
+    },
 ): Promise<void> => {
   openModelMetrics(deps);
-  const { jobs, db, log, folder } = deps;
+  const { jobs, db, log, folder, home } = deps;
   await jobs.work(dueQueue, 1, async () => {
-    const { listed, broken } = await loadModels(folder);
+    const { listed, broken } = await loadModels(folder, home);
     for (const { file, error } of broken) log.error({ file }, `model file skipped: ${error}`);
     await transaction(db, async (tx) => {
-      for (const { model } of listed) await enqueueRun(jobs, tx, monitorRun, { model: model.name });
+      for (const model of await scheduledModels(tx, listed))
+        await enqueueRun(jobs, tx, monitorRun, { model });
     });
     await removeExpiredDecisions(deps);
   });

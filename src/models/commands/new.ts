@@ -3,6 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { isTableName } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { registerFile } from '../../platform/cli/registered-files.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { type Proposal, type ProposalOptions, proposeModel } from '../definition/propose.ts';
@@ -80,12 +81,14 @@ export const newCommand = async (context: CliContext, name: string, options: New
   }
   const application = { applicationId: 'example-1', variables: proposal?.sample ?? exampleVariables };
   await writeOutputFile(request, `${JSON.stringify(application, null, 2)}\n`);
+  await registerFile(context, 'models', file);
+
   const shown = (path: string): string =>
     relative('.', path).startsWith('..') ? path : relative('.', path) || '.';
   const lines = [
     ...(proposal ? describe(proposal) : []),
     `wrote ${shown(file)} and an example application, ${shown(request)}`,
-    `next: LASTRO_MODELS=${shown(folder)} lastro model train ${name}`,
+    `next: lastro model train ${name}`,
   ];
   const result = {
     file,

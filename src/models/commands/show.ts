@@ -85,7 +85,8 @@ const showCard = (
 
 /** Runs `lastro model list`, which lists the declared models with their champions. */
 export const listCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
-  const { listed, broken } = await loadModels(context.config().LASTRO_MODELS);
+  const { LASTRO_MODELS, LASTRO_HOME } = context.config();
+  const { listed, broken } = await loadModels(LASTRO_MODELS, LASTRO_HOME);
   const pool = await context.postgres();
   const rows = await Promise.all(
     listed.map(async ({ model: { name, about, area }, file }) => ({

@@ -1,30 +1,45 @@
 import { dirname, resolve } from 'node:path';
-import { type BrokenFile, formatBrokenFile, loadDeclared } from '../../platform/cli/declared-files.ts';
+import {
+  type BrokenFile,
+  formatBrokenFile,
+  loadDeclared,
+  loadOtherFiles,
+} from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { registeredFiles } from '../../platform/cli/registered-files.ts';
 import { type Features, featuresSchema } from '../features/declaration.ts';
 import type { Model } from './declaration.ts';
 import { modelKit } from './define.ts';
 
-export type Listed = { readonly model: Model; readonly file: string };
+export type Listed = {
+  readonly model: Model;
+  readonly file: string;
+  /** True if the file was found only because `model new` registered it. */
+  readonly isRegistered?: boolean;
+};
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
 /**
- * Loads every model declared in the LASTRO_MODELS folder. An invalid file is reported as broken and does not
- * affect the others.
+ * Loads every model declared in the LASTRO_MODELS folder, or registered in `home`. An invalid file is reported as
+ * broken and does not affect the others.
  */
-export const loadModels = async (folder: string | undefined): Promise<Catalogue> => {
-  const listed: Listed[] = [];
-  const broken: BrokenFile[] = [];
-  if (folder === undefined) return { listed, broken };
-  const found = await loadDeclared(resolve(folder), {
+export const loadModels = async (folder: string | undefined, home?: string): Promise<Catalogue> => {
+  const about = {
     setting: 'LASTRO_MODELS',
     kit: modelKit,
-    isDeclared: (value): value is Model | Features | Features[] => isModel(value) || isFeatures(value),
+    isDeclared: (value: unknown): value is Model | Features | Features[] =>
+      isModel(value) || isFeatures(value),
     expected: 'the result of defineModel() or defineFeatures()',
     docs: 'docs/data/models.md',
     fresh: true,
-  });
-  for (const each of found) {
+  };
+  const configured = folder === undefined ? [] : await loadDeclared(resolve(folder), about);
+  const files = home === undefined ? [] : await registeredFiles(home, 'models');
+  const registered = await loadOtherFiles(files, configured, about);
+
+  const listed: Listed[] = [];
+  const broken: BrokenFile[] = [];
+  for (const each of [...configured, ...registered]) {
     if ('error' in each) {
       broken.push(each);
       continue;
@@ -33,7 +48,7 @@ export const loadModels = async (folder: string | undefined): Promise<Catalogue>
     if (!isModel(model)) continue;
     const other = listed.find((one) => one.model.name === model.name);
     if (other) broken.push({ file, error: `model ${model.name} is declared twice: first in ${other.file}` });
-    else listed.push({ model: withFileBeside(model, file), file });
+    else listed.push({ model: withFileBeside(model, file), file, isRegistered: registered.includes(each) });
   }
   return { listed, broken };
 };
