@@ -1,7 +1,7 @@
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
-import type { TourOptions } from './tour.ts';
+import type { TourOptions } from './tour-command.ts';
 
 const help = `
 Runs in a temporary folder, which it deletes afterwards. It needs no network, ignores your settings, and can run
@@ -27,7 +27,7 @@ export const register: RegisterCommands = (program, context) => {
       // Closing the terminal cleans up as Ctrl-C does.
       process.on('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
 
-      const { runTour } = await import('./tour.ts');
+      const { runTour } = await import('./tour-command.ts');
       await runTour(context, options).catch((error: NodeJS.ErrnoException) => {
         if (context.signal.aborted) throw new ExpectedError('the demo was interrupted', 1);
         if (error.code !== 'EPIPE') throw error;

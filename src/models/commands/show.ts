@@ -160,9 +160,9 @@ export const showCommand = async (
   const summaries: string[] = [];
   for (const version of versions) summaries.push(showVersion(version, await judge(pool, version)));
 
-  const inEnglish = (change: Pick<ChangeRequest, 'overruled'>) => ({
+  const inEnglish = <Change extends Pick<ChangeRequest, 'overruled'>>({ overruled, ...change }: Change) => ({
     ...change,
-    overruled: change.overruled.map(objectionText),
+    overruled: overruled.map(objectionText),
   });
   await writeOutput(
     context,
