@@ -107,12 +107,15 @@ const filesHolding = async (
 
 const filesPerTier = 8;
 
+/** Smaller files are mostly Parquet metadata, so they all belong to the tier of this size. */
+const minTierBytes = 8 * 1024;
+
 /**
  * Returns the files to merge: those in a size tier with at least `filesPerTier` files. A table with a commit
  * every few seconds then keeps a few dozen files, and a row is rewritten only when its file grows eightfold.
  */
 const gatheredFiles = ({ files }: ScanPlan): ScanFile[] => {
   const tierOf = ({ file: { partition, bytes } }: ScanFile): string =>
-    `${partition.join('/')} ${Math.floor(Math.log(bytes) / Math.log(filesPerTier))}`;
+    `${partition.join('/')} ${Math.floor(Math.log(Math.max(bytes, minTierBytes)) / Math.log(filesPerTier))}`;
   return [...Map.groupBy(files, tierOf).values()].filter(({ length }) => length >= filesPerTier).flat();
 };
