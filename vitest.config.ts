@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { skippedTestsReporter } from './test/services/skipped-tests-reporter.ts';
+import { slowFiles } from './test/slow-files.ts';
 
 // A test's file name says what it needs: `x.test.ts` nothing, `x.pg.test.ts` PostgreSQL (embedded),
 // `x.s3.test.ts` the local S3 stand-in. `x.crash.test.ts` (long), `x.peers.test.ts` (needs other
@@ -15,13 +17,18 @@ const everyday = [
 const separateSuites = ['crash', 'peers', 'package'];
 const filesOf = (name: string): string => `**/*.${name}.test.ts`;
 
+// `quick` and `slow` divide the everyday files between them. Without a suite, Vitest runs any of them by name.
 const suite = process.env.LASTRO_TEST_SUITE ?? 'everyday';
-const include = separateSuites.includes(suite) ? [filesOf(suite)] : everyday;
+const candidates = suite === 'slow' ? [...slowFiles] : everyday;
+const include = separateSuites.includes(suite) ? [filesOf(suite)] : candidates;
 const excludedKinds: Record<string, string[]> = {
   everyday: separateSuites,
+  quick: separateSuites,
+  slow: separateSuites,
   unit: [...separateSuites, 'pg', 's3', 'chromium'],
 };
 const excluded = excludedKinds[suite];
+const localReporters = suite === 'quick' ? [skippedTestsReporter, 'dot'] : ['default'];
 
 // Share Node's compile cache, so that the test files and the many Lastro processes that they spawn start
 // faster.
@@ -41,7 +48,11 @@ class LongestFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     include,
-    exclude: ['**/node_modules/**', ...(excluded ?? []).map(filesOf)],
+    exclude: [
+      '**/node_modules/**',
+      ...(excluded ?? []).map(filesOf),
+      ...(suite === 'quick' ? slowFiles : []),
+    ],
     globalSetup: [suite === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
     setupFiles: excluded ? ['test/services/file-setup.ts'] : [],
     // Far longer than any test needs, so that the timeout catches hung tests but not slow runs on a busy
@@ -68,6 +79,7 @@ export default defineConfig({
       reporter: ['text-summary', 'html', 'json', 'json-summary'],
       reportOnFailure: true,
     },
-    reporters: process.env.CI === 'true' ? ['verbose'] : ['default'],
+    reporters: process.env.CI === 'true' ? ['verbose'] : localReporters,
+    silent: suite === 'quick' ? 'passed-only' : false,
   },
 });

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { slowFiles } from '../slow-files.ts';
 import type { SourceFile } from './source-tree.ts';
 import { codeOf, importsOf, isTest, isTypeScript, readTree } from './source-tree.ts';
 
@@ -102,6 +103,10 @@ describe('repository files', () => {
           .map(([, link]) => `${path}: ${link}`),
       );
     expect(broken).toEqual([]);
+  });
+
+  it('every file in the list of slow tests exists', () => {
+    expect(slowFiles.filter((slow) => !code.some(({ path }) => path === slow))).toEqual([]);
   });
 
   it('no test is marked only, skip or todo', () => {
