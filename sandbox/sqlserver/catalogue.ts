@@ -136,6 +136,9 @@ export const catalogueSql = `
  */
 export const catalogueAdditionsSql = `
   ALTER TABLE sys.state ADD IF NOT EXISTS ansi_nulls boolean DEFAULT true, ADD IF NOT EXISTS compatibility_level integer DEFAULT 140;
+  ALTER TABLE sys.default_constraints ADD IF NOT EXISTS name text, ADD IF NOT EXISTS object_id integer DEFAULT nextval('sys.object_ids');
+  ALTER TABLE sys.check_constraints ADD IF NOT EXISTS object_id integer DEFAULT nextval('sys.object_ids');
+  ALTER TABLE sys.indexes ADD IF NOT EXISTS key_id integer DEFAULT nextval('sys.object_ids');
   CREATE TABLE IF NOT EXISTS sys.sql_modules (object_id integer, uses_ansi_nulls smallint);
   CREATE TABLE IF NOT EXISTS sys.memory_optimized (object_id integer);
   CREATE OR REPLACE VIEW sys.tables AS

@@ -1,6 +1,6 @@
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import type { DeclaredConstraint } from './create-table.ts';
-import { expressionSql, type StoredColumn } from './expressions.ts';
+import { expressionSql, storedColumns } from './expressions.ts';
 import { catalogueSpelling } from './spelling.ts';
 import { nameSql, objectId, pathSql, tryToEmulate } from './storage.ts';
 
@@ -14,13 +14,8 @@ export type DeclaredIndex = {
   readonly filter: string | undefined;
 };
 
-const conditionSql = async (db: Db, object: number, definition: string): Promise<string | undefined> => {
-  const { rows } = await db.query<StoredColumn>(
-    'SELECT name, declared AS type, collation_name AS collation FROM sys.columns WHERE object_id = $1',
-    [object],
-  );
-  return expressionSql(definition, rows)?.sql;
-};
+const conditionSql = async (db: Db, object: number, definition: string): Promise<string | undefined> =>
+  expressionSql(definition, await storedColumns(db, object))?.sql;
 
 const listSql = (names: readonly string[]): string =>
   names.length === 0 ? '' : `(${names.map(nameSql).join(', ')})`;
@@ -33,7 +28,7 @@ const recordIndex = (
   db.query(
     `WITH made AS (
        INSERT INTO sys.indexes (object_id, index_id, name, is_primary_key, is_unique, type, filter_definition)
-       SELECT $1, 1 + count(*), $2, ($3 = 'primary key')::integer, ($3 <> 'index')::integer, $6, $7 FROM sys.indexes WHERE object_id = $1
+       SELECT $1, 1 + coalesce(max(index_id), 0), $2, ($3 = 'primary key')::integer, ($3 <> 'index')::integer, $6, $7 FROM sys.indexes WHERE object_id = $1
        RETURNING index_id)
      INSERT INTO sys.index_columns (object_id, index_id, index_column_id, column_id, key_ordinal, is_included_column)
      SELECT $1, made.index_id, n, c.column_id, CASE WHEN n > $5 OR $6 > 2 THEN 0 ELSE n END, (n > $5)::integer
@@ -79,8 +74,8 @@ const recordForeignKey = async (
   key: DeclaredConstraint,
 ): Promise<unknown> =>
   db.query(
-    `WITH made AS (INSERT INTO sys.foreign_keys (parent_object_id, name, delete_referential_action_desc, is_not_trusted)
-       VALUES ($1, $2, $3, $7) RETURNING object_id),
+    `WITH made AS (INSERT INTO sys.foreign_keys (parent_object_id, name, delete_referential_action_desc, is_not_trusted, update_referential_action_desc)
+       VALUES ($1, $2, $3, $7, $8) RETURNING object_id),
      own AS (SELECT n, column_id FROM unnest($4::text[]) WITH ORDINALITY AS k (name, n)
        JOIN sys.columns c ON c.object_id = $1 AND lower(c.name) = lower(k.name)),
      referenced AS (SELECT row_number() OVER (ORDER BY k.n) AS n, c.column_id FROM sys.columns c
@@ -97,6 +92,7 @@ const recordForeignKey = async (
         await objectId(db, key.references?.table ?? []),
         key.references?.columns,
         Number(key.isUnchecked ?? false),
+        (key.onUpdate ?? 'NO ACTION').replaceAll(' ', '_'),
       ],
     ],
   );
@@ -110,7 +106,7 @@ export const addConstraint = async (
   path: readonly string[],
   constraint: DeclaredConstraint,
 ): Promise<void> => {
-  const { kind, columns, check, references, onDelete, isUnchecked = false } = constraint;
+  const { kind, columns, check, references, onDelete, onUpdate, isUnchecked = false } = constraint;
   const object = await objectId(db, path);
   const { rows } = await db.query<{ count: string }>(
     'SELECT count(*) FROM sys.check_constraints WHERE parent_object_id = $1',
@@ -132,7 +128,7 @@ export const addConstraint = async (
       Number(isUnchecked),
     ]);
   } else if (references) {
-    const action = onDelete === undefined ? '' : ` ON DELETE ${onDelete}`;
+    const action = ` ON DELETE ${onDelete ?? 'NO ACTION'} ON UPDATE ${onUpdate ?? 'NO ACTION'}`;
     await add(
       `FOREIGN KEY ${listSql(columns)} REFERENCES ${pathSql(references.table)} ${listSql(references.columns)}${action}${validity}`,
     );

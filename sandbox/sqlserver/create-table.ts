@@ -13,6 +13,7 @@ export type DeclaredColumn = {
   readonly identity: { readonly seed: string; readonly increment: string } | undefined;
   /** The column's DEFAULT expression. This and `computed` are T-SQL text. */
   readonly default: string | undefined;
+  readonly defaultName?: string | undefined;
   readonly computed: string | undefined;
   readonly collation: string | undefined;
   readonly features: readonly (typeof features)[number][];
@@ -23,7 +24,8 @@ export type DeclaredConstraint = {
   readonly kind: 'primary key' | 'unique' | 'foreign key' | 'check';
   readonly columns: readonly string[];
   readonly references?: { readonly table: readonly string[]; readonly columns: readonly string[] };
-  readonly onDelete?: string;
+  readonly onDelete?: string | undefined;
+  readonly onUpdate?: string | undefined;
   readonly check?: string;
   /** Whether the constraint was added WITH NOCHECK. */
   readonly isUnchecked?: boolean;
@@ -62,15 +64,20 @@ const inner = (node: Node | undefined): string =>
 
 const referencesAt = (nodes: readonly Node[], at: number): Partial<DeclaredConstraint> => {
   const { path, end } = pathAt(nodes, at);
-  const action = nodes.findIndex((node, index) => isWord(node, 'delete') && isWord(nodes[index - 1], 'on'));
-  const words = [nodes[action + 1], nodes[action + 2]].map((node) =>
-    sourceText(node ?? missing).toUpperCase(),
-  );
+  const options = nodes.slice(end).map(sourceText).join(' ').toUpperCase();
+  const action = (event: string): string | undefined =>
+    new RegExp(`ON ${event} (CASCADE|\\w+ \\w+)`).exec(options)?.[1];
+
   return {
     references: { table: path, columns: namesIn(nodes[end]) },
-    ...(action < 0 ? {} : { onDelete: words[0] === 'CASCADE' ? 'CASCADE' : words.join(' ') }),
+    onDelete: action('DELETE'),
+    onUpdate: action('UPDATE'),
   };
 };
+
+/** Returns the name in the `CONSTRAINT name` that precedes index `at`, if any. */
+const nameBefore = (nodes: readonly Node[], at: number): string | undefined =>
+  isWord(nodes[at - 2], 'constraint') ? unquoted(sourceText(nodes[at - 1] ?? missing)) : undefined;
 
 /**
  * Parses one comma-separated element of a table definition as a constraint. Returns undefined if it declares
@@ -92,9 +99,7 @@ const constraintOf = (part: readonly Node[]): DeclaredConstraint | undefined => 
 /** Returns the constraints declared inline in a column definition. */
 const ownConstraints = (column: string, nodes: readonly Node[]): DeclaredConstraint[] =>
   nodes.flatMap((node, at): DeclaredConstraint[] => {
-    const named = isWord(nodes[at - 2], 'constraint')
-      ? unquoted(sourceText(nodes[at - 1] ?? missing))
-      : undefined;
+    const named = nameBefore(nodes, isWord(nodes[at - 2], 'foreign') ? at - 2 : at);
     if (isWord(node, 'primary')) return [{ name: named, kind: 'primary key', columns: [column] }];
     if (isWord(node, 'unique')) return [{ name: named, kind: 'unique', columns: [column] }];
     if (isWord(node, 'check'))
@@ -116,6 +121,8 @@ const valueAt = (nodes: readonly Node[], start: number): string => {
     'references',
     'collate',
     'for',
+    'foreign',
+    'with',
     'rowguidcol',
   ];
   const end = nodes.findIndex(
@@ -126,6 +133,8 @@ const valueAt = (nodes: readonly Node[], start: number): string => {
     .map(sourceText)
     .join(' ');
 };
+
+const typeSynonyms: Readonly<Record<string, string>> = { integer: 'int', dec: 'decimal', double: 'float' };
 
 const columnOf = (part: readonly Node[]): { column: DeclaredColumn; constraints: DeclaredConstraint[] } => {
   const name = unquoted(sourceText(part[0] ?? missing));
@@ -145,7 +154,8 @@ const columnOf = (part: readonly Node[]): { column: DeclaredColumn; constraints:
     return { column: { name, type, computed, nullable: true, features: has, ...none }, constraints: [] };
   }
   const type = pathAt(part, 1);
-  const base = type.path.at(-1)?.toLowerCase() ?? '';
+  const written = type.path.at(-1)?.toLowerCase() ?? '';
+  const base = typeSynonyms[written] ?? written;
   const sizes = part[type.end];
   const size = sizes?.kind === 'group' && base !== 'xml' ? sourceText(sizes) : '';
   const identity = after('identity');
@@ -164,6 +174,7 @@ const columnOf = (part: readonly Node[]): { column: DeclaredColumn; constraints:
         !part.some((node, index) => isWord(node, 'not') && isWord(part[index + 1], 'null')),
       identity: part.some((node) => isWord(node, 'identity')) ? { seed, increment } : undefined,
       default: at < 0 ? undefined : valueAt(part, at + 1),
+      defaultName: nameBefore(part, at),
       computed: undefined,
       features: has,
       collation: after('collate') && sourceText(after('collate') ?? missing),
@@ -204,24 +215,35 @@ export const parseCreateTable = (statement: string): DeclaredTable => {
   };
 };
 
-/** Parses an `ALTER TABLE … ADD` statement with constraints and defaults. */
-export const parseAdditions = (
-  statement: string,
-): { path: string[]; constraints: DeclaredConstraint[]; defaults: { column: string; value: string }[] } => {
+/** Parses the definition in `ALTER COLUMN`. */
+export const parseColumn = (definition: string): DeclaredColumn => columnOf(dense(treeOf(definition))).column;
+
+type Additions = {
+  readonly path: readonly string[];
+  readonly columns: DeclaredColumn[];
+  readonly constraints: DeclaredConstraint[];
+  readonly defaults: { column: string; value: string; name: string | undefined }[];
+};
+
+/** Parses an `ALTER TABLE … ADD` statement with columns, constraints and defaults. */
+export const parseAdditions = (statement: string): Additions => {
   const nodes = dense(treeOf(statement));
   const add = nodes.findIndex((node) => isWord(node, 'add'));
-  const parts = splitAtCommas(nodes.slice(add + 1));
   const isUnchecked = isWord(nodes[add - 1], 'nocheck');
-  return {
-    path: pathAt(nodes, 2).path,
-    constraints: parts
-      .flatMap((part) => constraintOf(part) ?? [])
-      .map((constraint) => ({ ...constraint, isUnchecked })),
-    defaults: parts
-      .filter((part) => !constraintOf(part))
-      .map((part) => ({
-        column: unquoted(sourceText(part.at(-1) ?? missing)),
-        value: valueAt(part, part.findIndex((node) => isWord(node, 'default')) + 1),
-      })),
-  };
+  const additions: Additions = { path: pathAt(nodes, 2).path, columns: [], constraints: [], defaults: [] };
+
+  for (const part of splitAtCommas(nodes.slice(add + 1))) {
+    const constraint = constraintOf(part);
+    if (constraint) additions.constraints.push({ ...constraint, isUnchecked });
+    else if (isWord(part[0], 'constraint', 'default')) {
+      const at = part.findIndex((node) => isWord(node, 'default'));
+      const column = unquoted(sourceText(part.at(-1) ?? missing));
+      additions.defaults.push({ column, value: valueAt(part, at + 1), name: nameBefore(part, at) });
+    } else {
+      const { column, constraints } = columnOf(part);
+      additions.columns.push(column);
+      additions.constraints.push(...constraints);
+    }
+  }
+  return additions;
 };

@@ -1,18 +1,21 @@
 import type pg from 'pg';
-import { openPool, transaction } from '../../src/platform/postgres/pool.ts';
+import { openPool } from '../../src/platform/postgres/pool.ts';
 import { catalogueAdditionsSql, catalogueSql, typeNumbers } from './catalogue.ts';
 import { StandInError } from './errors.ts';
 import { type Lease, runSelect } from './queries.ts';
-import { runStatement } from './script.ts';
+import { lookupsSql } from './scripts/evaluate.ts';
+import { loadScript, runScript } from './scripts/run-script.ts';
+import type { Skipped } from './scripts/skipped.ts';
 import { beginTransactionResponse, type ResultSet, type Session, serveTds } from './server.ts';
-import { statementsOf } from './statements.ts';
 
 /** A stand-in of SQL Server 2017 that keeps its rows in PostgreSQL. */
 export type SqlServerStandIn = {
   /** The connection URL for `lastro migrate`. Any login is accepted. */
   readonly url: string;
-  /** Runs T-SQL: tables, keys, views, rows. `GO` ends a batch. */
+  /** Runs T-SQL: tables, keys, views, rows. `GO` ends a batch. Stops at the first error. */
   readonly run: (script: string) => Promise<void>;
+  /** Runs a user's script to its end, and returns the statements that failed or are not emulated. */
+  readonly load: (script: string) => Promise<Skipped[]>;
   /** The backing PostgreSQL database, for changing the rows in schema `dbo` directly. */
   readonly pool: pg.Pool;
   readonly close: () => Promise<void>;
@@ -80,11 +83,9 @@ export const startSqlServer = async ({
     const types = Object.entries(typeNumbers).map(([name, number]) => `(${number}, '${name}')`);
     await pool.query(`${catalogueSql} INSERT INTO sys.types VALUES ${types.join(', ')}`);
   }
-  await pool.query(catalogueAdditionsSql);
-  const run = async (script: string): Promise<void> => {
-    for (const statement of statementsOf(script))
-      await transaction(pool, (tx) => runStatement(tx, statement));
-  };
+  await pool.query(catalogueAdditionsSql + lookupsSql);
+
+  const run = (script: string): Promise<void> => runScript(pool, script);
   const sessions = openSessions(pool);
   const server = await serveTds({
     port,
@@ -109,6 +110,7 @@ export const startSqlServer = async ({
   return {
     url: `sqlserver://sa:sandbox@127.0.0.1:${server.port}/${database}?encrypt=false`,
     run,
+    load: (script) => loadScript(pool, script),
     pool,
     close: async () => {
       await server.close();

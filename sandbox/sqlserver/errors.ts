@@ -16,3 +16,6 @@ export const errorNumber = (error: unknown): number => {
   if (error instanceof StandInError) return error.number;
   return error instanceof Error && 'code' in error && error.code === outOfRange ? 8115 : 50_000;
 };
+
+/** Valid T-SQL that the stand-in does not emulate. */
+export class UnsupportedError extends Error {}

@@ -25,6 +25,15 @@ export type StoredColumn = {
   readonly collation?: string | null | undefined;
 };
 
+/** Reads a table's columns from the emulated catalog. */
+export const storedColumns = async (db: Db, object: number): Promise<StoredColumn[]> => {
+  const { rows } = await db.query<StoredColumn>(
+    'SELECT name, declared AS type, collation_name AS collation FROM sys.columns WHERE object_id = $1',
+    [object],
+  );
+  return rows;
+};
+
 const environment: Environment = {
   schema: 'sys',
   collation: defaultCollation,

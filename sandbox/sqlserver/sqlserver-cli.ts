@@ -9,6 +9,7 @@ import { integerOption } from '../../src/platform/cli/numbers.ts';
 import { decodeText } from '../../src/platform/files/text-file.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
+import { skippedText } from './scripts/skipped.ts';
 
 const examples = `
 Examples:
@@ -63,8 +64,10 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
         { database: 'sandbox_sqlserver', port },
         (url) => startSqlServer({ url, port }),
         async (server) => {
-          await server.run(text);
-          await writeOutput(context, json, { url: server.url }, `MIGRATE_SOURCE='${server.url}'`);
+          const skipped = await server.load(text);
+          if (skipped.length > 0) context.stderr.write(skippedText(script, skipped));
+
+          await writeOutput(context, json, { url: server.url, skipped }, `MIGRATE_SOURCE='${server.url}'`);
         },
       );
     });

@@ -3,6 +3,7 @@ import { quoted } from '../../src/migrate/plan/names.ts';
 import { hasHundredNanoseconds, partsOf, targetType } from '../../src/migrate/plan/types.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { typeNumbers } from './catalogue.ts';
+import { StandInError, UnsupportedError } from './errors.ts';
 
 // Maps SQL Server objects to PostgreSQL. SQL Server names are case-insensitive, so all are stored in lower
 // case.
@@ -16,7 +17,7 @@ export const storageType = (type: string): string => {
   if (name === 'bit') return 'smallint';
   if (hasHundredNanoseconds(type) || name === 'datetimeoffset' || /varchar$/.test(name)) return 'text';
   if (!targetType(type) && !typeNumbers[name])
-    throw new Error(`the SQL Server stand-in does not support the type ${type}`);
+    throw new UnsupportedError(`the SQL Server stand-in does not support the type ${type}`);
   return targetType(type) ?? 'text';
 };
 
@@ -43,8 +44,7 @@ export const sourceType = (type: string): string => {
 
 export const nameSql = (name: string): string => quoted(name.toLowerCase());
 
-export const pathSql = (path: readonly string[]): string =>
-  (path.length > 1 ? path : ['dbo', ...path]).map(nameSql).join('.');
+export const pathSql = (path: readonly string[]): string => ['dbo', ...path].slice(-2).map(nameSql).join('.');
 
 /**
  * Returns the SQL Server object id of a table, view or sequence, for which the stand-in uses its PostgreSQL
@@ -72,7 +72,8 @@ export const registerObject = async (
      RETURNING object_id AS id`,
     [own, path.at(-1), type, parent, definition ?? null, path.at(-2) ?? 'dbo'],
   );
-  return rows[0]?.id ?? 0;
+  if (!rows[0]) throw new StandInError(2760, `The schema ${path.at(-2)} does not exist.`);
+  return rows[0].id;
 };
 
 /** Runs a statement that PostgreSQL may not support, and returns whether it did. Constraint violations still throw. */

@@ -5,7 +5,7 @@ import { defaultCollation, typeNumbers } from './catalogue.ts';
 import { addConstraint } from './constraints.ts';
 import type { DeclaredColumn, DeclaredTable } from './create-table.ts';
 import { translate } from './dialect.ts';
-import { expressionSql, type StoredColumn, selectSql } from './expressions.ts';
+import { expressionSql, type StoredColumn, selectSql, storedColumns } from './expressions.ts';
 import { catalogueSpelling } from './spelling.ts';
 import {
   nameSql,
@@ -32,14 +32,19 @@ const sizesOf = (type: string): { max_length: number; precision: number; scale: 
 type NotedColumn = StoredColumn &
   Partial<Pick<DeclaredColumn, 'nullable' | 'features'>> & { readonly isUnpadded?: boolean };
 
-const recordColumns = (db: Db, object: number, columns: readonly NotedColumn[]): Promise<unknown> => {
+const recordColumns = (
+  db: Db,
+  object: number,
+  columns: readonly NotedColumn[],
+  firstId = 1,
+): Promise<unknown> => {
   const rows = columns.map(({ name, type, collation, nullable = true, features = [], isUnpadded }, at) => {
     const base = partsOf(type).name.replace('rowversion', 'timestamp');
     const number = typeNumbers[isUnpadded ? 'char' : base] ?? 0;
     return {
       ...{
         object_id: object,
-        column_id: at + 1,
+        column_id: firstId + at,
         name,
         declared: type,
         ...sizesOf(type),
@@ -69,6 +74,7 @@ const recordColumns = (db: Db, object: number, columns: readonly NotedColumn[]):
 const typedColumns = async (
   db: Db,
   declared: readonly DeclaredColumn[],
+  existing: readonly StoredColumn[] = [],
 ): Promise<(DeclaredColumn & NotedColumn)[]> => {
   const { rows } = await db.query<{ name: string; base: string }>(
     'SELECT lower(name) AS name, base FROM sys.types WHERE base IS NOT NULL',
@@ -86,7 +92,7 @@ const typedColumns = async (
   return columns.map((column) =>
     column.computed === undefined
       ? column
-      : { ...column, type: expressionSql(column.computed, columns)?.type ?? column.type },
+      : { ...column, type: expressionSql(column.computed, [...existing, ...columns])?.type ?? column.type },
   );
 };
 
@@ -99,12 +105,13 @@ export const setDefault = async (
   path: readonly string[],
   name: string,
   definition: string,
+  constraint?: string,
 ): Promise<void> => {
   const { rows } = await db.query<{ declared: string }>(
     `WITH own AS (SELECT * FROM sys.columns WHERE object_id = $1 AND lower(name) = lower($2)),
-       noted AS (INSERT INTO sys.default_constraints SELECT object_id, column_id, $3 FROM own)
+       noted AS (INSERT INTO sys.default_constraints SELECT object_id, column_id, $3, coalesce($4, concat_ws('_', 'DF', object_id, column_id)) FROM own)
      SELECT declared FROM own`,
-    [await objectId(db, path), name, catalogueSpelling(definition)],
+    [await objectId(db, path), name, catalogueSpelling(definition), constraint],
   );
   const value = expressionSql(definition, [], { type: rows[0]?.declared ?? 'int' });
   if (value)
@@ -123,17 +130,15 @@ const columnSql = (column: DeclaredColumn, all: readonly StoredColumn[]): string
   return [...parts, nullable ? '' : 'NOT NULL'].join(' ');
 };
 
-/** Emulates `CREATE TABLE`. */
-export const createTable = async (db: Db, table: DeclaredTable): Promise<void> => {
-  const { path, history } = table;
-  const columns = await typedColumns(db, table.columns);
-  await db.query(
-    `CREATE TABLE ${pathSql(path)} (${columns.map((column) => columnSql(column, columns)).join(', ')})`,
-  );
-  const object = await registerObject(db, { path, type: 'U' });
-  await recordColumns(db, object, columns);
-  for (const { name, computed, features, identity, default: value } of columns) {
-    if (value !== undefined) await setDefault(db, path, name, value);
+/** Records the defaults, formulas and identities of new columns. */
+const recordOptions = async (
+  db: Db,
+  path: readonly string[],
+  columns: readonly DeclaredColumn[],
+): Promise<void> => {
+  const object = await objectId(db, path);
+  for (const { name, computed, features, identity, default: value, defaultName } of columns) {
+    if (value !== undefined) await setDefault(db, path, name, value, defaultName);
     if (computed !== undefined)
       await db.query('INSERT INTO sys.computed_columns VALUES ($1, $2, $3, $4)', [
         object,
@@ -147,6 +152,57 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
         [object, name, identity.seed, identity.increment],
       );
   }
+};
+
+/** Records a column under its position in PostgreSQL, by which query results are typed. */
+const replaceColumn = async (db: Db, object: number, column: NotedColumn): Promise<void> => {
+  const { rows } = await db.query<{ id: number; name: string | null }>(
+    `WITH old AS (DELETE FROM sys.columns WHERE object_id = $1 AND lower(name) = lower($2) RETURNING name)
+     SELECT attnum AS id, (TABLE old) AS name FROM pg_attribute WHERE attrelid = $1::oid AND attname = $3`,
+    [object, column.name, column.name.toLowerCase()],
+  );
+  await recordColumns(db, object, [{ ...column, name: rows[0]?.name ?? column.name }], rows[0]?.id);
+};
+
+/** Emulates `ALTER TABLE … ADD` of a column. Existing rows get the default only if the column is NOT NULL. */
+export const addColumn = async (db: Db, path: readonly string[], declared: DeclaredColumn): Promise<void> => {
+  const object = await objectId(db, path);
+  const existing = await storedColumns(db, object);
+  const [column = declared] = await typedColumns(db, [declared], existing);
+  const value = column.nullable || !column.default ? undefined : expressionSql(column.default, [], column);
+
+  await db.query(
+    `ALTER TABLE ${pathSql(path)} ADD ${columnSql(column, existing)}${value ? ` DEFAULT ${value.sql}` : ''}`,
+  );
+  await replaceColumn(db, object, column);
+  await recordOptions(db, path, [column]);
+};
+
+/** Emulates `ALTER COLUMN`. */
+export const alterColumn = async (
+  db: Db,
+  path: readonly string[],
+  declared: DeclaredColumn,
+): Promise<void> => {
+  const [column = declared] = await typedColumns(db, [declared]);
+  const [name, type] = [nameSql(column.name), storageType(column.type)];
+
+  await db.query(
+    `ALTER TABLE ${pathSql(path)} ALTER ${name} TYPE ${type} USING ${name}::${type}, ALTER ${name} ${column.nullable ? 'DROP' : 'SET'} NOT NULL`,
+  );
+  await replaceColumn(db, await objectId(db, path), column);
+};
+
+/** Emulates `CREATE TABLE`. */
+export const createTable = async (db: Db, table: DeclaredTable): Promise<void> => {
+  const { path, history } = table;
+  const columns = await typedColumns(db, table.columns);
+  await db.query(
+    `CREATE TABLE ${pathSql(path)} (${columns.map((column) => columnSql(column, columns)).join(', ')})`,
+  );
+  const object = await registerObject(db, { path, type: 'U' });
+  await recordColumns(db, object, columns);
+  await recordOptions(db, path, columns);
   for (const constraint of table.constraints) await addConstraint(db, path, constraint);
   if (!history) return;
   const plain = table.columns.map((column) => ({

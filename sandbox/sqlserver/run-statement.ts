@@ -1,15 +1,12 @@
 import type { Db } from '../../src/platform/postgres/pool.ts';
+import { dropColumn, dropConstraint, dropObject, rename } from './alter.ts';
 import { typeNumbers } from './catalogue.ts';
 import { addConstraint, createIndex, disableIndex, switchConstraint, trackChanges } from './constraints.ts';
-import { parseAdditions, parseCreateTable, pathAt } from './create-table.ts';
+import { parseAdditions, parseColumn, parseCreateTable, pathAt } from './create-table.ts';
 import { translate, treeOf } from './dialect.ts';
-import { StandInError } from './errors.ts';
+import { StandInError, UnsupportedError } from './errors.ts';
 import { nameSql, objectId, pathSql, registerObject } from './storage.ts';
-import { createTable, createView, setDefault } from './tables.ts';
-
-/** Statements that only a real server needs, which the stand-in ignores. */
-const ignored =
-  /^(use|set|print|exec|execute|declare|bulk|begin|commit|end|dbcc|checkpoint|go|(create|alter|drop) (database|xml schema|fulltext))\b/i;
+import { addColumn, alterColumn, createTable, createView, setDefault } from './tables.ts';
 
 const part = String.raw`(?:\[[^\]]+\]|"[^"]+"|[\p{L}\p{N}_#$]+)`;
 
@@ -97,9 +94,10 @@ const policy: Handler = async (db, [name = '', table = '']) => {
 };
 
 const additions: Handler = async (db, _, text) => {
-  const { path, constraints, defaults } = parseAdditions(text);
+  const { path, columns, constraints, defaults } = parseAdditions(text);
+  for (const column of columns) await addColumn(db, path, column);
   for (const constraint of constraints) await addConstraint(db, path, constraint);
-  for (const { column, value } of defaults) await setDefault(db, path, column, value);
+  for (const { column, value, name } of defaults) await setDefault(db, path, column, value, name);
 };
 
 /** Without a list of columns, an INSERT skips identities and computed columns. */
@@ -203,22 +201,63 @@ const handlers: readonly (readonly [RegExp, Handler])[] = [
         isChecked: /^check/i.test(how),
       }),
   ],
+  [statement('alter table @ (?:with \\w+ )?add\\b'), additions],
   [
-    statement('alter table @ (?:with \\w+ )?add (?:constraint|primary|unique|foreign|check|default)\\b'),
-    additions,
+    statement('alter table @ alter column (.*)'),
+    (db, [table = '', column = '']) => alterColumn(db, pathOf(table), parseColumn(column)),
+  ],
+  [
+    statement('alter table @ drop column (.*)'),
+    async (db, [table = '', names]) => {
+      for (const name of namesOf(names)) await dropColumn(db, pathOf(table), name);
+    },
+  ],
+  [
+    statement('alter table @ drop (?:constraint )?(if exists )?(.*)'),
+    async (db, [table = '', ifExists, names]) => {
+      for (const name of namesOf(names)) await dropConstraint(db, pathOf(table), name, Boolean(ifExists));
+    },
+  ],
+  [
+    statement('drop index (if exists )?@ on @'),
+    (db, [ifExists, name = '', table = '']) =>
+      dropConstraint(db, pathOf(table), nameOf(name), Boolean(ifExists)),
+  ],
+  [
+    statement('drop (?:table|view|sequence|proc|procedure|function|trigger|synonym) (if exists )?(.*)'),
+    async (db, [ifExists, names = '']) => {
+      for (const name of names.split(',')) await dropObject(db, pathOf(name), Boolean(ifExists));
+    },
+  ],
+  [
+    statement('(create or )?alter ((?:view|proc|procedure|function|trigger) @.*)'),
+    async (db, [mayCreate, definition, name = '']) => {
+      await dropObject(db, pathOf(name), Boolean(mayCreate));
+      await runStatement(db, `CREATE ${definition}`);
+    },
+  ],
+  [
+    statement("(?:exec(?:ute)? )?\\S*sp_rename\\b[^']*'([^']+)'[^']*'([^']+)'(?:[^']*'(\\w+)')?"),
+    (db, [from = '', to = '', kind]) => rename(db, pathOf(from), to, kind?.toLowerCase()),
   ],
 ];
 
+/** Whether a statement changes a setting that the stand-in emulates. */
+export const isSetting = (text: string): boolean => settings.some(([pattern]) => pattern.test(text));
+
 /** Runs one statement of T-SQL that changes something. Triggers, procedures and functions are recorded but never run. */
 export const runStatement = async (db: Db, text: string): Promise<void> => {
-  const isSetting = settings.some(([pattern]) => pattern.test(text));
-  if (!isSetting && ignored.test(text)) return;
   const { rows } = await db.query<{ is_read_only: boolean }>('SELECT is_read_only FROM sys.state');
-  if (!isSetting && rows[0]?.is_read_only)
+  if (!isSetting(text) && rows[0]?.is_read_only)
     throw new StandInError(3906, 'Failed to update the database because it is read-only.');
+
   for (const [pattern, handler] of [...settings, ...handlers]) {
     const found = pattern.exec(text);
     if (found) return void (await handler(db, found.slice(1), text));
   }
-  await db.query(translate(text));
+
+  // Other DDL might run in PostgreSQL, but the emulated catalog would not show its effect.
+  if (!/^(insert|update|delete|merge|truncate|with|alter sequence)\b/i.test(text))
+    throw new UnsupportedError('the statement is not emulated');
+  await db.query(translate(text.replace(/^delete (?!from\b)/i, 'DELETE FROM ')));
 };

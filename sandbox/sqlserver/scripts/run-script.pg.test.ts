@@ -1,0 +1,109 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readModel } from '../../../src/migrate/sqlserver/catalogue.ts';
+import { withSqlServer } from '../../../src/migrate/sqlserver/connection.ts';
+import { openMigrationFixture, type StandInFixture } from '../../../test/services/sqlserver.ts';
+import { skippedText } from './skipped.ts';
+
+let fixture: StandInFixture;
+beforeAll(async () => {
+  fixture = await openMigrationFixture('');
+});
+afterAll(() => fixture.close());
+
+const model = () => withSqlServer(fixture.server.url, undefined, readModel);
+const rowsOf = async (table: string) => (await fixture.server.pool.query(`TABLE ${table} ORDER BY 1`)).rows;
+
+it.for([
+  "NOT EXISTS (SELECT * FROM sys.tables WHERE name = 'CAIXA')",
+  "NOT EXISTS (SELECT * FROM sys.objects WHERE object_id = OBJECT_ID(N'[dbo].[Caixa]') AND type in (N'U'))",
+  "NOT EXISTS (SELECT * FROM dbo.sysobjects WHERE name = 'Caixa' AND xtype = 'U')",
+  "NOT EXISTS (SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_NAME = 'Caixa')",
+  "OBJECT_ID(N'[Caixa]', 'U') IS NULL",
+  "COL_LENGTH('dbo.Caixa', 'Id') IS NULL",
+])('creates a table once under IF %s', async (condition) => {
+  const guarded = `IF ${condition} BEGIN CREATE TABLE dbo.Caixa (Id int) END ELSE INSERT Caixa VALUES (1)\n`;
+
+  expect(await fixture.server.load(`DROP TABLE IF EXISTS Caixa\n${guarded}${guarded}`)).toEqual([]);
+  expect(await rowsOf('caixa')).toEqual([{ id: 1 }]);
+});
+
+it('applies the migrations of an idempotent Entity Framework script once', async () => {
+  const script = `IF OBJECT_ID(N'[History]') IS NULL BEGIN CREATE TABLE [History] ([Id] nvarchar(9) NOT NULL); END;
+    GO
+    BEGIN TRANSACTION;
+    IF NOT EXISTS (SELECT * FROM [History] WHERE [Id] = N'1')
+    BEGIN
+      IF SCHEMA_ID(N'loja') IS NULL EXEC(N'CREATE SCHEMA [loja];');
+      CREATE TABLE [loja].[Item] ([Id] int NOT NULL PRIMARY KEY, [Velho] int DEFAULT 3, [Nome] nvarchar(max), [Pai] int);
+      EXEC(N'INSERT INTO [loja].[Item] ([Id], [Nome]) VALUES (1, N''d''''água'')');
+      CREATE INDEX [IX_Velho] ON [loja].[Item] ([Velho]);
+      CREATE INDEX [IX_A] ON [loja].[Item] ([Pai]);
+      DROP INDEX [IX_Velho] ON [loja].[Item];
+      DECLARE @var0 sysname;
+      SELECT @var0 = [d].[name] FROM [sys].[default_constraints] [d]
+      INNER JOIN [sys].[columns] [c] ON [d].[parent_column_id] = [c].[column_id] AND [d].[parent_object_id] = [c].[object_id]
+      WHERE ([d].[parent_object_id] = OBJECT_ID(N'[loja].[Item]') AND [c].[name] = N'Velho');
+      IF @var0 IS NOT NULL EXEC(N'ALTER TABLE [loja].[Item] DROP CONSTRAINT [' + @var0 + '];');
+      ALTER TABLE [loja].[Item] DROP COLUMN [Velho];
+      ALTER TABLE [loja].[Item] ADD [Ativo] bit NOT NULL DEFAULT CAST(1 AS bit);
+      ALTER TABLE [loja].[Item] ALTER COLUMN [Nome] nvarchar(40) NOT NULL;
+      ALTER TABLE [loja].[Item] ADD CONSTRAINT [FK] FOREIGN KEY ([Pai]) REFERENCES [loja].[Item] ON UPDATE SET NULL;
+      EXEC sp_rename N'[loja].[Item].[Nome]', N'Titulo', N'COLUMN';
+      EXEC sp_rename N'[loja].[Item].[IX_A]', N'IX_Pai', N'INDEX';
+      EXEC sp_rename N'[loja].[Item]', N'Produto';
+      INSERT INTO [History] ([Id]) VALUES (N'1');
+    END;
+    COMMIT;
+    GO\n`;
+
+  expect(await fixture.server.load(script + script)).toEqual([]);
+
+  expect(await rowsOf('loja.produto')).toEqual([{ id: 1, titulo: "d'água", pai: null, ativo: 1 }]);
+  expect((await model()).tables.find(({ name }) => name === 'Produto')).toMatchObject({
+    columns: [
+      { name: 'Id' },
+      { name: 'Titulo', type: 'nvarchar(40)', nullable: false },
+      { name: 'Pai' },
+      { name: 'Ativo', type: 'bit' },
+    ],
+    indexes: [{ kind: 'primary key' }, { name: 'IX_Pai' }],
+    foreignKeys: [{ name: 'FK', onUpdate: 'SET NULL' }],
+  });
+});
+
+it('reads TRY blocks, dynamic definitions, and statements without semicolons', async () => {
+  const skipped = await fixture.server.load(`BEGIN TRY
+      CREATE TABLE Nota (Texto varchar(20)) INSERT Nota SELECT 'a' UNION ALL SELECT 'b' SELECT * FROM Nota
+      UPDATE Nota SET Texto = CASE Texto WHEN 'a' THEN 'a\nGO\n' ELSE 'c' END SET NOCOUNT ON
+    END TRY BEGIN CATCH DELETE Nota END CATCH
+    CREATE STATISTICS s ON Nota (Texto)
+    EXEC dbo.sp_executesql @statement = N'CREATE VIEW vNota AS SELECT 1 AS Um'
+    GO -- views
+    CREATE OR ALTER VIEW vNota AS SELECT Texto FROM Nota`);
+
+  expect(skipped).toEqual([]);
+  expect(await rowsOf('vnota')).toEqual([{ texto: 'a\nGO\n' }, { texto: 'c' }]);
+});
+
+it('lists what it skips by line, without passwords, and goes on', async () => {
+  const skipped = await fixture.server.load(`CREATE LOGIN ana WITH PASSWORD = 'segredo'
+    GO
+    IF HOST_NAME() = 'x'
+      CREATE TABLE Talvez (Id int)
+    INSERT Talvez VALUES (1)
+    INSERT Talvez VALUES (2)
+    CREATE TABLE Fim (Id int)
+    WHILE 1 = 1 INSERT Fim VALUES (1)
+    SELECT * INTO Copia FROM Fim`);
+
+  expect(
+    skippedText('a.sql', skipped),
+  ).toBe(`Skipped 6 statement(s) of a.sql. A certificate covers only what is served.
+  line 1: CREATE LOGIN ana WITH PASSWORD: logins, users and roles are not emulated
+  line 4: CREATE TABLE Talvez: the condition of its IF cannot be evaluated
+  line 5, 6: INSERT Talvez VALUES: relation "dbo.talvez" does not exist
+  line 8: INSERT Fim VALUES: loops are not run
+  line 9: SELECT * INTO Copia FROM Fim: the statement is not emulated
+`);
+  expect(await rowsOf('fim')).toEqual([]);
+});

@@ -1,0 +1,134 @@
+import type pg from 'pg';
+import { transaction } from '../../../src/platform/postgres/pool.ts';
+import { messageOf } from '../../../src/shared/errors.ts';
+import { isWord, treeOf } from '../dialect.ts';
+import { isSetting, runStatement } from '../run-statement.ts';
+import { assign, evaluate, substitute, type Variables } from './evaluate.ts';
+import { type Skipped, skippedOf } from './skipped.ts';
+import {
+  batchesOf,
+  type ControlStatement,
+  parseBatch,
+  type SimpleStatement,
+  type Statement,
+} from './statements.ts';
+
+type ScriptDeps = {
+  readonly pool: pg.Pool;
+  /** Called for a statement that is not attempted. */
+  readonly onSkip: (statement: SimpleStatement, reason: string) => void;
+  /** Called for a statement that failed and was rolled back. The script continues unless this throws. */
+  readonly onError: (statement: SimpleStatement, error: unknown) => void;
+};
+
+type Batch = ScriptDeps & { readonly variables: Variables; hasReturned: boolean };
+
+/** Statements that change nothing that a migration reads. */
+const harmless = [
+  /^(use|set(?! noexec on)|print|raiserror|declare|begin|commit|checkpoint|open|fetch|close|deallocate)\b/i,
+  /^(go$|:setvar|:on error)/i,
+  /^(create|alter|drop|update) (database|statistics)\b/i,
+  /^exec(ute)? \S*sp_(\w+extendedproperty|fulltext_database|db_vardecimal_storage_format|dboption)\b/i,
+];
+
+const unsupported: readonly (readonly [RegExp, reason: string])[] = [
+  [
+    /^(create|alter|drop) (login|user|role|authorization)\b|^grant [^']*(,|::)/i,
+    'logins, users and roles are not emulated',
+  ],
+  [/^exec(ute)?\b(?! \S*sp_rename)/i, 'procedures are not run'],
+  [/^(bulk|:r|restore)\b/i, 'other files are not read'],
+  [/^rollback\b/i, 'each statement is committed on its own'],
+  [
+    /^(dbcc|select|set noexec|go|goto|backup|(create|alter|drop) (xml schema|fulltext))\b/i,
+    'the statement is not emulated',
+  ],
+];
+
+const isHarmless = (text: string): boolean =>
+  /^select\b/i.test(text)
+    ? !treeOf(text).some((node) => isWord(node, 'into'))
+    : harmless.some((pattern) => pattern.test(text)) && !isSetting(text);
+
+const isAssignment = (text: string): boolean => /^(declare|set|select( top ?\S+)?) @/i.test(text);
+
+const skipAll = (batch: Batch, statements: readonly Statement[], reason: string): void => {
+  for (const statement of statements) {
+    if (statement.kind !== 'simple') skipAll(batch, [...statement.body, ...statement.otherwise], reason);
+    else if (isAssignment(statement.text)) batch.variables.clear();
+    else if (!isHarmless(statement.text)) batch.onSkip(statement, reason);
+  }
+};
+
+/** Runs the string of `EXEC (…)` or `sp_executesql` as a batch of its own. */
+const runDynamic = async (batch: Batch, statement: SimpleStatement, expression: string): Promise<void> => {
+  const [constant] = (await evaluate(batch.pool, expression, batch.variables)) ?? [];
+  if (!constant?.startsWith("N'")) return batch.onSkip(statement, 'its text cannot be computed');
+
+  await runBatch(batch, parseBatch(constant.slice(2, -1).replaceAll("''", "'"), statement.line));
+};
+
+const runSimple = async (batch: Batch, statement: SimpleStatement): Promise<void> => {
+  const { text } = statement;
+  if (isAssignment(text)) return assign(batch.pool, text, batch.variables);
+  if (/^(fetch|exec.* out(put)?)\b/is.test(text)) batch.variables.clear();
+  batch.hasReturned = /^return\b/i.test(text);
+  if (batch.hasReturned || isHarmless(text)) return;
+
+  const [, dynamic] = /^exec(?:ute)?(?: ?(?=\()| \S*sp_executesql\]? (?:@\w+ ?=)?)(.*)/is.exec(text) ?? [];
+  if (dynamic !== undefined) return runDynamic(batch, statement, dynamic);
+
+  const [, reason] = unsupported.find(([pattern]) => pattern.test(text)) ?? [];
+  if (reason !== undefined) return batch.onSkip(statement, reason);
+
+  const sql = /^(insert|update|delete)\b/i.test(text) ? substitute(text, batch.variables) : text;
+  if (sql === undefined) return batch.onSkip(statement, 'the value of a variable is unknown');
+
+  await transaction(batch.pool, (tx) => runStatement(tx, sql)).catch((error) =>
+    batch.onError(statement, error),
+  );
+};
+
+const runControl = async (batch: Batch, statement: ControlStatement): Promise<void> => {
+  const { kind, condition, body, otherwise } = statement;
+  if (kind === 'while') return skipAll(batch, body, 'loops are not run');
+
+  const [result] = (await evaluate(batch.pool, condition, batch.variables)) ?? [];
+  if (result !== undefined) return runAll(batch, result === '(true)' ? body : otherwise);
+
+  // Scripts run on an empty database, so what the catalog cannot look up is taken not to exist.
+  const asksIfMissing = /^[( ]*(not exists\b.*\b(sys|information_schema)|\w+_id ?\(.* is null[ )]*$)/is.test(
+    condition,
+  );
+  if (asksIfMissing) await runAll(batch, body);
+  skipAll(batch, asksIfMissing ? otherwise : [statement], 'the condition of its IF cannot be evaluated');
+};
+
+const runAll = async (batch: Batch, statements: readonly Statement[]): Promise<void> => {
+  for (const statement of statements) {
+    if (batch.hasReturned) skipAll(batch, [statement], 'it follows a RETURN');
+    else if (statement.kind === 'simple') await runSimple(batch, statement);
+    else await runControl(batch, statement);
+  }
+};
+
+const runBatch = (deps: ScriptDeps, statements: readonly Statement[]): Promise<void> =>
+  runAll({ ...deps, variables: new Map(), hasReturned: false }, statements);
+
+/** Runs a script until its first error. Statements that only a real server needs are ignored. */
+export const runScript = async (pool: pg.Pool, script: string): Promise<void> => {
+  const onError: ScriptDeps['onError'] = (_, error) => {
+    throw error;
+  };
+  for (const statements of batchesOf(script)) await runBatch({ pool, onSkip: () => {}, onError }, statements);
+};
+
+/** Runs a script to its end, and returns the statements that failed or are not emulated. */
+export const loadScript = async (pool: pg.Pool, script: string): Promise<Skipped[]> => {
+  const skipped: Skipped[] = [];
+  const onSkip: ScriptDeps['onSkip'] = (statement, reason) => skipped.push(skippedOf(statement, reason));
+  const onError: ScriptDeps['onError'] = (statement, error) => onSkip(statement, messageOf(error));
+
+  for (const statements of batchesOf(script)) await runBatch({ pool, onSkip, onError }, statements);
+  return skipped;
+};
