@@ -53,6 +53,7 @@ const withDesign = (command: Command): Command =>
         .choices(['keys', 'all'])
         .default('keys'),
     )
+    .option('--keep-case', 'keep names as the source spells them, for applications that quote them')
     .option('--time-zone <name>', "IANA time zone of the source's clock (default: its current UTC offset)")
     .option(...jsonOption);
 
@@ -67,6 +68,7 @@ const addPlanning = (migrate: Command, context: CliContext): void => {
       '--target <url>',
       "PostgreSQL to test the DDL on (default: MIGRATE_TARGET, or Lastro's own database)",
     )
+    .option('--all', 'list every finding, instead of summarising similar ones')
     .option('--no-rehearsal', 'do not connect to a target')
     .action(async (source: string | undefined, options) =>
       (await commands()).assessCommand(context, source, options),

@@ -284,11 +284,12 @@ it("a foreign key value that differs from its parent's only by trailing spaces i
   withMigration(
     `CREATE TABLE dbo.Filial (Sigla varchar(6) PRIMARY KEY);
      CREATE TABLE dbo.Venda (Id int PRIMARY KEY, Filial varchar(6) NOT NULL CONSTRAINT FK_Venda REFERENCES dbo.Filial (Sigla));
-     INSERT INTO dbo.Filial VALUES ('SP'), ('R' + chr(9));
-     -- SQL Server takes 'SP ' for 'SP'. The stand-in does not, so its own key is dropped.
-     ALTER TABLE dbo.Venda DROP CONSTRAINT fk_venda;
-     INSERT INTO dbo.Venda VALUES (1, 'SP'), (2, 'SP ')`,
-    async ({ migrate, assess, plan }) => {
+     INSERT INTO dbo.Filial VALUES ('SP'), ('R' + chr(9))`,
+    async ({ migrate, assess, plan, server }) => {
+      // SQL Server takes 'SP ' for 'SP'. The stand-in does not, so the key is dropped from its storage.
+      await server.pool.query('ALTER TABLE dbo.venda DROP CONSTRAINT fk_venda');
+      await server.run("INSERT INTO dbo.Venda VALUES (1, 'SP'), (2, 'SP ')");
+
       expect((await assess()).findings).toEqual(
         expect.arrayContaining([
           expect.objectContaining({ id: 'blanks:dbo.Venda.FK_Venda', kind: 'refused', values: 1 }),

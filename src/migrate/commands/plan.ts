@@ -4,15 +4,17 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
 import { writeOutputFile } from '../../platform/files/output-file.ts';
-import { type Assessment, assess } from '../assess/assess.ts';
+import { assess } from '../assess/assess.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
 import { type DesignOptions, designMigration } from '../plan/design.ts';
 import { modelDocument } from '../plan/document.ts';
-import type { Finding } from '../plan/finding.ts';
 import type { SourceModel } from '../plan/model.ts';
 import { targetName } from '../plan/names.ts';
 import { planFile, planName } from '../plan/plan-file.ts';
+import { routineFiles } from '../plan/routines.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
+import { readRoutines } from '../sqlserver/routines.ts';
+import { assessmentText } from './assessment-text.ts';
 import { openTargetPool, withSource } from './open.ts';
 import { openRowProgress } from './progress.ts';
 
@@ -32,50 +34,11 @@ const designOptions = ({ database }: SourceModel, options: PlanOptions): DesignO
   );
 };
 
-const headings: Readonly<Record<Finding['kind'], string>> = {
-  refused: 'Refused: resolve these before migrating',
-  loses: 'Loses: values change; accept these losses in the plan',
-  differs: 'Differs: values are kept, but the target behaves differently',
-};
-
-const findingText = ({ id, words, values, sql, advice }: Finding): string =>
-  `  ${id}${values === undefined ? '' : `: ${values} values`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
-
-const inventoryText = ({ inventory }: Assessment): string => {
-  const row = (kind: string, ...cells: (string | number)[]): string =>
-    `${kind.padEnd(20)}${cells.map((cell) => String(cell).padStart(13)).join('')}`;
-  const rows = [...Map.groupBy(inventory, ({ kind }) => kind)].map(([kind, items]) =>
-    row(
-      kind,
-      ...['moved', 'manual', 'left-behind'].map(
-        (status) => items.filter((item) => item.status === status).length,
-      ),
-    ),
-  );
-  return [row('', 'moved', 'manual work', 'left behind'), ...rows].join('\n');
-};
-
-const assessmentText = (assessment: Assessment): string => {
-  const { database, server, tables, views, rows, findings, rehearsal, maxLobKb } = assessment;
-  const groups = Object.entries(headings).flatMap(([kind, heading]) => {
-    const own = findings.filter((finding) => finding.kind === kind);
-    return own.length > 0 ? [`${heading}\n${own.map(findingText).join('\n')}`] : [];
-  });
-  return [
-    `${database} on ${server}: ${tables} tables, ${views} views, about ${rows} rows${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
-    inventoryText(assessment),
-    rehearsal
-      ? `Rehearsed ${rehearsal.statements} statements on the target and evaluated ${rehearsal.expressions} expressions and ${rehearsal.views} views in both databases.`
-      : 'Nothing was rehearsed on a target.',
-    ...groups,
-  ].join('\n\n');
-};
-
 /** `lastro migrate assess` */
 export const assessCommand = (
   context: CliContext,
   source: string | undefined,
-  options: PlanOptions & { readonly target?: string; readonly rehearsal: boolean },
+  options: PlanOptions & { readonly target?: string; readonly rehearsal: boolean; readonly all?: boolean },
 ): Promise<void> =>
   withSource(context, source, async (server) => {
     const model = await readModel(server);
@@ -87,7 +50,7 @@ export const assessCommand = (
     const assessment = await assess({ server, target: opened?.target, progress: progress.add }, model, design)
       .finally(progress.end)
       .finally(opened?.end);
-    await writeOutput(context, options.json, assessment, assessmentText(assessment));
+    await writeOutput(context, options.json, assessment, assessmentText(assessment, options));
     const refused = assessment.findings.filter(({ kind }) => kind === 'refused').length;
     if (refused > 0) throw new ExpectedError(`Resolve the ${refused} refused finding(s) before migrating`, 1);
   });
@@ -110,10 +73,13 @@ export const planCommand = (
       plan,
     );
     if (plan.tables.length === 0) throw new ExpectedError(`${model.database} has no tables`, 1);
+
+    const routines = routineFiles(await readRoutines(server));
     const files = {
       [planFile]: `${JSON.stringify(plan, null, 2)}\n`,
-      'model.md': modelDocument(design, model),
+      'model.md': modelDocument(design, model, routines),
       ...design.files,
+      ...Object.fromEntries(routines.map(({ path, text }) => [path, text])),
     };
     for (const [path, text] of Object.entries(files)) {
       await mkdir(dirname(join(into, path)), { recursive: true });
@@ -125,8 +91,14 @@ export const planCommand = (
         },
       );
     }
+
+    const lines = routines.reduce((sum, routine) => sum + routine.lines, 0);
+    const code =
+      routines.length > 0
+        ? `\nProcedures, functions and triggers to rewrite: ${routines.length}, with ${lines} lines (see manual/).`
+        : '';
     const unmoved = items.filter(({ status }) => status !== 'moved').length;
-    const text = `Wrote ${Object.keys(files).length} files to ${into}: ${plan.tables.length} tables, ${plan.views.length} views. Objects not moved: ${unmoved} (see model.md).
+    const text = `Wrote ${Object.keys(files).length} files to ${into}: ${plan.tables.length} tables, ${plan.views.length} views. Objects not moved: ${unmoved} (see model.md).${code}
 Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);
   });

@@ -1,7 +1,7 @@
 import { ignoresCase } from '../tsql/collations.ts';
 import { familyOf, type OutputColumn } from '../tsql/typed.ts';
 import { nameOf, parentOf, type SourceColumn, type SourceIndex, type SourceTable } from './model.ts';
-import { bracketed, quoted, targetName } from './names.ts';
+import { bracketed, type Naming, quoted, targetName } from './names.ts';
 import type { PlanColumn } from './plan-file.ts';
 import { hasHundredNanoseconds, partsOf, targetType } from './types.ts';
 
@@ -80,11 +80,14 @@ export const effectiveType = ({ type, nullable, isUnpadded }: SourceColumn): str
  * Returns the target columns for a source column: one for its value and, if its type needs it, a companion
  * column for the UTC offset, base type or SRID.
  */
-export const draftColumn = (column: SourceColumn, asBigint = false): PlanColumn[] => {
+export const draftColumn = (
+  column: SourceColumn,
+  { asBigint, keepCase }: Naming & { asBigint?: boolean } = {},
+): PlanColumn[] => {
   const { name: source } = column;
   const type = effectiveType(column);
   const base = partsOf(type).name;
-  const target = targetName(source);
+  const target = targetName(source, { keepCase });
   const own = asBigint ? 'bigint' : targetType(type);
   // Any other type is a CLR type, and those all have ToString().
   const read =

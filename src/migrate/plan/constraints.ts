@@ -1,16 +1,47 @@
 import { UntranslatableError } from '../tsql/syntax.ts';
 import { type Environment, familyOf, lengthOf } from '../tsql/typed.ts';
 import { differs, type Item } from './finding.ts';
-import { parentOf, type SourceCheck, type SourceForeignKey, type SourceIndex } from './model.ts';
-import { quoted, quotedPath, storedName, targetName } from './names.ts';
+import {
+  parentOf,
+  type SourceCheck,
+  type SourceForeignKey,
+  type SourceIndex,
+  type SourceModel,
+} from './model.ts';
+import { type Naming, quoted, quotedPath, storedName, targetName } from './names.ts';
 import { ddlFiles } from './plan-folder.ts';
 import { manualItem, type TableDesign, translateFor } from './tables.ts';
 
-const columnList = (columns: readonly string[]): string =>
-  columns.map((name) => quoted(targetName(name))).join(', ');
+type IsShared = (schema: string, name: string) => boolean;
 
-const addConstraint = ({ table }: TableDesign, name?: string): string =>
-  `ALTER TABLE ${quotedPath(table.target)} ADD${name === undefined ? '' : ` CONSTRAINT ${quoted(storedName(name))}`}`;
+/**
+ * Returns a test for names that several objects of a schema would have in the target. An index's name is unique
+ * per table in SQL Server, but per schema in PostgreSQL.
+ */
+export const sharedNames = (
+  naming: Naming,
+  { tables, views, sequences }: Pick<SourceModel, 'tables' | 'views' | 'sequences'>,
+): IsShared => {
+  const keyOf = (schema: string, name: string): string => `${targetName(schema)}.${storedName(name, naming)}`;
+  // A unique index becomes a constraint, so it also competes with its table's other constraints.
+  const parts = tables.flatMap(({ schema, indexes, checks, foreignKeys }) => {
+    const rivals = [...checks, ...foreignKeys].filter(({ name }) =>
+      indexes.some((index) => index.kind === 'unique' && keyOf(schema, index.name) === keyOf(schema, name)),
+    );
+    return [...indexes, ...rivals].map(({ name }) => ({ schema, name }));
+  });
+
+  const owners = Map.groupBy([...tables, ...views, ...sequences, ...parts], ({ schema, name }) =>
+    keyOf(schema, name),
+  );
+  return (schema, name) => (owners.get(keyOf(schema, name))?.length ?? 0) > 1;
+};
+
+const columnList = (naming: Naming, columns: readonly string[]): string =>
+  columns.map((name) => quoted(targetName(name, naming))).join(', ');
+
+const addConstraint = (naming: Naming, { table }: TableDesign, name?: string): string =>
+  `ALTER TABLE ${quotedPath(table.target)} ADD${name === undefined ? '' : ` CONSTRAINT ${quoted(storedName(name, naming))}`}`;
 
 const leftBehind = (kind: string, name: string, reason: string, advice: string): Item => ({
   ...{ kind, name, status: 'left-behind' },
@@ -19,6 +50,13 @@ const leftBehind = (kind: string, name: string, reason: string, advice: string):
 
 const disabled = (kind: string, name: string): Item =>
   leftBehind(kind, name, 'it is disabled in the source', 'Add it to ddl/ if it should apply in the target');
+
+const renamed = (name: string) =>
+  differs(
+    `index-name:${name}`,
+    'PostgreSQL chooses a new name, because another object of the schema has this one',
+    'Name it in ddl/ if an application refers to it',
+  );
 
 const untrusted = (name: string, reason: string) =>
   differs(
@@ -37,7 +75,12 @@ const fitsInIndex = ({ columns }: TableDesign, names: readonly string[]): boolea
   return names.length <= 32 && sizes.reduce((sum, size) => sum + size, 0) <= 2_600;
 };
 
-const indexItem = (environment: Environment, design: TableDesign, index: SourceIndex): Item => {
+const indexItem = (
+  environment: Environment,
+  design: TableDesign,
+  index: SourceIndex,
+  isShared: IsShared,
+): Item => {
   const kind = index.kind === 'index' ? 'index' : 'key';
   const name = `${design.table.source}.${index.name}`;
   const keys = index.columns.map((column) => column.name);
@@ -52,7 +95,9 @@ const indexItem = (environment: Environment, design: TableDesign, index: SourceI
     );
   if (!keys.every((key) => present.has(key)))
     return leftBehind(kind, name, 'one of its columns is not created', 'Recreate it on other columns');
-  const moved = (file: string, sql: string, finding?: Item['finding']): Item => ({
+
+  const keepsName = index.kind === 'primary key' || !isShared(design.source.schema, index.name);
+  const moved = (file: string, sql: string, finding = keepsName ? undefined : renamed(name)): Item => ({
     ...{ kind, name, status: 'moved', ddl: { file, sql } },
     finding: index.ignoresDuplicates
       ? differs(
@@ -63,11 +108,16 @@ const indexItem = (environment: Environment, design: TableDesign, index: SourceI
       : finding,
   });
   if (index.kind === 'primary key')
-    return moved(ddlFiles.keys, `${addConstraint(design, index.name)} PRIMARY KEY (${columnList(keys)});`);
-  // NULLS NOT DISTINCT is needed because SQL Server treats two NULLs as duplicates. The source's index name
-  // is not reused, because such names are unique per table in SQL Server but per schema in PostgreSQL.
+    return moved(
+      ddlFiles.keys,
+      `${addConstraint(environment, design, index.name)} PRIMARY KEY (${columnList(environment, keys)});`,
+    );
+  // NULLS NOT DISTINCT is needed because SQL Server treats two NULLs as duplicates.
   if (index.kind === 'unique' && index.filter === null)
-    return moved(ddlFiles.keys, `${addConstraint(design)} UNIQUE NULLS NOT DISTINCT (${columnList(keys)});`);
+    return moved(
+      ddlFiles.keys,
+      `${addConstraint(environment, design, keepsName ? index.name : undefined)} UNIQUE NULLS NOT DISTINCT (${columnList(environment, keys)});`,
+    );
   const translation = { kind, name, definition: index.filter ?? '', type: undefined, isImmutable: true };
   const filter = index.filter === null ? undefined : translateFor(environment, design, translation);
   if (filter instanceof UntranslatableError)
@@ -75,11 +125,13 @@ const indexItem = (environment: Environment, design: TableDesign, index: SourceI
   const isNarrowed = index.included.length > 0 && !fitsInIndex(design, [...keys, ...index.included]);
   const included = isNarrowed ? [] : index.included.filter((each) => present.has(each));
   const list = index.columns.map(
-    (column) => `${columnList([column.name])}${column.descending ? ' DESC' : ''}`,
+    (column) => `${columnList(environment, [column.name])}${column.descending ? ' DESC' : ''}`,
   );
   const clauses = [
-    `CREATE ${kind === 'key' ? 'UNIQUE ' : ''}INDEX ON ${quotedPath(design.table.target)} (${list.join(', ')})`,
-    included.length > 0 ? `INCLUDE (${columnList(included)})` : '',
+    `CREATE ${kind === 'key' ? 'UNIQUE ' : ''}INDEX`,
+    keepsName ? quoted(storedName(index.name, environment)) : '',
+    `ON ${quotedPath(design.table.target)} (${list.join(', ')})`,
+    included.length > 0 ? `INCLUDE (${columnList(environment, included)})` : '',
     kind === 'key' ? 'NULLS NOT DISTINCT' : '',
     filter ? `WHERE ${filter.sql}` : '',
   ];
@@ -107,7 +159,7 @@ const checkItem = (environment: Environment, design: TableDesign, check: SourceC
   const doubt = condition.volatility.has('clock')
     ? 'it reads the clock, so older rows may violate it by now'
     : !check.trusted && 'the source never checked all rows';
-  const sql = `${addConstraint(design, check.name)} CHECK ${condition.sql}${doubt ? ' NOT VALID' : ''};`;
+  const sql = `${addConstraint(environment, design, check.name)} CHECK ${condition.sql}${doubt ? ' NOT VALID' : ''};`;
   return {
     ...{ kind: 'check', name, status: 'moved', ddl: { file: ddlFiles.keys, sql } },
     finding: doubt ? untrusted(name, doubt) : undefined,
@@ -115,6 +167,7 @@ const checkItem = (environment: Environment, design: TableDesign, check: SourceC
 };
 
 const foreignKeyItem = (
+  environment: Environment,
   design: TableDesign,
   key: SourceForeignKey,
   parent: TableDesign | undefined,
@@ -128,8 +181,8 @@ const foreignKeyItem = (
     ...(key.onUpdate === 'NO ACTION' ? [] : [` ON UPDATE ${key.onUpdate}`]),
     ...(key.trusted ? [] : [' NOT VALID']),
   ];
-  const sql = `${addConstraint(design, key.name)}
-  FOREIGN KEY (${columnList(key.columns)}) REFERENCES ${quotedPath(parent.table.target)} (${columnList(key.references.columns)})${actions.join('')};`;
+  const sql = `${addConstraint(environment, design, key.name)}
+  FOREIGN KEY (${columnList(environment, key.columns)}) REFERENCES ${quotedPath(parent.table.target)} (${columnList(environment, key.references.columns)})${actions.join('')};`;
   return {
     ...{ kind, name, status: 'moved', ddl: { file: ddlFiles.foreignKeys, sql } },
     finding: key.trusted ? undefined : untrusted(name, 'the source never checked all rows'),
@@ -140,13 +193,13 @@ const foreignKeyItem = (
 export const addConstraints = (
   environment: Environment,
   design: TableDesign,
-  designs: ReadonlyMap<string, TableDesign>,
+  { designs, isShared }: { designs: ReadonlyMap<string, TableDesign>; isShared: IsShared },
 ): void => {
   const { source, table } = design;
   design.items.push(
-    ...source.indexes.map((index) => indexItem(environment, design, index)),
+    ...source.indexes.map((index) => indexItem(environment, design, index, isShared)),
     ...source.checks.map((check) => checkItem(environment, design, check)),
-    ...source.foreignKeys.map((key) => foreignKeyItem(design, key, designs.get(parentOf(key)))),
+    ...source.foreignKeys.map((key) => foreignKeyItem(environment, design, key, designs.get(parentOf(key)))),
     ...source.triggers.map(({ name }): Item => {
       const path = `${table.source}.${name}`;
       const advice = 'If it is still needed, rewrite it in PL/pgSQL and create it after the cutover';

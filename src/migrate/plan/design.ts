@@ -4,24 +4,25 @@ import { planCollations } from '../tsql/collations.ts';
 import { unsupported } from '../tsql/syntax.ts';
 import type { Environment } from '../tsql/typed.ts';
 import { bigintColumns, type CollationChoice } from './columns.ts';
-import { addConstraints } from './constraints.ts';
+import { addConstraints, sharedNames } from './constraints.ts';
 import { type Item, otherItems } from './finding.ts';
 import { modelHash } from './fingerprint.ts';
 import { nameOf, type SourceModel, type SourceSequence } from './model.ts';
-import { quoted, quotedPath, targetPath } from './names.ts';
+import { type Naming, quoted, quotedPath, targetPath } from './names.ts';
 import { type Plan, schemasOf } from './plan-file.ts';
 import { ddlFiles } from './plan-folder.ts';
 import { type Selection, selectObjects } from './selection.ts';
 import { designTable, type TableDesign } from './tables.ts';
 import { designViews, type ViewDesign } from './views.ts';
 
-export type DesignOptions = Selection & {
-  /** Name of the migration and of its schema in the target. */
-  readonly name: string;
-  readonly collation?: CollationChoice | undefined;
-  /** The IANA time zone of the source's host. Default: its current offset from UTC. */
-  readonly timeZone?: string | undefined;
-};
+export type DesignOptions = Selection &
+  Naming & {
+    /** Name of the migration and of its schema in the target. */
+    readonly name: string;
+    readonly collation?: CollationChoice | undefined;
+    /** The IANA time zone of the source's host. Default: its current offset from UTC. */
+    readonly timeZone?: string | undefined;
+  };
 
 /** A draft migration: the plan, and how every source object is handled. */
 export type Design = {
@@ -64,8 +65,12 @@ const timeZoneSql = ({ state }: SourceModel, timeZone: string | undefined): stri
   );
 };
 
-const environmentOf = (model: SourceModel, { name: schema, timeZone }: DesignOptions): Environment => ({
+const environmentOf = (
+  model: SourceModel,
+  { name: schema, timeZone, keepCase }: DesignOptions,
+): Environment => ({
   schema,
+  keepCase,
   collation: model.collation,
   timeZone: timeZoneSql(model, timeZone),
   roundsDatetime: (model.state.compatibilityLevel ?? 130) < 130,
@@ -73,16 +78,16 @@ const environmentOf = (model: SourceModel, { name: schema, timeZone }: DesignOpt
     const name = (path.length === 1 ? ['dbo', ...path] : path).join('.').toLowerCase();
     const found = model.sequences.find((each) => nameOf(each).toLowerCase() === name);
     return found
-      ? { target: quotedPath(targetPath(schema, found)), type: found.type }
+      ? { target: quotedPath(targetPath({ schema, keepCase }, found)), type: found.type }
       : unsupported(`the sequence ${path.join('.')}`);
   },
 });
 
-const sequenceItem = (schema: string, sequence: SourceSequence): Item => {
+const sequenceItem = (environment: Environment, sequence: SourceSequence): Item => {
   const limit = 2n ** 63n;
   const min = BigInt(sequence.min) < -limit ? -limit : sequence.min;
   const max = BigInt(sequence.max) >= limit ? limit - 1n : sequence.max;
-  const sql = `CREATE SEQUENCE ${quotedPath(targetPath(schema, sequence))} START WITH ${sequence.start} INCREMENT BY ${sequence.increment} MINVALUE ${min} MAXVALUE ${max}${sequence.cycles ? ' CYCLE' : ''};`;
+  const sql = `CREATE SEQUENCE ${quotedPath(targetPath(environment, sequence))} START WITH ${sequence.start} INCREMENT BY ${sequence.increment} MINVALUE ${min} MAXVALUE ${max}${sequence.cycles ? ' CYCLE' : ''};`;
   return { kind: 'sequence', name: nameOf(sequence), status: 'moved', ddl: { file: ddlFiles.tables, sql } };
 };
 
@@ -119,7 +124,8 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
   const drafting = { environment, collation, bigints: bigintColumns(selected.tables) };
   const tables = selected.tables.map((table) => designTable(drafting, table));
   const designs = new Map(tables.map((design) => [design.table.source, design]));
-  for (const design of tables) addConstraints(environment, design, designs);
+  const isShared = sharedNames(environment, { ...selected, sequences: model.sequences });
+  for (const design of tables) addConstraints(environment, design, { designs, isShared });
   const views = designViews(environment, model, { tables: designs, views: selected.views });
   const plan: Plan = {
     ...{ version: 1, name },
@@ -131,7 +137,10 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
     },
     tables: tables.map(({ table }) => table),
     views: selected.views.flatMap((each) => views.find(({ item }) => item.name === nameOf(each))?.view ?? []),
-    sequences: model.sequences.map((each) => ({ source: nameOf(each), target: targetPath(name, each) })),
+    sequences: model.sequences.map((each) => ({
+      source: nameOf(each),
+      target: targetPath(environment, each),
+    })),
     accepted: [],
   };
   const excluded = (kind: 'table' | 'view'): Item[] =>
@@ -139,7 +148,7 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
       .filter((object) => !selected[`${kind}s`].some((each) => each === object))
       .map((object) => ({ kind, name: nameOf(object), status: 'left-behind' }));
   const items = [
-    ...model.sequences.map((sequence) => sequenceItem(name, sequence)),
+    ...model.sequences.map((sequence) => sequenceItem(environment, sequence)),
     ...tables.flatMap((table) => table.items),
     ...views.map(({ item }) => item),
     ...excluded('table'),

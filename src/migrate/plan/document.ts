@@ -1,6 +1,7 @@
 import type { Design } from './design.ts';
 import type { SourceModel, SourceTable } from './model.ts';
 import type { PlanTable } from './plan-file.ts';
+import type { RoutineFile } from './routines.ts';
 
 /** Converts a name to a Mermaid identifier, which allows only letters, digits and `_`. */
 const identifier = (name: string): string => name.replace(/[^\p{L}\p{N}_]/gu, '_');
@@ -48,7 +49,11 @@ ${rows.join('\n')}`;
 };
 
 /** Renders `model.md`: an entity-relationship diagram, and the source and target columns of each table. */
-export const modelDocument = ({ plan, tables: designs, items }: Design, model: SourceModel): string => {
+export const modelDocument = (
+  { plan, tables: designs, items }: Design,
+  model: SourceModel,
+  routines: readonly RoutineFile[],
+): string => {
   const tables = designs.map(({ table, source }) => tableText(table, source));
   const views = plan.views.map(({ source, target }) => `- ${source} → \`${target}\``);
   const unmoved = items
@@ -56,6 +61,10 @@ export const modelDocument = ({ plan, tables: designs, items }: Design, model: S
     .map(
       ({ kind, name, status, finding }) => `- ${kind} ${name} (${status}): ${finding?.words ?? 'Excluded'}`,
     );
+  const code = routines.map(
+    ({ name, path, lines }) => `- [${name}](${path}): ${lines === 0 ? 'not readable' : `${lines} line(s)`}`,
+  );
+
   const section = (title: string, lines: readonly string[]): string =>
     lines.length > 0 ? `\n## ${title}\n\n${lines.join('\n')}\n` : '';
   return `# ${plan.source.database} → \`${plan.name}\`
@@ -69,5 +78,5 @@ ${diagram(designs.map(({ source }) => source))}
 ## Physical model
 
 ${tables.join('\n\n')}
-${section('Views', views)}${section('Not moved', unmoved)}`;
+${section('Views', views)}${section('Not moved', unmoved)}${section('Code to rewrite', code)}`;
 };

@@ -2,7 +2,7 @@ import { ignoresCase } from '../tsql/collations.ts';
 import { type Design, offsetText } from './design.ts';
 import { differs, type Finding, refused } from './finding.ts';
 import type { SourceColumn, SourceModel } from './model.ts';
-import { maxNameBytes, storedName, targetName } from './names.ts';
+import { maxNameBytes, type Naming, storedName, targetName } from './names.ts';
 import type { TableDesign } from './tables.ts';
 import { targetType } from './types.ts';
 
@@ -44,8 +44,10 @@ const columnFindings = (table: string, column: SourceColumn, { access }: SourceM
 };
 
 /** Names that collide once they are in lower case and cut to PostgreSQL's limit. */
-export const nameFindings = (where: string, names: readonly string[]): Finding[] => {
-  const groups = [...Map.groupBy(names, storedName).values()].filter(({ length }) => length > 1);
+export const nameFindings = (where: string, names: readonly string[], naming?: Naming): Finding[] => {
+  const groups = [...Map.groupBy(names, (name) => storedName(name, naming)).values()].filter(
+    ({ length }) => length > 1,
+  );
   const advice = 'Change its `target` in plan.json and its name in ddl/';
   return [
     ...groups.map((group) =>
@@ -57,7 +59,9 @@ export const nameFindings = (where: string, names: readonly string[]): Finding[]
     ),
     ...names
       .filter(
-        (name) => storedName(name) !== targetName(name) && !groups.some((group) => group.includes(name)),
+        (name) =>
+          storedName(name, naming) !== targetName(name, naming) &&
+          !groups.some((group) => group.includes(name)),
       )
       .map((name) =>
         differs(`long-name:${where}.${name}`, `PostgreSQL cuts the name after ${maxNameBytes} bytes`, advice),
@@ -89,13 +93,14 @@ const collationFindings = ({ source, table, columns }: TableDesign): Finding[] =
   ];
 };
 
-const tableFindings = (design: TableDesign, model: SourceModel): Finding[] => {
+const tableFindings = (design: TableDesign, model: SourceModel, naming: Naming): Finding[] => {
   const { source, table } = design;
   const findings = [
     ...source.columns.flatMap((column) => columnFindings(table.source, column, model)),
     ...nameFindings(
       table.source,
       source.columns.map(({ name }) => name),
+      naming,
     ),
     ...collationFindings(design),
   ];
@@ -165,11 +170,12 @@ export const findingsOf = (design: Design, model: SourceModel): Finding[] => {
     planned.has(`${schema}.${name}`),
   );
   return [
-    ...design.tables.flatMap((table) => tableFindings(table, model)),
+    ...design.tables.flatMap((table) => tableFindings(table, model, design.options)),
     ...[...Map.groupBy(objects, ({ schema }) => schema)].flatMap(([schema, each]) =>
       nameFindings(
         schema,
         each.map(({ name }) => name),
+        design.options,
       ),
     ),
     ...design.items.flatMap(({ finding }) => finding ?? []),

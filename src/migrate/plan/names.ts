@@ -3,11 +3,17 @@ import { StringDecoder } from 'node:string_decoder';
 /** PostgreSQL silently truncates names to this many bytes (NAMEDATALEN). */
 export const maxNameBytes = 63;
 
+/** With `keepCase`, names keep the source's spelling, and queries must quote them. */
+export type Naming = { readonly keepCase?: boolean | undefined };
+
 /**
  * Converts a source name to one that needs no quoting: lower case, with `_` replacing anything but letters
  * and digits. `FundoComum` → `fundocomum`, `Percentual Mensal` → `percentual_mensal`.
  */
-export const targetName = (name: string): string => {
+export const targetName = (name: string, { keepCase }: Naming = {}): string => {
+  // In a plan, a dot separates the schema from the name.
+  if (keepCase) return name.replaceAll('.', '_');
+
   const plain = name
     .normalize('NFC')
     .toLowerCase()
@@ -17,17 +23,20 @@ export const targetName = (name: string): string => {
 };
 
 /** `targetName` as PostgreSQL stores it: cut to its limit, never inside a character. */
-export const storedName = (name: string): string =>
-  new StringDecoder().write(Buffer.from(targetName(name)).subarray(0, maxNameBytes));
+export const storedName = (name: string, naming?: Naming): string =>
+  new StringDecoder().write(Buffer.from(targetName(name, naming)).subarray(0, maxNameBytes));
+
+/** An object's name in a file name. Accents are removed, because file systems and archives encode them differently. */
+export const fileName = (name: string): string => storedName(name).normalize('NFD').replace(/\W/g, '');
 
 /**
  * Returns an object's qualified target name. Objects of `dbo` go into the schema named after the plan; those
  * of another schema, such as `Vendas`, go into `<plan>_vendas`.
  */
 export const targetPath = (
-  plan: string,
+  { schema: plan, keepCase }: Naming & { readonly schema: string },
   { schema, name }: { readonly schema: string; readonly name: string },
-): string => `${schema === 'dbo' ? plan : `${plan}_${targetName(schema)}`}.${targetName(name)}`;
+): string => `${schema === 'dbo' ? plan : `${plan}_${targetName(schema)}`}.${targetName(name, { keepCase })}`;
 
 /**
  * Quotes a PostgreSQL identifier. Names are always quoted, so that reserved words (`order`, `user`) work too.

@@ -34,6 +34,17 @@ const sqlOf = async (folder: string, name: string): Promise<PlanSql[]> => {
   );
 };
 
+/** The comment that keeps a view's file from running while the file at `path` has only comments. */
+export const waitComment = (path: string): string => `-- Runs once ${path} is written.`;
+
+/** Leaves out views that are still to be written, and those that wait for one: neither may be recorded as created. */
+const readyViews = (views: readonly PlanSql[]): PlanSql[] => {
+  const unwritten = views.filter(({ sql }) => !/^\s*(?!--)\S/m.test(sql));
+  return views.filter(
+    (view) => !unwritten.some((other) => other === view || view.sql.includes(waitComment(other.path))),
+  );
+};
+
 export type PlanFiles = {
   /**
    * Files that run before the rows are loaded: those in `ddl/` numbered below the file that creates the keys.
@@ -47,9 +58,7 @@ export type PlanFiles = {
 export const readPlanFiles = async (folder: string): Promise<PlanFiles> => {
   const ddl = await sqlOf(folder, 'ddl');
   const isBefore = ({ path }: PlanSql): boolean => path < 'ddl/20';
-  // Skips files that contain only comments: a view that is still to be written must not be recorded as
-  // created.
-  const views = (await sqlOf(folder, 'views')).filter(({ sql }) => /^\s*(?!--)\S/m.test(sql));
+  const views = readyViews(await sqlOf(folder, 'views'));
   return {
     before: ddl.filter(isBefore),
     after: [...ddl.filter((file) => !isBefore(file)), ...views],

@@ -164,13 +164,13 @@ const volatileItem = (table: SourceTable, { name, computed }: SourceColumn): Ite
 
 /** The plan of a table and its CREATE TABLE. Keys, checks and indexes are added by `addConstraints`. */
 export const designTable = (drafting: Drafting, source: SourceTable): TableDesign => {
-  const { schema } = drafting.environment;
+  const { schema, keepCase } = drafting.environment;
   const name = nameOf(source);
   const kept = source.columns
     .filter((column) => !isVolatile(column))
     .map((column) => ({
       column,
-      planned: draftColumn(column, drafting.bigints.has(`${name}.${column.name}`)),
+      planned: draftColumn(column, { keepCase, asBigint: drafting.bigints.has(`${name}.${column.name}`) }),
       isCollated: keepsCollation(source, column, drafting.collation),
     }));
   const draft: Draft = {
@@ -195,16 +195,16 @@ export const designTable = (drafting: Drafting, source: SourceTable): TableDesig
     );
   });
   const identity = source.columns.find((column) => column.identity !== null);
-  const target = targetPath(schema, source);
+  const target = targetPath(drafting.environment, source);
   const sql = `CREATE TABLE ${quotedPath(target)} (\n${lines.join(',\n')}\n);`;
   draft.items.unshift({ kind: 'table', name, status: 'moved', ddl: { file: ddlFiles.tables, sql } });
   return {
     ...draft,
     table: {
       ...{ source: name, target, model: objectHash(source) },
-      key: orderingIndex(source)?.columns.map((column) => targetName(column.name)) ?? [],
+      key: orderingIndex(source)?.columns.map((column) => targetName(column.name, { keepCase })) ?? [],
       ...{ columns: stored, computed },
-      ...(identity ? { identity: targetName(identity.name) } : {}),
+      ...(identity ? { identity: targetName(identity.name, { keepCase }) } : {}),
     },
   };
 };

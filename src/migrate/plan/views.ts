@@ -6,8 +6,9 @@ import { draftColumn, typedColumn } from './columns.ts';
 import { differs, type Item } from './finding.ts';
 import { objectHash } from './fingerprint.ts';
 import { nameOf, type SourceColumn, type SourceModel, type SourceTable, type SourceView } from './model.ts';
-import { quoted, quotedPath, storedName, targetPath } from './names.ts';
+import { fileName, quoted, quotedPath, targetPath } from './names.ts';
 import type { PlanView } from './plan-file.ts';
+import { waitComment } from './plan-folder.ts';
 import type { TableDesign } from './tables.ts';
 
 /** A table or view that a view reads. */
@@ -19,10 +20,9 @@ export type ViewDesign = {
   readonly view?: PlanView;
   /** The view's SQL file in the plan folder. */
   readonly file?: { readonly path: string; readonly text: string };
-  /**
-   * This view's description for translating other views that select from it; undefined if it was not
-   * translated.
-   */
+  /** Files of the untranslated views that must be written before this view exists, including its own. */
+  readonly unwritten?: readonly string[];
+  /** This view's description for translating other views that select from it. */
   readonly relation?: Relation;
   readonly translated?: { readonly source: SourceView; readonly inputs: readonly ViewInput[] };
   readonly volatility: ReadonlySet<Volatility>;
@@ -61,23 +61,27 @@ const asComment = (text: string): string =>
     .replace(/[ \r]+$/gm, '');
 
 const designOf = (
-  schema: string,
+  environment: Environment,
   source: SourceView,
   number: number,
   query: Translated | Error,
 ): ViewDesign => {
   const name = nameOf(source);
-  const target = targetPath(schema, source);
+  const target = targetPath(environment, source);
   const columns = source.columns.map((column, at) =>
     refined(column, query instanceof Error ? '' : query.columns[at]?.type),
   );
-  const planned = columns.map((column) => draftColumn(column));
+  const planned = columns.map((column) => draftColumn(column, environment));
   const view = { source: name, target, model: objectHash(source), columns: planned.flat() };
-  // Accents are removed from the file name, because file systems and archives encode them differently.
-  const fileName = storedName(source.name).normalize('NFD').replace(/\W/g, '');
-  const path = `views/${String(10 * number).padStart(3, '0')}-${fileName}.sql`;
+  const path = `views/${String(10 * number).padStart(3, '0')}-${fileName(source.name)}.sql`;
   const head = `CREATE VIEW ${quotedPath(target)} (${view.columns.map((each) => quoted(each.target)).join(', ')}) AS`;
   const original = asComment(`In the source:\n${source.definition?.trim() ?? '(encrypted)'}`);
+  const relation: Relation = {
+    sql: quotedPath(target),
+    columns: (prefix) =>
+      columns.map((column, at) => typedColumn(column, planned[at] ?? [], { prefix, isCollated: false })),
+  };
+
   if (query instanceof Error) {
     const advice = 'Write it in its file in views/. Its rows are then compared like those of any other view';
     return {
@@ -93,6 +97,8 @@ const designOf = (
         text: `${asComment(`To be written by hand: ${query.message}.\n${head} …`)}\n\n${original}\n`,
       },
       volatility: new Set(),
+      relation,
+      unwritten: [path],
     };
   }
   const sql = `${head}\n${query.sql};`;
@@ -114,11 +120,31 @@ const designOf = (
     file: { path, text: `${sql}\n\n${original}\n` },
     volatility: query.volatility,
     translated: { source, inputs: query.inputs },
-    relation: {
-      sql: quotedPath(target),
-      columns: (prefix) =>
-        columns.map((column, at) => typedColumn(column, planned[at] ?? [], { prefix, isCollated: false })),
-    },
+    relation,
+  };
+};
+
+/** Postpones a translated view until the untranslated views that it reads are written. */
+const postponed = ({ translated, ...design }: ViewDesign, awaited: readonly string[]): ViewDesign => {
+  const {
+    item: { kind, name },
+    view,
+    file,
+  } = design;
+  if (!translated || !view || !file)
+    return { ...design, unwritten: [...awaited, ...(design.unwritten ?? [])] };
+
+  const finding = differs(
+    `view:${name}`,
+    'Translated, but not created yet: it reads a view that is not translated',
+    `Write ${awaited.join(' and ')}. The next run then creates this view too`,
+  );
+  return {
+    ...design,
+    item: { kind, name, status: 'manual', finding },
+    view: { ...view, manual: true },
+    file: { ...file, text: [...awaited.map(waitComment), file.text].join('\n') },
+    unwritten: awaited,
   };
 };
 
@@ -150,6 +176,7 @@ export const designViews = (
     begun.add(view);
     let missing: string | undefined;
     const inherited = new Set<Volatility>();
+    const awaited = new Set<string>();
     const inputs = new Map<ViewInput['object'], ViewInput>();
     const reading = (object: ViewInput['object'], found: Relation): Relation => {
       inputs.set(object, { object, relation: found });
@@ -165,6 +192,7 @@ export const designViews = (
       if (table) return reading(object, { sql: quotedPath(table.table.target), columns: table.columns });
       const other = 'definition' in object ? design(object) : undefined;
       for (const each of other?.volatility ?? []) inherited.add(each);
+      for (const each of other?.unwritten ?? []) awaited.add(each);
       if (!other || other.item.status === 'left-behind') missing = nameOf(object);
       return reading(object, other?.relation ?? unsupported(`the view ${nameOf(object)}, which it reads,`));
     };
@@ -182,12 +210,10 @@ export const designViews = (
       };
     });
     const isOrphan = query instanceof UntranslatableError && missing !== undefined;
-    designs.set(
-      view,
-      isOrphan
-        ? leftBehind(view, missing ?? '')
-        : designOf(environment.schema, view, designs.size + 1, query),
-    );
+    const own = isOrphan
+      ? leftBehind(view, missing ?? '')
+      : designOf(environment, view, designs.size + 1, query);
+    designs.set(view, awaited.size > 0 ? postponed(own, [...awaited]) : own);
     return designs.get(view);
   };
   for (const view of selected.views) design(view);

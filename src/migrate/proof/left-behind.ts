@@ -46,7 +46,8 @@ const missingIn = (source: SourceTable, table: PlanTable, target: TargetTable): 
     );
   };
   const moved = source.columns.filter(({ name }) => columnOf(name));
-  const lacks = ({ name }: { name: string }): boolean => !target.constraints.includes(storedName(name));
+  const lacks = ({ name }: { name: string }): boolean =>
+    ![false, true].some((keepCase) => target.constraints.includes(storedName(name, { keepCase })));
   const indexes = source.indexes.filter(
     ({ kind, filter, columns, method }) =>
       method !== undefined ||

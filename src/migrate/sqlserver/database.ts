@@ -89,7 +89,7 @@ export const readSequences = async (server: SqlServer, major: number): Promise<S
 };
 
 /** Kinds of objects by their `type` in sys.objects. */
-const objectKinds: Readonly<Record<string, string>> = {
+export const objectKinds: Readonly<Record<string, string>> = {
   ...{ P: 'procedures', PC: 'procedures', X: 'procedures', RF: 'procedures' },
   ...{ FN: 'functions', IF: 'functions', TF: 'functions', FS: 'functions', FT: 'functions', AF: 'functions' },
   ...{ SN: 'synonyms', R: 'rules', D: 'bound-defaults', SQ: 'queues', PG: 'plan-guides' },

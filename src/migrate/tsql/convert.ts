@@ -73,10 +73,8 @@ const dateFormat = (type: string, style: number | undefined): string | undefined
   return baseOf(type) === 'datetime2' && !format.includes('MS') ? format : undefined;
 };
 
-const dateText = (scope: Scope, value: Typed, style: number | undefined): string => {
-  const format =
-    dateFormat(value.type, style) ??
-    unsupported(`converting ${value.type} to a string with style ${style ?? 0}`);
+/** Formats a date with a pattern of `to_char`. */
+export const formattedDateSql = (scope: Scope, value: Typed, format: string): string => {
   const timestamp = timestampSql(value);
   if (!scope.isImmutable) return `to_char(${timestamp}, '${format}')`;
   const parts = (format.match(/YYYY|YY|MM|DD|HH24|MI|SS|MS|./g) ?? []).map((part) => {
@@ -86,6 +84,13 @@ const dateText = (scope: Scope, value: Typed, style: number | undefined): string
       : `'${part}'`;
   });
   return `(${parts.join(' || ')})`;
+};
+
+const dateText = (scope: Scope, value: Typed, style: number | undefined): string => {
+  const format =
+    dateFormat(value.type, style) ??
+    unsupported(`converting ${value.type} to a string with style ${style ?? 0}`);
+  return formattedDateSql(scope, value, format);
 };
 
 /**
@@ -179,8 +184,24 @@ const toBit = ({ sql, type, literal }: Typed): string | undefined => {
 const dateLiteral =
   /^(?:(\d{4})-?(\d\d)-?(\d\d))?[ T]?(\d\d?:\d\d(?::\d\d(?:\.\d{1,7})?)?)? ?(Z|[+-]\d\d:\d\d)?$/;
 
+/**
+ * Rewrites a constant such as `1/1/1900 12:00:00 AM` in ISO 8601, if it has only one valid reading whether the day
+ * or the month comes first. Other text is returned unchanged.
+ */
+const isoLiteral = (text: string): string => {
+  const [, one, other, year, hour = '0', rest = ':00', half] =
+    /^(\d\d?)[/.-](\d\d?)[/.-](\d{4})(?: +(\d\d?)(:[\d:.]+) ?([AP]M)?)?$/i.exec(text) ?? [];
+  const [month = 0, day = 0] = [Number(one), Number(other)].sort((left, right) => left - right);
+  const hasOneReading = month >= 1 && month <= 12 && (day === month || day > 12);
+  if (!hasOneReading) return text;
+
+  const hours = half === undefined ? hour : (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0);
+  return `${year}${String(month * 100 + day).padStart(4, '0')} ${hours}${rest}`;
+};
+
 const parseDate = (text: string, style: number | undefined): Typed | undefined => {
-  const [whole, year = '1900', month = '01', day = '01', time = '00:00', zone] = dateLiteral.exec(text) ?? [];
+  const [whole, year = '1900', month = '01', day = '01', time = '00:00', zone] =
+    dateLiteral.exec(style ? text : isoLiteral(text)) ?? [];
   if (whole === undefined || ![undefined, 0, 20, 21, 23, 112, 120, 121, 126, 127].includes(style))
     return undefined;
   const local = `${year}-${month}-${day} ${time.replace(/(\.\d{6})\d/, '$1')}`;
@@ -271,7 +292,8 @@ const toOther = (value: Typed, type: string): string | undefined => {
 /** Converts a value as CONVERT does. @throws UntranslatableError */
 export const convert = (scope: Scope, value: Typed, type: string, style?: number): Typed => {
   if (value.type === type) return value;
-  const fail = (): never => unsupported(`converting ${value.type} to ${type}`);
+  const fail = (): never =>
+    unsupported(`converting ${value.literal === undefined ? value.type : `'${value.literal}'`} to ${type}`);
   if (value.type === 'null')
     return { type, sql: `NULL::${targetType(type) ?? 'text'}`, companion: 'NULL::smallint' };
   const family = familyOf(type);

@@ -1,5 +1,13 @@
 import { targetType } from '../plan/types.ts';
-import { convert, datetimeSql, fractionOf, roundedTimestampSql, ticksSql, timestampSql } from './convert.ts';
+import {
+  convert,
+  datetimeSql,
+  formattedDateSql,
+  fractionOf,
+  roundedTimestampSql,
+  ticksSql,
+  timestampSql,
+} from './convert.ts';
 import { unsupported } from './syntax.ts';
 import { baseOf, familyOf, type Scope, type Typed } from './typed.ts';
 
@@ -130,6 +138,25 @@ export const dateDiff = (scope: Scope, part: string, from: Typed, to: Typed): Ty
     return periodOf(part, showsTicks ? ticksSql(value.sql, 7) : timestampSql(value));
   });
   return { type: 'int', sql: `(${end} - ${start})::integer` };
+};
+
+/** The numeric specifiers of .NET's custom date formats, as `to_char` spells them. */
+const formatFields = new Map(
+  Object.entries({ yyyy: 'YYYY', yy: 'YY', MM: 'MM', dd: 'DD', HH: 'HH24', mm: 'MI', ss: 'SS' }),
+);
+
+/** Translates FORMAT of a date. `/` and `:` stand for the culture's separators, which they are in the accepted cultures. */
+export const formatDate = (scope: Scope, value: Typed, { literal }: Typed, culture?: Typed): Typed => {
+  if (familyOf(value.type) !== 'date') return unsupported(`FORMAT of ${value.type}`);
+  if (!literal) return unsupported('FORMAT without a constant pattern');
+  if (culture && !/^(en-US|en-GB|pt-BR)$/i.test(culture.literal ?? ''))
+    return unsupported('FORMAT in this culture');
+
+  const format = literal.replace(
+    /([^-/:. _])\1*/g,
+    (field) => formatFields.get(field) ?? unsupported(`FORMAT with the pattern '${literal}'`),
+  );
+  return { type: 'nvarchar(4000)', sql: formattedDateSql(scope, value, format) };
 };
 
 /** Translates EOMONTH. */

@@ -4,8 +4,15 @@ import { convert, stringSql, tryConvert } from './convert.ts';
 import { clock, clockTypes, dateAdd, dateDiff, datePart, datePartOf } from './date-functions.ts';
 import { builtins } from './functions.ts';
 import { calculate, choose, comparable, compare, condition, like } from './operators.ts';
-import { type Call, type Expression, type Ordering, unsupported } from './syntax.ts';
-import { isNumber, type Scope, stringType, type Typed } from './typed.ts';
+import {
+  attempt,
+  type Call,
+  type Expression,
+  type Ordering,
+  UntranslatableError,
+  unsupported,
+} from './syntax.ts';
+import { familyOf, isNumber, lengthOf, type Scope, stringType, type Typed } from './typed.ts';
 import { neighbour } from './windows.ts';
 
 /** Types a numeric constant by "Constants (Transact-SQL)": an integer above 2,147,483,647 is a decimal. */
@@ -82,6 +89,36 @@ const translateCall = (scope: Scope, call: Call): Typed => {
   return builtin ? builtin(scope, ...args()) : unsupported(`the function ${call.path.join('.')}`);
 };
 
+type Cast = Extract<Expression, { kind: 'cast' }>;
+
+/** Whether a conversion prints a whole day, year first, and no time. */
+const printsDay = ({ type, style = 0 }: Cast): boolean => {
+  if (familyOf(type) !== 'text') return false;
+  return style === 112
+    ? lengthOf(type) >= 8
+    : [20, 21, 23, 120, 121].includes(style) && lengthOf(type) === 10;
+};
+
+/** Translates a cast's operand. In `CAST(CONVERT(char(8), d, 112) AS datetime)`, the text only removes the time. */
+const castOperand = (scope: Scope, { value, type, style, isTry }: Cast): Typed => {
+  const readsDate = familyOf(type) === 'date' && style === undefined && !isTry;
+  const printed = readsDate && value.kind === 'cast' && printsDay(value) && translate(scope, value.value);
+
+  return printed && familyOf(printed.type) === 'date'
+    ? convert(scope, printed, 'date')
+    : translate(scope, value);
+};
+
+const translateCast = (scope: Scope, node: Cast): Typed => {
+  const operand = castOperand(scope, node);
+  const result = attempt(() => (node.isTry ? tryConvert : convert)(scope, operand, node.type, node.style));
+  if (result instanceof UntranslatableError) return unsupported(`${result.what} in \`${node.text}\``);
+
+  // A cast constant is no literal: it has the full precision of its type, not just the digits that it needs.
+  const { literal: _, ...converted } = result;
+  return converted;
+};
+
 const translateOperator = (scope: Scope, node: Extract<Expression, { kind: 'operator' }>): Typed => {
   const { operator } = node;
   const [left, right] = [translate(scope, node.left), translate(scope, node.right)];
@@ -150,17 +187,8 @@ export const translate = (scope: Scope, node: Expression): Typed => {
       const [value, ...list] = comparable(scope, [node.value, ...node.list].map(inner));
       return condition(`${value} IN (${list.join(', ')})`);
     }
-    case 'cast': {
-      // Do not treat a cast constant as a literal: a cast result has the full precision of its type, not just
-      // the digits that the constant needs.
-      const { literal: _, ...converted } = (node.isTry ? tryConvert : convert)(
-        scope,
-        inner(node.value),
-        node.type,
-        node.style,
-      );
-      return converted;
-    }
+    case 'cast':
+      return translateCast(scope, node);
     case 'collate': {
       const collation = /^database_default$/i.test(node.collation) ? scope.collation : node.collation;
       return { ...inner(node.value), collation, isExplicit: true, isCollated: false };

@@ -1,7 +1,7 @@
 import { targetType } from '../plan/types.ts';
 import { collationOf, comparedUnder, ignoresCase, uncollatedSql } from './collations.ts';
 import { convert, paddedSql, stringSql, withOneCollation } from './convert.ts';
-import { datePart, endOfMonth } from './date-functions.ts';
+import { datePart, endOfMonth, formatDate } from './date-functions.ts';
 import { asString, choose, compare, concatenate, searchableSql } from './operators.ts';
 import { likePattern, literalPattern } from './patterns.ts';
 import { unsupported } from './syntax.ts';
@@ -257,6 +257,7 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map(
     year: (scope, value) => datePart(scope, 'year', value),
     month: (scope, value) => datePart(scope, 'month', value),
     day: (scope, value) => datePart(scope, 'day', value),
+    format: formatDate,
     eomonth: (scope, date, ...months) => endOfMonth(scope, date, ...months),
     datefromparts: (scope, ...parts) => ({
       type: 'date',

@@ -45,7 +45,7 @@ const parseType = ({ cursor }: Parser): string => {
   return /^(time|datetime2|datetimeoffset)$/.test(name) ? `${name}(${args[0] ?? 7})` : name;
 };
 
-type Cast = Extract<Expression, { kind: 'cast' }>;
+type Cast = Omit<Extract<Expression, { kind: 'cast' }>, 'text'>;
 
 const parseCast = (parser: Parser): Cast => {
   const value = parseExpression(parser);
@@ -61,6 +61,15 @@ const parseConvert = (parser: Parser): Cast => {
   if (style.kind !== 'number') return unsupported('CONVERT with a variable style');
   return { kind: 'cast', value, type, style: Number(style.text) };
 };
+
+const parseConversion = (parser: Parser): Expression =>
+  parser.cursor.withText(() => {
+    const name = parser.cursor.next().text.toLowerCase();
+    const cast = parser.cursor.inParentheses(() =>
+      (name.endsWith('cast') ? parseCast : parseConvert)(parser),
+    );
+    return { ...cast, isTry: name.startsWith('try') };
+  });
 
 const parseCase = (parser: Parser): Expression => {
   const { cursor } = parser;
@@ -148,11 +157,7 @@ const parsePrimary = (parser: Parser): Expression => {
       ? { kind: 'subquery', query: cursor.inParentheses(parser.query) }
       : cursor.inParentheses(() => parseExpression(parser));
   if (cursor.isAt(1, '(')) {
-    if (cursor.take('cast')) return cursor.inParentheses(() => parseCast(parser));
-    if (cursor.take('convert')) return cursor.inParentheses(() => parseConvert(parser));
-    if (cursor.take('try_cast')) return { ...cursor.inParentheses(() => parseCast(parser)), isTry: true };
-    if (cursor.take('try_convert'))
-      return { ...cursor.inParentheses(() => parseConvert(parser)), isTry: true };
+    if (cursor.isAt(0, 'cast', 'convert', 'try_cast', 'try_convert')) return parseConversion(parser);
     if (cursor.isAt(0, 'left', 'right')) return parseCall(parser, [cursor.next().text]);
   }
   const path = cursor.path();

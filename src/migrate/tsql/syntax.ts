@@ -3,8 +3,11 @@
  * problem in the migration plan.
  */
 export class UntranslatableError extends Error {
+  readonly what: string;
+
   constructor(what: string) {
     super(`${what} has no exact translation`);
+    this.what = what;
     this.name = 'UntranslatableError';
   }
 }
@@ -71,6 +74,8 @@ export type Expression =
   | { readonly kind: 'subquery' | 'exists'; readonly query: Query }
   | {
       readonly kind: 'cast';
+      /** The T-SQL, for messages. */
+      readonly text: string;
       readonly value: Expression;
       readonly type: string;
       readonly style?: number;

@@ -114,6 +114,15 @@ export class Cursor {
     return result;
   }
 
+  /** Adds the T-SQL that `parse` consumes to its result, on one line. */
+  withText<Result>(parse: () => Result): Result & { text: string } {
+    const start = this.#at;
+    const result = parse();
+
+    const words = this.#tokens.slice(start, this.#at).map(({ text }) => text);
+    return { ...result, text: words.join(' ').replace(/ (?=[(),.])|(?<=[(.]) /g, '') };
+  }
+
   expectEnd(): void {
     while (this.take(';'));
     if (this.peek()) this.fail();

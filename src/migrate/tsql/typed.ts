@@ -1,3 +1,4 @@
+import type { Naming } from '../plan/names.ts';
 import { partsOf } from '../plan/types.ts';
 import { type Expression, type Query, unsupported } from './syntax.ts';
 
@@ -32,7 +33,7 @@ export type Typed = {
 export type Volatility = 'clock' | 'generates' | 'order';
 
 /** The settings of the two databases that affect the translation of an expression. */
-export type Environment = {
+export type Environment = Naming & {
   /** The PostgreSQL schema that holds the collations of the migration plan. */
   readonly schema: string;
   /** The source database's default collation. */

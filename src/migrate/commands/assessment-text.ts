@@ -1,0 +1,81 @@
+import type { Assessment } from '../assess/assess.ts';
+import type { Finding } from '../plan/finding.ts';
+
+const headings = {
+  refused: 'Refused: resolve these before migrating',
+  manual: 'Manual work: the target lacks these until you write them',
+  loses: 'Loses: values change; accept these losses in the plan',
+  differs: 'Differs: values are kept, but the target behaves differently',
+};
+
+/** Number of objects named in a summary. */
+const maxNames = 5;
+
+const objectOf = ({ id }: Finding): string => id.slice(id.indexOf(':') + 1);
+
+const topicOf = ({ id }: Finding): string => id.slice(0, id.indexOf(':'));
+
+/** A finding's words without the list of columns that differs from table to table. */
+const commonWords = (finding: Finding): string =>
+  topicOf(finding) === 'case'
+    ? 'Queries compare text outside keys case-sensitively in the target, unlike in the source'
+    : finding.words;
+
+const findingText = ({ id, words, values, sql, advice }: Finding): string =>
+  `  ${id}${values === undefined ? '' : `: ${values} values`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
+
+/** Returns one paragraph for each set of findings that differ only in their object. */
+const summaries = (findings: readonly Finding[]): string[] => {
+  const groups = Map.groupBy(findings, (each) =>
+    [topicOf(each), commonWords(each), each.advice, each.sql].join('\n'),
+  );
+
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    if (!first || group.length === 1) return group.map(findingText);
+
+    const names = group.slice(0, maxNames).map(objectOf).join(', ');
+    const more = group.length > maxNames ? ` and ${group.length - maxNames} more (--all lists them)` : '';
+    return `  ${topicOf(first)} (${group.length}): ${names}${more}\n    ${commonWords(first)}\n    → ${first.advice}`;
+  });
+};
+
+const inventoryText = ({ inventory }: Assessment): string => {
+  const row = (kind: string, ...cells: (string | number)[]): string =>
+    `${kind.padEnd(20)}${cells.map((cell) => String(cell).padStart(13)).join('')}`;
+  const rows = [...Map.groupBy(inventory, ({ kind }) => kind)].map(([kind, items]) =>
+    row(
+      kind,
+      ...['moved', 'manual', 'left-behind'].map(
+        (status) => items.filter((item) => item.status === status).length,
+      ),
+    ),
+  );
+  return [row('', 'moved', 'manual work', 'left behind'), ...rows].join('\n');
+};
+
+/** Formats an assessment. Refusals and losses are always listed one by one, because each must be settled. */
+export const assessmentText = (assessment: Assessment, { all = false }: { all?: boolean } = {}): string => {
+  const { database, server, tables, views, rows, findings, inventory, rehearsal, maxLobKb } = assessment;
+
+  const manual = new Set(inventory.filter(({ status }) => status === 'manual').map(({ name }) => name));
+  const sections = Map.groupBy(findings, (each): string =>
+    each.kind === 'differs' && manual.has(objectOf(each)) ? 'manual' : each.kind,
+  );
+  const groups = Object.entries(headings).flatMap(([section, heading]) => {
+    const own = sections.get(section);
+    if (!own) return [];
+
+    const isFull = all || section === 'refused' || section === 'loses';
+    return [heading, ...(isFull ? own.map(findingText) : summaries(own))].join('\n');
+  });
+
+  return [
+    `${database} on ${server}: ${tables} tables, ${views} views, about ${rows} rows${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
+    inventoryText(assessment),
+    rehearsal
+      ? `Rehearsed ${rehearsal.statements} statements on the target and evaluated ${rehearsal.expressions} expressions and ${rehearsal.views} views in both databases.`
+      : 'Nothing was rehearsed on a target.',
+    ...groups,
+  ].join('\n\n');
+};
