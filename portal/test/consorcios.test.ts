@@ -28,6 +28,13 @@ describe('consórcio simulation form', () => {
     expect(JSON.stringify(body)).not.toContain('lance');
   });
 
+  it('a reduced instalment lasts until the given month, or until that of the bid', () => {
+    const wish = { ...initialForm, reduction: { share: '70', month: '12' }, bidMonth: '5' };
+
+    expect(requestOf(wish).body?.parcelaReduzida).toEqual({ percentual: '70', mes: 12 });
+    expect(requestOf({ ...wish, hasBid: true }).body?.parcelaReduzida).toEqual({ percentual: '70', mes: 5 });
+  });
+
   it('the simulation form reports each invalid field and builds no request', () => {
     const wrong = {
       ...initialForm,

@@ -1859,6 +1859,36 @@ export type ConsorcioSimulation = {
     anual: string;
     parcelas: { mes: number; credito: string; parcela: string }[];
     totalPago: string;
+    lance?: {
+      mes: number;
+      valor: string;
+      recursosProprios: string;
+      embutido: string;
+      creditoLiquido: string;
+      reduzindoPrazo: {
+        parcelasQuitadas: number;
+        parcelasRestantes: number;
+        parcela: string;
+        ultimaParcela: string;
+      };
+      reduzindoParcela: {
+        parcelasQuitadas: number;
+        parcelasRestantes: number;
+        parcela: string;
+        ultimaParcela: string;
+      };
+    };
+  };
+  parcelaReduzida?: {
+    percentual: string;
+    mes: number;
+    depois: {
+      fundoComum: string;
+      taxaAdministracao: string;
+      fundoReserva: string;
+      seguro: string;
+      total: string;
+    };
   };
   lance?: {
     mes: number;
@@ -1889,6 +1919,7 @@ export type NewConsorcioSimulation = {
   prazo?: number;
   reajusteAnual?: string;
   lance?: { recursosProprios?: string; embutido?: string; mes?: number };
+  parcelaReduzida?: { percentual: string; mes?: number };
 };
 
 export type ConsorcioQuota = {
@@ -3512,7 +3543,14 @@ export type Api = {
   'POST /v1/queues/{queue}/redrive': { answer: Redrive };
   'POST /v1/alerts/actions/{actionId}/undo': { answer: AlertAction };
   'GET /v1/consorcios/planos': {
-    query: { segmento?: string; credito?: string; parcela?: string; prazo?: number; limit?: number };
+    query: {
+      segmento?: string;
+      credito?: string;
+      parcela?: string;
+      prazo?: number;
+      parcelaReduzida?: string;
+      limit?: number;
+    };
     answer: ConsorcioPlans;
   };
   'POST /v1/consorcios/simulacoes': { body: NewConsorcioSimulation; answer: ConsorcioSimulation };

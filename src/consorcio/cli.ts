@@ -1,5 +1,6 @@
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { alwaysJsonOption } from '../platform/cli/json-option.ts';
+import { integerOption } from '../platform/cli/numbers.ts';
 import type { CompareOptions, SimulateOptions } from './commands/consorcio.ts';
 
 const load = () => import('./commands/consorcio.ts');
@@ -8,6 +9,7 @@ const examples = `
 Examples:
   lastro consorcio simulate --segmento "Veículo leve" --credito 30000
   lastro consorcio simulate --segmento imovel --parcela 2500 --lance 10 --embutido 20
+  lastro consorcio simulate --credito 80.000,00 --parcela-reduzida 50 --mes 12
   lastro consorcio quota M00050 2
   lastro consorcio compare --old 'sqlserver://user:password@host/consorcio'
 Exit codes: 0 success, 1 not found or results differ, 2 invalid usage.`;
@@ -32,6 +34,12 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option('--lance <percent>', 'bid from own funds, as a percentage of the credit')
     .option('--embutido <percent>', 'bid that is deducted from the credit, as a percentage')
+    .option('--parcela-reduzida <percent>', 'share of the instalment that is paid until contemplation')
+    .option(
+      '--mes <month>',
+      'month of contemplation (default: 1 with a bid, or else half the term)',
+      integerOption(1, 240),
+    )
     .option('--json', 'print the result as the API returns it')
     .action(async (options: SimulateOptions) => (await load()).simulateCommand(context, options));
   consorcio

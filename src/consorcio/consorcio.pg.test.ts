@@ -125,6 +125,14 @@ describe('a simulation', () => {
     [{ credito: '1', parcela: '1' }, ''],
     [{ credito: 30_000 }, '/credito'],
     [{ credito: '30000', lance: { embutido: '60', recursosProprios: '60' } }, '/lance'],
+    [
+      { credito: '30000', grupo: 'A00060', parcelaReduzida: { percentual: '50', mes: 60 } },
+      '/parcelaReduzida/mes',
+    ],
+    [
+      { credito: '30000', lance: { embutido: '10' }, parcelaReduzida: { percentual: '50', mes: 9 } },
+      '/parcelaReduzida/mes',
+    ],
     [{ credito: '30000', grupo: 'A00060', lance: { embutido: '10', mes: 60 } }, '/lance/mes'],
   ])('rejects the invalid simulation request %j', async (body, pointer) => {
     const answer = await simulate(body);
@@ -162,6 +170,22 @@ const atTerminal = async (...args: string[]): Promise<string> => {
 };
 
 describe('the consorcio commands', () => {
+  it('reads Brazilian numbers, notes the unchecked limit of a bid, and lists other plans', async () => {
+    const stdout = await atTerminal(
+      ...'simulate --credito 30.000,00 --reajuste-anual 4,5 --embutido 90'.split(' '),
+    );
+
+    expect(stdout).toMatch(/R\$ 30000.00 in.*at 4.5000 %.*is not checked.*Other plans.*, parcela \d/s);
+  });
+
+  it('finds a plan by its reduced instalment, and assumes contemplation at half the term', async () => {
+    const stdout = await atTerminal(
+      ...'simulate --grupo A00060 --parcela 292,50 --parcela-reduzida 50'.split(' '),
+    );
+
+    expect(stdout).toMatch(/parcela +292.50.*from month 31 +877.50/s);
+  });
+
   it("`lastro consorcio simulate` prints a plan's instalment and net credit, and `compare` finds no differences between identical databases", async () => {
     const args = ['--segmento', 'veiculo leve', '--credito', '30000', '--lance', '10', '--embutido', '20'];
     const said = await atTerminal('simulate', ...args);
@@ -176,7 +200,11 @@ describe('the consorcio commands', () => {
   it.each([
     [['simulate', '--segmento', 'imovel'], 2, /credito or parcela/],
     [['simulate', '--credito', '30 mil'], 2, /expected reais as text/],
-    [['simulate', '--segmento', 'barco', '--credito', '1'], 1, /No group currently offers/],
+    [
+      ['simulate', '--segmento', 'barco', '--credito', '1'],
+      1,
+      /No group currently offers.*Imóvel, Motocicleta/,
+    ],
     [['quota', 'A00060', '999'], 1, /Quota 999 of group A00060 has no holder/],
     [['compare', '--quotas', 'all'], 2, /--quotas: .* found all/],
   ])(

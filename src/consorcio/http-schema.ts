@@ -25,6 +25,12 @@ const percentage = decimal(
   'expected a percentage as text, from "0" to "100", such as "12.5"',
 ).refine((value) => value <= 1_000_000n, 'expected at most "100"');
 
+const reducedShare = percentage
+  .refine((value) => value > 0n, 'expected more than "0"')
+  .describe(
+    'Percentage of the instalment that is paid until contemplation. `parcela` is then the reduced one.',
+  );
+
 const group = z.string().regex(/^[A-Z0-9]{1,6}$/, 'expected a group code, such as A00060');
 const months = z.coerce.number().int().min(1).max(240);
 const segment = z.string().min(1).max(40).describe('`Imóvel`; accents and capitals do not matter.');
@@ -49,6 +55,7 @@ export const plansQuerySchema = z.strictObject({
   credito: amount.optional().describe('Only credits of at least this amount, smallest first.'),
   parcela: amount.optional().describe('Only instalments of at most this amount, largest credit first.'),
   prazo: months.optional().describe('Max term in months.'),
+  parcelaReduzida: reducedShare.optional(),
   limit: z.coerce.number().int().min(1).max(500).default(50),
 });
 
@@ -74,7 +81,11 @@ export const plansSchema = z.object({ items: z.array(plan) }).meta({
 const bid = z
   .strictObject({
     recursosProprios: percentage.default(0n).describe('Percentage of the credit that the member pays.'),
-    embutido: percentage.default(0n).describe('Percentage deducted from the credit itself (embedded bid).'),
+    embutido: percentage
+      .default(0n)
+      .describe(
+        'Percentage deducted from the credit itself (embedded bid). The limit of the group is not checked.',
+      ),
     mes: z.int().min(1).max(240).default(1).describe('Month of the assembly at which the bid wins.'),
   })
   .refine(
@@ -96,6 +107,21 @@ export const simulationBodySchema = z
         "Assumed annual price change. Default: the change in the group's index over the last twelve months.",
       ),
     lance: bid.optional(),
+    parcelaReduzida: z
+      .strictObject({
+        percentual: reducedShare,
+        mes: z
+          .int()
+          .min(1)
+          .max(240)
+          .optional()
+          .describe('Month of contemplation. Default: that of the bid, or else half the term.'),
+      })
+      .optional(),
+  })
+  .refine(({ lance, parcelaReduzida }) => !lance || (parcelaReduzida?.mes ?? lance.mes) === lance.mes, {
+    path: ['parcelaReduzida', 'mes'],
+    message: 'expected the month of the bid, which is the contemplation',
   })
   .refine(
     ({ credito, parcela }) => (credito === undefined) !== (parcela === undefined),
@@ -129,6 +155,16 @@ const payoff = z.object({
   ultimaParcela: reais,
 });
 
+const bidResult = z.object({
+  mes: z.int(),
+  valor: reais.describe('Capped at the balance in that month.'),
+  recursosProprios: reais,
+  embutido: reais,
+  creditoLiquido: reais.describe('The credit remaining for the purchase.'),
+  reduzindoPrazo: payoff.describe('The result if the bid pays off the last instalments.'),
+  reduzindoParcela: payoff.describe('The result if the bid reduces every instalment.'),
+});
+
 export const simulationSchema = z
   .object({
     grupo: z.string(),
@@ -146,21 +182,19 @@ export const simulationSchema = z
         anual: percent,
         parcelas: z.array(z.object({ mes: z.int(), credito: reais, parcela: reais })),
         totalPago: reais,
+        lance: bidResult.optional().describe('The bid at the projected prices.'),
       })
       .describe(
         'The instalment if the price changes as assumed. All other amounts are at the current price.',
       ),
-    lance: z
+    parcelaReduzida: z
       .object({
-        mes: z.int(),
-        valor: reais.describe('Capped at the balance in that month.'),
-        recursosProprios: reais,
-        embutido: reais,
-        creditoLiquido: reais.describe('The credit remaining for the purchase.'),
-        reduzindoPrazo: payoff.describe('The result if the bid pays off the last instalments.'),
-        reduzindoParcela: payoff.describe('The result if the bid reduces every instalment.'),
+        percentual: percent,
+        mes: z.int().describe('The last month with the reduced instalment.'),
+        depois: instalment.describe('The instalment after contemplation, without a bid.'),
       })
       .optional(),
+    lance: bidResult.optional(),
   })
   .meta({
     title: 'ConsorcioSimulation',

@@ -43,6 +43,12 @@ export type Terms = {
 };
 
 /**
+ * A reduced instalment (parcela reduzida): up to the month of contemplation, `mes`, the member pays only
+ * `percentual` of each component, in ten-thousandths of a percent. The balance is then spread over the rest.
+ */
+export type Reduction = { readonly percentual: bigint; readonly mes: number };
+
+/**
  * A member's debt, in fixed-point fractions of the asset's price (see `fullShare`). Each instalment but the
  * last is the amount `regular.of` divided by the month count `regular.months`.
  */
@@ -51,6 +57,7 @@ export type Debt = {
   readonly regular: { readonly of: Parts; readonly months: number };
   /** Total number of instalments. The last one absorbs the rounding remainder. */
   readonly months: number;
+  readonly reduction?: Reduction | undefined;
 };
 
 /** One instalment, in cents. `number` starts at 1, and `price` is the asset's price in that month. */
@@ -101,22 +108,30 @@ const less = (owed: Parts, paid: Parts, price: bigint): Parts =>
  * ever negative.
  */
 export function* instalmentsOf(
-  { owed, regular, months }: Debt,
+  debt: Debt,
   { seguroMensal, seguroSobre }: Pick<Terms, 'seguroMensal' | 'seguroSobre'>,
   priceIn: (month: number) => bigint,
 ): Generator<Instalment, void> {
-  let left = owed;
+  const { months, reduction } = debt;
+  let { owed: left, regular } = debt;
+
   for (let number = 1; number <= months; number++) {
     const price = priceIn(number);
     const insured = seguroSobre === 'saldo' ? sumOf(left) : fullShare;
+    const due = reduction && number <= reduction.mes ? reduction.percentual : 1_000_000n;
     const paid = eachPart((part) => {
       const rest = dividedRound(left[part] * price, fullShare);
-      const usual = dividedRound(regular.of[part] * price, fullShare * BigInt(regular.months));
+      const usual = dividedRound(
+        regular.of[part] * price * due,
+        fullShare * BigInt(regular.months) * 1_000_000n,
+      );
       return number === months ? rest : minOf(usual, rest);
     });
     const seguro = dividedRound(insured * price * seguroMensal, fullShare * 100_000_000n);
     yield { number, price, ...paid, seguro, total: sumOf(paid) + seguro };
+
     left = less(left, paid, price);
+    if (number === reduction?.mes) regular = { of: left, months: months - number };
   }
 }
 
@@ -151,10 +166,12 @@ export const afterBid = (
   const owed = less(left, { fundoComum, taxaAdministracao, fundoReserva }, price);
   const remaining = debt.months - paid.length;
   if (pays === 'each') return { owed, regular: { of: owed, months: remaining }, months: remaining };
-  const { of, months } = debt.regular;
+
+  // A winning bid is a contemplation, so it ends a reduction.
+  const { of, months } = debt.reduction ? { of: left, months: remaining } : debt.regular;
   // A remainder below 1 % of an instalment is rounding, and goes into the last instalment rather than a new
   // one.
   const hundredths = Number((sumOf(owed) * BigInt(months) * 100n) / sumOf(of));
   const needed = Math.max(1, Math.ceil(hundredths / 100 - 0.01));
-  return { owed, regular: debt.regular, months: Math.min(remaining, needed) };
+  return { owed, regular: { of, months }, months: Math.min(remaining, needed) };
 };

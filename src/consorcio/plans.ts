@@ -27,14 +27,17 @@ export type PlanCriteria = {
   readonly parcela?: bigint | undefined;
   /** Maximum number of monthly instalments that the plan may have. */
   readonly prazo?: number | undefined;
+  /** The share of the instalment that is paid until contemplation, in ten-thousandths of a percent. */
+  readonly parcelaReduzida?: bigint | undefined;
 };
 
 /** Folds case and accents like the legacy database's `CI_AI` collation, so that `Imóvel` equals `IMOVEL`. */
 const plain = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().trim();
 
 /** Returns a plan's first instalment in cents, including insurance. */
-const firstInstalment = (plan: Plan): bigint => {
-  const { value } = instalmentsOf(newDebt(plan), plan, () => plan.credito).next();
+const firstInstalment = (plan: Plan, percentual: bigint | undefined): bigint => {
+  const reduction = percentual === undefined ? undefined : { percentual, mes: 1 };
+  const { value } = instalmentsOf({ ...newDebt(plan), reduction }, plan, () => plan.credito).next();
   return value?.total ?? 0n;
 };
 
@@ -45,19 +48,19 @@ const firstInstalment = (plan: Plan): bigint => {
  */
 export const plansFor = (
   plans: readonly Plan[],
-  { grupo, segmento, credito, parcela, prazo }: PlanCriteria,
+  { grupo, segmento, credito, parcela, prazo, parcelaReduzida }: PlanCriteria,
 ): readonly { plan: Plan; parcela: bigint }[] =>
   plans
     .filter(
       (plan) =>
         plan.vagas > 0 &&
-        plan.prazo > 0 &&
+        plan.prazo > (parcelaReduzida === undefined ? 0 : 1) &&
         (grupo === undefined || plan.grupo === grupo) &&
         (segmento === undefined || plain(plan.segmento) === plain(segmento)) &&
         (prazo === undefined || plan.prazo <= prazo) &&
         (credito === undefined || plan.credito >= credito),
     )
-    .map((plan) => ({ plan, parcela: firstInstalment(plan) }))
+    .map((plan) => ({ plan, parcela: firstInstalment(plan, parcelaReduzida) }))
     .filter((found) => parcela === undefined || found.parcela <= parcela)
     .sort(
       (one, other) =>

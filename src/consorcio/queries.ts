@@ -1,6 +1,6 @@
 import { Problem } from '../platform/http/problem.ts';
 import type { ConsorcioDatabase } from './database/database.ts';
-import { type PlanCriteria, plansFor, yearlyChange } from './plans.ts';
+import { type Plan, type PlanCriteria, plansFor, yearlyChange } from './plans.ts';
 import { quotaView } from './quota.ts';
 import { type Bid, planView, simulate } from './simulate.ts';
 
@@ -15,37 +15,47 @@ export const listPlans = async (
     .map(planView),
 });
 
-type SimulationRequest = PlanCriteria & {
+type SimulationRequest = Omit<PlanCriteria, 'parcelaReduzida'> & {
   readonly reajusteAnual?: bigint | undefined;
   readonly lance?: Bid | undefined;
+  readonly parcelaReduzida?: { readonly percentual: bigint; readonly mes?: number | undefined } | undefined;
+};
+
+const noPlan = (plans: readonly Plan[]): Problem => {
+  const segments = [...new Set(plansFor(plans, {}).map(({ plan }) => plan.segmento))].sort();
+  const advice =
+    segments.length > 0 ? ` Try another amount, term or segment. On sale: ${segments.join(', ')}.` : '';
+  return new Problem('not-found', `No group currently offers a matching plan.${advice}`);
+};
+
+const requireBeforeLast = ({ prazo }: Plan, pointer: string, month: number | undefined): void => {
+  if (month === undefined || month < prazo) return;
+  throw new Problem('validation-failed', 'The request is not valid; see violations.', {
+    violations: [{ pointer, message: `expected a month before the last one (${prazo}), found ${month}` }],
+  });
 };
 
 /**
  * Simulates the best-matching plan.
- * @throws Problem `not-found` if no plan matches; `validation-failed` for a bid in or after the last month
+ * @throws Problem `not-found` if no plan matches; `validation-failed` for a contemplation in or after the last month
  */
 export const simulateFor = async (
   base: ConsorcioDatabase,
-  { reajusteAnual, lance, ...criteria }: SimulationRequest,
+  { reajusteAnual, lance, parcelaReduzida, ...criteria }: SimulationRequest,
 ) => {
   const [plans, months] = await Promise.all([base.plans(), base.indexMonths()]);
-  const [best] = plansFor(plans, criteria);
-  if (!best)
-    throw new Problem(
-      'not-found',
-      'No group currently offers a matching plan. List the available plans with GET /v1/consorcios/planos.',
-    );
+  const [best] = plansFor(plans, { ...criteria, parcelaReduzida: parcelaReduzida?.percentual });
+  if (!best) throw noPlan(plans);
+
   const { plan } = best;
-  if (lance && lance.mes >= plan.prazo)
-    throw new Problem('validation-failed', 'The request is not valid; see violations.', {
-      violations: [
-        {
-          pointer: '/lance/mes',
-          message: `expected a month before the last one (${plan.prazo}), found ${lance.mes}`,
-        },
-      ],
-    });
-  return simulate(plan, { lance, anual: reajusteAnual ?? yearlyChange(months, plan.indice) });
+  requireBeforeLast(plan, '/lance/mes', lance?.mes);
+  requireBeforeLast(plan, '/parcelaReduzida/mes', parcelaReduzida?.mes);
+
+  const reduction = parcelaReduzida && {
+    percentual: parcelaReduzida.percentual,
+    mes: lance?.mes ?? parcelaReduzida.mes ?? Math.floor(plan.prazo / 2),
+  };
+  return simulate(plan, { lance, reduction, anual: reajusteAnual ?? yearlyChange(months, plan.indice) });
 };
 
 /**

@@ -79,6 +79,36 @@ describe('a simulation', () => {
     });
   });
 
+  it('spreads what a reduced instalment left unpaid over the months after contemplation', () => {
+    // 12 × 292.50 leaves 31,590.00 for 48 months.
+    expect(simulate(car, { anual: 0n, reduction: { percentual: 500_000n, mes: 12 } })).toMatchObject({
+      parcela: { total: '292.50' },
+      parcelaReduzida: { depois: { total: '658.13' } },
+      totalPago: '35100.00',
+    });
+  });
+
+  it('applies a bid to the balance that a reduced instalment left', () => {
+    // 20 × 292.50 leaves 40 × 731.25, and the bid is 5,850.00.
+    const lance = { recursosProprios: 195_000n, embutido: 0n, mes: 20 };
+
+    expect(
+      simulate(car, { anual: 0n, lance, reduction: { percentual: 500_000n, mes: 20 } }).lance,
+    ).toMatchObject({
+      reduzindoPrazo: { parcelasQuitadas: 8, parcela: '731.25' },
+      reduzindoParcela: { parcela: '585.00' },
+    });
+  });
+
+  it('also gives a later bid at the projected price', () => {
+    const lance = { recursosProprios: 100_000n, embutido: 200_000n, mes: 25 };
+
+    expect(simulate(car, { anual: 50_000n, lance })).toMatchObject({
+      lance: { valor: '9000.00' },
+      reajuste: { lance: { valor: '9922.50', reduzindoParcela: { parcela: '361.46' } } },
+    });
+  });
+
   it('caps a bid at the outstanding balance', () => {
     const lance = { recursosProprios: 900_000n, embutido: 100_000n, mes: 58 };
     expect(simulate(car, { anual: 0n, lance }).lance).toMatchObject({

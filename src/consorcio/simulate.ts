@@ -8,6 +8,7 @@ import {
   instalmentsOf,
   minOf,
   newDebt,
+  type Reduction,
 } from './instalments.ts';
 import type { Plan } from './plans.ts';
 
@@ -55,10 +56,10 @@ export const planView = ({ plan, parcela }: { plan: Plan; parcela: bigint }) => 
  * Formats the instalments left after a winning bid: how many it paid off, how many remain, and the amounts of
  * the next and the last.
  */
-const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
-  const left = debt ? [...instalmentsOf(debt, plan, () => plan.credito)] : [];
+const payoffView = (plan: Plan, debt: Debt | undefined, remaining: readonly Instalment[]) => {
+  const left = debt ? [...instalmentsOf(debt, plan, (month) => remaining[month - 1]?.price ?? 0n)] : [];
   return {
-    parcelasQuitadas: remaining - left.length,
+    parcelasQuitadas: remaining.length - left.length,
     parcelasRestantes: left.length,
     parcela: reais(left[0]?.total ?? 0n),
     ultimaParcela: reais(left.at(-1)?.total ?? 0n),
@@ -66,7 +67,7 @@ const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
 };
 
 const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
-  const [paid, price] = [all.slice(0, mes), plan.credito];
+  const [paid, price] = [all.slice(0, mes), all[mes - 1]?.price ?? plan.credito];
   const amount = (percentage: bigint): bigint => dividedRound(percentage * price, 1_000_000n);
   // The bid is capped at the outstanding balance. Any excess reduces the portion paid from the member's own
   // funds first, and then the portion deducted from the credit.
@@ -75,7 +76,7 @@ const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...b
   const proprio = minOf(amount(bid.recursosProprios), owed - embutido);
   const payoff = (pays: 'last' | 'each') => {
     const after = afterBid(debt, { paid, bid: proprio + embutido, price, pays });
-    return payoffView(plan, after, all.length - paid.length);
+    return payoffView(plan, after, all.slice(mes));
   };
   return {
     mes,
@@ -91,7 +92,7 @@ const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...b
 /**
  * The asset's price is adjusted by the inflation index once a year, counted from the group's first assembly.
  */
-const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
+const adjustmentView = (plan: Plan, debt: Debt, anual: bigint, lance: Bid | undefined) => {
   const first = 13 - (plan.realizadas % 12);
   const prices = [plan.credito];
   for (let month = first; month <= plan.prazo; month += 12) {
@@ -107,6 +108,7 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
       .filter(({ number }) => number >= first && (number - first) % 12 === 0)
       .map(({ number, price, total }) => ({ mes: number, credito: reais(price), parcela: reais(total) })),
     totalPago: reais(total(all)),
+    ...(lance ? { lance: bidView(plan, debt, all, lance) } : {}),
   };
 };
 
@@ -115,8 +117,11 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
  * `reajuste` (price adjustment), which projects them with the yearly price change `anual` (in ten-thousandths
  * of a percent).
  */
-export const simulate = (plan: Plan, { anual, lance }: { anual: bigint; lance?: Bid | undefined }) => {
-  const debt = newDebt(plan);
+export const simulate = (
+  plan: Plan,
+  { anual, lance, reduction }: { anual: bigint; lance?: Bid | undefined; reduction?: Reduction | undefined },
+) => {
+  const debt = { ...newDebt(plan), reduction };
   const all = [...instalmentsOf(debt, plan, () => plan.credito)];
   const [first, last] = [all[0], all.at(-1)];
   if (!first || !last) throw new Error(`the plan of group ${plan.grupo} has no remaining months`);
@@ -130,7 +135,16 @@ export const simulate = (plan: Plan, { anual, lance }: { anual: bigint; lance?: 
     ultimaParcela: instalmentView(last),
     totalPago: reais(total(all)),
     custoPercentual: percent(dividedRound((total(all) - plan.credito) * 1_000_000n, plan.credito)),
-    reajuste: adjustmentView(plan, debt, anual),
+    reajuste: adjustmentView(plan, debt, anual, lance),
+    ...(reduction
+      ? {
+          parcelaReduzida: {
+            percentual: percent(reduction.percentual),
+            mes: reduction.mes,
+            depois: instalmentView(all[reduction.mes] ?? last),
+          },
+        }
+      : {}),
     ...(lance ? { lance: bidView(plan, debt, all, lance) } : {}),
   };
 };

@@ -7,7 +7,8 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { type Comparison, compareDatabases, type Difference } from '../compare.ts';
 import { type OpenedDatabase, openDatabase } from '../database/open-database.ts';
 import { quotaParamsSchema, simulationBodySchema } from '../http-schema.ts';
-import { findQuota, simulateFor } from '../queries.ts';
+import { findQuota, listPlans, simulateFor } from '../queries.ts';
+import { simulationText } from './simulation-text.ts';
 
 /** Opens the same consórcio database as the API; see `CONSORCIO_URL`. */
 const databaseOf = async (context: CliContext): Promise<OpenedDatabase> =>
@@ -39,56 +40,51 @@ export type SimulateOptions = {
   readonly reajusteAnual?: string;
   readonly lance?: string;
   readonly embutido?: string;
+  readonly parcelaReduzida?: string;
+  readonly mes?: number;
   readonly json?: boolean;
 };
 
-type Simulation = Awaited<ReturnType<typeof simulateFor>>;
+/** Converts `80.000,00` to the API's notation. Reais have two decimals, so `80.000` is eighty thousand. */
+const amountOf = (text: string | undefined): string | undefined =>
+  text && /^([1-9]\d{0,2}(\.\d{3})+|\d+)(,\d\d?)?$/.test(text)
+    ? text.replaceAll('.', '').replace(',', '.')
+    : text;
 
-const lines = (rows: readonly (readonly [label: string, value: string | number])[]): string =>
-  rows.map(([label, value]) => `  ${label.padEnd(28)}${String(value).padStart(12)}`).join('\n');
+const percentOf = (text: string | undefined): string | undefined => text?.replace(',', '.').replace(/%$/, '');
 
-const simulationText = ({ parcela, reajuste, lance, ...plan }: Simulation): string =>
-  [
-    `${plan.bem} (${plan.segmento}), group ${plan.grupo}: R$ ${plan.credito} in ${plan.prazo} months`,
-    lines([
-      ['fundo comum', parcela.fundoComum],
-      ['taxa de administração', parcela.taxaAdministracao],
-      ['fundo de reserva', parcela.fundoReserva],
-      ['seguro', parcela.seguro],
-      ['parcela', parcela.total],
-      ['última parcela', plan.ultimaParcela.total],
-      ['total pago', plan.totalPago],
-    ]),
-    ...(reajuste.parcelas.length > 0
-      ? [
-          `With ${reajuste.indice} at ${reajuste.anual} % a year:`,
-          lines(reajuste.parcelas.map(({ mes, parcela }) => [`parcela from month ${mes}`, parcela])),
-        ]
-      : []),
-    ...(lance
-      ? [
-          `With a bid of R$ ${lance.valor} in month ${lance.mes}:`,
-          lines([
-            ['crédito líquido', lance.creditoLiquido],
-            ['parcelas quitadas', lance.reduzindoPrazo.parcelasQuitadas],
-            ['or parcela reduzida', lance.reduzindoParcela.parcela],
-          ]),
-        ]
-      : []),
-  ].join('\n');
+const requestOf = ({ lance, embutido, parcelaReduzida, mes, ...criteria }: Omit<SimulateOptions, 'json'>) => {
+  const hasBid = lance !== undefined || embutido !== undefined;
+  if (mes !== undefined && !hasBid && parcelaReduzida === undefined)
+    throw new ExpectedError('--mes needs --lance, --embutido or --parcela-reduzida');
+
+  return parse(simulationBodySchema, {
+    ...criteria,
+    credito: amountOf(criteria.credito),
+    parcela: amountOf(criteria.parcela),
+    reajusteAnual: percentOf(criteria.reajusteAnual),
+    lance: hasBid ? { recursosProprios: percentOf(lance), embutido: percentOf(embutido), mes } : undefined,
+    parcelaReduzida:
+      parcelaReduzida === undefined ? undefined : { percentual: percentOf(parcelaReduzida), mes },
+  });
+};
+
+/** Number of plans shown, including the simulated one. */
+const maxPlans = 6;
 
 /** Implements `lastro consorcio simulate`. */
 export const simulateCommand = async (
   context: CliContext,
-  { lance, embutido, json, ...criteria }: SimulateOptions,
+  { json, ...options }: SimulateOptions,
 ): Promise<void> => {
-  const bid =
-    lance === undefined && embutido === undefined ? {} : { lance: { recursosProprios: lance, embutido } };
-  const request = parse(simulationBodySchema, { ...criteria, ...bid });
-  const answer = await withOpened(databaseOf(context), (base) =>
-    simulateFor(base, request).catch(asExpected),
-  );
-  await writeOutput(context, json, answer, simulationText(answer));
+  const request = requestOf(options);
+  const criteria = { ...request, parcelaReduzida: request.parcelaReduzida?.percentual, limit: maxPlans };
+
+  await withOpened(databaseOf(context), async (base) => {
+    const simulation = await simulateFor(base, request).catch(asExpected);
+    const { items } = await listPlans(base, criteria).catch(asExpected);
+    await writeOutput(context, json, simulation, simulationText(simulation, items.slice(1)));
+  });
 };
 
 /** Implements `lastro consorcio quota`. */

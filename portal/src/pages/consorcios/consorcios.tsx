@@ -54,6 +54,7 @@ export const ConsorciosPage = () => {
         }
       >
         <WishFields wish={wish} change={change} />
+        <ReductionFields wish={wish} change={change} />
         <BidFields wish={wish} change={change} />
         <Plans wish={asked} found={simulation.data} change={change} />
         <FindQuota />
@@ -113,6 +114,44 @@ const WishFields = ({ wish, change }: Fields) => {
   );
 };
 
+const usualReduction = { share: '50', month: '' };
+
+const ReductionFields = ({ wish, change }: Fields) => {
+  const { reduction = usualReduction } = wish;
+  const field = fieldsOf(reduction, (part) => change({ reduction: { ...reduction, ...part } }));
+
+  return (
+    <div className="wish">
+      <SwitchField
+        label="Com parcela reduzida"
+        checked={wish.reduction !== undefined}
+        onChange={(isOn) => change({ reduction: isOn ? usualReduction : undefined })}
+      />
+      {wish.reduction && (
+        <div className="columns">
+          <TextField
+            label="Parte paga até a contemplação"
+            {...field('share')}
+            pointer="/parcelaReduzida/percentual"
+            inputMode="decimal"
+            rightSection="%"
+          />
+          {!wish.hasBid && (
+            <TextField
+              label="Contemplado no mês"
+              {...field('month')}
+              pointer="/parcelaReduzida/mes"
+              required={false}
+              inputMode="numeric"
+              placeholder="na metade do prazo"
+            />
+          )}
+        </div>
+      )}
+    </div>
+  );
+};
+
 const BidFields = ({ wish, change }: Fields) => {
   const field = fieldsOf(wish, change);
   return (
@@ -154,7 +193,14 @@ const Plans = ({ wish, found, change }: Fields & { found: ConsorcioSimulation | 
   const { body } = requestOf({ ...wish, plan: null });
   const { credito, parcela, segmento, prazo } = body ?? {};
   const { data, error, isLoading, isPlaceholderData, refetch } = useApiQuery('GET /v1/consorcios/planos', {
-    query: { credito, parcela, segmento, prazo, limit: maxPlans },
+    query: {
+      credito,
+      parcela,
+      segmento,
+      prazo,
+      parcelaReduzida: body?.parcelaReduzida?.percentual,
+      limit: maxPlans,
+    },
     when: body !== undefined,
     keep: true,
   });

@@ -8,7 +8,7 @@ import { Panel } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
-import { percentage, reais, summaryOf } from './simulation.ts';
+import { percentage, reais, reductionWords, summaryOf } from './simulation.ts';
 
 /** Shows the monthly instalment, its breakdown, and the effects of indexation and of a bid. */
 export const ResultPanel = ({
@@ -49,11 +49,17 @@ export const ResultPanel = ({
         <span className="soft">{found.bem}</span>
         <strong className="figure">{reais(found.parcela.total)}</strong>
         <span>
-          por mês, {found.prazo} meses, crédito de {reais(found.credito)}
+          por mês{found.parcelaReduzida && ' até a contemplação'}, {found.prazo} meses, crédito de{' '}
+          {reais(found.credito)}
         </span>
       </div>
+      {found.parcelaReduzida && (
+        <Section title="Depois da contemplação">
+          <p>{reductionWords(found.parcelaReduzida)}</p>
+        </Section>
+      )}
       <Parts found={found} />
-      {found.lance && <Bid bid={found.lance} />}
+      {found.lance && <Bid bid={found.lance} projected={found.reajuste.lance} />}
       <Changes change={found.reajuste} />
     </Panel>
   );
@@ -106,7 +112,13 @@ const instalments = ({ parcelasRestantes, parcela, ultimaParcela }: Payoff): str
     ultimaParcela === parcela ? '' : ` (a última de ${reais(ultimaParcela)})`
   }`;
 
-const Bid = ({ bid }: { bid: NonNullable<ConsorcioSimulation['lance']> }) => {
+const Bid = ({
+  bid,
+  projected = bid,
+}: {
+  bid: NonNullable<ConsorcioSimulation['lance']>;
+  projected: ConsorcioSimulation['lance'];
+}) => {
   const { reduzindoPrazo: shorter, reduzindoParcela: smaller } = bid;
   return (
     <Section title={`Com o lance no mês ${bid.mes}`}>
@@ -116,12 +128,14 @@ const Bid = ({ bid }: { bid: NonNullable<ConsorcioSimulation['lance']> }) => {
           ['O cliente paga', orNone(bid.recursosProprios)],
           ['Sai do crédito', orNone(bid.embutido)],
           ['Crédito para comprar', <strong key="credit">{reais(bid.creditoLiquido)}</strong>],
+          ['Lance com o reajuste', projected.valor === bid.valor ? null : reais(projected.valor)],
         ]}
       />
       <p className="soft after">
         {shorter.parcelasRestantes === 0
           ? 'O lance quita o consórcio.'
           : `Depois, mais ${instalments(shorter)}, ou mais ${instalments(smaller)}.`}
+        {Number(bid.embutido) > 0 && ' Confira no contrato do grupo o limite do lance tirado do crédito.'}
       </p>
     </Section>
   );

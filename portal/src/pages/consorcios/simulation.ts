@@ -27,6 +27,8 @@ export type SimulationForm = {
   readonly own: string;
   readonly embedded: string;
   readonly bidMonth: string;
+  /** The reduced instalment, if chosen: the percentage that is paid, and the month of contemplation. */
+  readonly reduction?: { readonly share: string; readonly month: string } | undefined;
   /** The plan picked from the list, or null to use the best match. */
   readonly plan: { readonly group: string; readonly credit: string } | null;
 };
@@ -100,8 +102,13 @@ export const requestOf = (
     : undefined;
   const bid = lance ? Number(lance.recursosProprios) + Number(lance.embutido) : 0;
   if (bid > 100) violations.push({ pointer: '/lance/embutido', message: 'expected a bid of at most 100 %' });
+
+  const percentual = read('/parcelaReduzida/percentual', wish.reduction?.share ?? '', percentageOf, percent);
+  const mes = lance?.mes ?? read('/parcelaReduzida/mes', wish.reduction?.month ?? '', monthsOf, term);
+  const parcelaReduzida = percentual && Number(percentual) > 0 ? { percentual, mes } : undefined;
+
   if (violations.length > 0 || !cents) return { violations };
-  const assumed = { reajusteAnual, lance: bid > 0 ? lance : undefined };
+  const assumed = { reajusteAnual, parcelaReduzida, lance: bid > 0 ? lance : undefined };
   if (wish.plan)
     return { body: { grupo: wish.plan.group, credito: wish.plan.credit, ...assumed }, violations };
   return {
@@ -115,12 +122,21 @@ export const requestOf = (
   };
 };
 
+/** Says how long a reduced instalment lasts, and what follows it. */
+export const reductionWords = ({
+  percentual,
+  mes,
+  depois,
+}: NonNullable<ConsorcioSimulation['parcelaReduzida']>): string =>
+  `Parcela reduzida a ${percentage(percentual)} até a contemplação. Se ela for no mês ${mes}, a parcela passa a ${reais(depois.total)}, sem contar lance.`;
+
 /** Formats the simulation as a text message for the client. */
 export const summaryOf = (found: ConsorcioSimulation): string => {
   const { lance, reajuste } = found;
   return [
     `Consórcio de ${found.bem}: crédito de ${reais(found.credito)} em ${found.prazo} meses`,
     `Parcela: ${reais(found.parcela.total)}`,
+    ...(found.parcelaReduzida ? [reductionWords(found.parcelaReduzida)] : []),
     `Total: ${reais(found.totalPago)}, ${percentage(found.custoPercentual)} acima do crédito`,
     ...(lance
       ? [

@@ -1,0 +1,66 @@
+import type { listPlans, simulateFor } from '../queries.ts';
+
+type Plans = Awaited<ReturnType<typeof listPlans>>['items'];
+type Simulation = Awaited<ReturnType<typeof simulateFor>>;
+
+const lines = (rows: readonly (readonly [label: string, value: string | number])[]): string =>
+  rows.map(([label, value]) => `  ${label.padEnd(28)}${String(value).padStart(12)}`).join('\n');
+
+const title = (plan: Pick<Simulation, 'bem' | 'segmento' | 'grupo' | 'credito' | 'prazo'>): string =>
+  `${plan.bem} (${plan.segmento}), group ${plan.grupo}: R$ ${plan.credito} in ${plan.prazo} months`;
+
+const bidLines = (heading: string, bid: NonNullable<Simulation['lance']>): string[] => [
+  `${heading} of R$ ${bid.valor} in month ${bid.mes}:`,
+  lines([
+    ['crédito líquido', bid.creditoLiquido],
+    ['parcelas quitadas', bid.reduzindoPrazo.parcelasQuitadas],
+    ['or nova parcela', bid.reduzindoParcela.parcela],
+  ]),
+];
+
+const reductionLines = ({
+  percentual,
+  mes,
+  depois,
+}: NonNullable<Simulation['parcelaReduzida']>): string[] => [
+  `That parcela is reduced to ${Number(percentual)} %. With contemplation in month ${mes}, before any bid:`,
+  lines([[`parcela from month ${mes + 1}`, depois.total]]),
+];
+
+/** Formats a simulation, followed by the next best plans. */
+export const simulationText = (
+  { parcela, parcelaReduzida, reajuste, lance, ...plan }: Simulation,
+  others: Plans,
+): string =>
+  [
+    title(plan),
+    lines([
+      ['fundo comum', parcela.fundoComum],
+      ['taxa de administração', parcela.taxaAdministracao],
+      ['fundo de reserva', parcela.fundoReserva],
+      ['seguro', parcela.seguro],
+      ['parcela', parcela.total],
+      ['última parcela', plan.ultimaParcela.total],
+      ['total pago', plan.totalPago],
+    ]),
+    ...(parcelaReduzida ? reductionLines(parcelaReduzida) : []),
+    ...(reajuste.parcelas.length > 0
+      ? [
+          `With ${reajuste.indice} at ${reajuste.anual} % a year:`,
+          lines(reajuste.parcelas.map(({ mes, parcela }) => [`parcela from month ${mes}`, parcela])),
+        ]
+      : []),
+    ...(lance ? bidLines('With a bid', lance) : []),
+    ...(reajuste.lance && reajuste.lance.valor !== lance?.valor
+      ? bidLines('At the projected price, a bid', reajuste.lance)
+      : []),
+    ...(Number(lance?.embutido) > 0
+      ? ["The group's limit for an embedded bid is not checked: see its contract."]
+      : []),
+    ...(others.length > 0
+      ? [
+          'Other plans (choose one with --grupo and --credito):',
+          ...others.map((other) => `  ${title(other)}, parcela ${other.parcela}`),
+        ]
+      : []),
+  ].join('\n');
