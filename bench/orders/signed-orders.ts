@@ -116,6 +116,8 @@ const measureRound = async (client: Client, options: SignedOptions) => {
   await signOrders(client, options, keys);
   const signed = performance.now();
 
+  process.stderr.write(`${options.orders} orders signed in ${Math.round(signed - began)} ms\n`);
+
   const perSecond = (ms: number): number => (options.orders * 1_000) / ms;
   const cpuMsOf = (pid: number): number =>
     ((cpuSecondsOf(pid) - (before.get(pid) ?? 0)) * 1_000) / options.orders;

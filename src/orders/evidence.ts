@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { batched, batchLockTimeout } from '../platform/postgres/coalesce.ts';
-import { prepared, type Tx } from '../platform/postgres/pool.ts';
+import { prepared, type Tx, unnestBatch } from '../platform/postgres/pool.ts';
 import type { EvidenceItem } from './assembly/facts.ts';
 
 // If a query gets the same response as the time before, only the time is added to the stored row: it proves that the
@@ -20,7 +20,7 @@ const storeSql = prepared(
      array_agg(v.at) FILTER (WHERE same.recebida_em < v.at)
        OVER (PARTITION BY v.envelope_id, v.parceiro, v.consulta, coalesce(same.recebida_em, v.at)),
      v.hash, v.corpo, v.endereco
-   FROM settings, unnest($3::text[], $4::text[], $5::text[], $6::timestamptz[], $7::text[], $8::text[], $9::text[])
+   FROM settings, ${unnestBatch('$3::text[]', '$4::text[]', '$5::text[]', '$6::timestamptz[]', '$7::text[]', '$8::text[]', '$9::text[]')}
        AS v (envelope_id, parceiro, consulta, at, hash, corpo, endereco)
      LEFT JOIN LATERAL (
        SELECT recebida_em, corpo, endereco FROM evidencias s

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { type ResponseToStore, storedResponseRow, storeResponsesSql } from '../platform/http/idempotency.ts';
 import { batched } from '../platform/postgres/coalesce.ts';
-import { type Db, prepared, type Tx } from '../platform/postgres/pool.ts';
+import { type Db, prepared, type Tx, unnestBatch } from '../platform/postgres/pool.ts';
 import type { QuorumInput } from '../quorum/contract.ts';
 import type { EvidenceItem } from './assembly/facts.ts';
 import { type ReviewRecord, reviewRecordsSql } from './assembly/review-records.ts';
@@ -123,8 +123,8 @@ const loadOrdersSql = prepared(
        (SELECT json_agg(r.acertos ORDER BY r.revisao_id) FROM revisoes r
         WHERE r.envelope_id = e.envelope_id) AS acertos,
        CASE WHEN e.tentativas = 0 THEN '[]' ELSE ${reviewRecordsSql} END AS revisoes
-     FROM unnest($1::text[], $2::timestamptz[], $3::int[]) WITH ORDINALITY AS q (envelope_id, agora, segundos, n)
-       JOIN envelopes e ON e.envelope_id = q.envelope_id`,
+     FROM ${unnestBatch('$1::text[]', '$2::timestamptz[]', '$3::int[]')} WITH ORDINALITY AS q (envelope_id, agora, segundos, n)
+       CROSS JOIN LATERAL (SELECT * FROM envelopes WHERE envelope_id = q.envelope_id OFFSET 0) e`,
 );
 
 /**

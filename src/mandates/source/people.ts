@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { CivilRecord, PersonContact } from '../../partners/partners.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
-import { prepared } from '../../platform/postgres/pool.ts';
+import { prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import type { Person } from '../model/schema.ts';
@@ -19,7 +19,7 @@ const contactsSql = prepared(
      NOT bool_or(p.falecida) AS alive,
      max(CASE WHEN p.tipo = 'people' THEN (SELECT conteudo FROM versoes_mandato v
        WHERE v.tipo = 'people' AND v.chave = p.chave ORDER BY versao DESC LIMIT 1) END) AS record
-   FROM unnest($1::int[], $2::text[], $3::text[]) AS q (n, documento, empresas),
+   FROM ${unnestBatch('$1::int[]', '$2::text[]', '$3::text[]')} AS q (n, documento, empresas),
      LATERAL (SELECT * FROM pessoas_mandato WHERE documento = q.documento COLLATE "C" OFFSET 0) p,
      LATERAL (SELECT CASE WHEN p.tipo = 'people' THEN 1 WHEN strpos(q.empresas, p.chave) > 0 THEN 0 ELSE 2 END AS rank) r
    GROUP BY q.n, q.documento`,

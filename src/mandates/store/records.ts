@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import { batched } from '../../platform/postgres/coalesce.ts';
-import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
+import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres/pool.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { searchWords } from '../../shared/search-words.ts';
@@ -146,7 +146,7 @@ export const activate = async (
 
 const currentSql = prepared(
   'mandates.current',
-  `SELECT q.n::int, v.versao, v.conteudo FROM unnest($1::text[], $2::text[]) WITH ORDINALITY AS q (tipo, chave, n),
+  `SELECT q.n::int, v.versao, v.conteudo FROM ${unnestBatch('$1::text[]', '$2::text[]')} WITH ORDINALITY AS q (tipo, chave, n),
      LATERAL (SELECT versao, conteudo FROM versoes_mandato
               WHERE tipo = q.tipo AND chave = q.chave COLLATE "C" ORDER BY versao DESC LIMIT 1) v`,
 );

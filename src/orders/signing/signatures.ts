@@ -1,23 +1,22 @@
 import { z } from 'zod';
 import { sha256Parameter } from '../../mandates/mandates.ts';
+import { mayUseArea } from '../../platform/http/auth.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
-import { preparing, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import type { Actor } from '../model.ts';
-import { getOrder, requireOrder } from '../view/find-orders.ts';
+import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { recordEvent } from './close.ts';
 import { problemOfDay } from './paper-days.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
 import { assertAwaiting, readSigning, type SigningRow } from './state.ts';
-
-const maxSignatures = 500;
+import { checkWithinMs, maxSignatures, storeSignatures } from './store-signatures.ts';
 
 /** How far the signing platform's clock may be off. */
 export const clockSkewMs = 5 * 60_000;
@@ -81,9 +80,9 @@ const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void
   if (violations.length > 0) throw invalid(violations);
 };
 
-const checkPapers = async (tx: Tx, orderKey: string, { signatures }: Report): Promise<void> => {
+const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Promise<void> => {
   if (signatures.every(({ paper }) => paper === undefined)) return;
-  const { rows } = await tx.query<{ sha256: string }>(
+  const { rows } = await db.query<{ sha256: string }>(
     'SELECT hash_sha256 AS sha256 FROM papeis_assinados WHERE envelope_id = $1',
     [orderKey],
   );
@@ -100,61 +99,42 @@ const checkPapers = async (tx: Tx, orderKey: string, { signatures }: Report): Pr
   if (violations.length > 0) throw invalid(violations);
 };
 
-/**
- * If the request that reported signatures dies before checking them, a worker checks them after this delay.
- */
-const checkWithinMs = 10_000;
-
 /** Notes that the signatures of a locked order have changed, so that a check in progress starts again. */
 export const scheduleSignatureCheck = async (tx: Tx, orderKey: string): Promise<void> => {
   await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
   await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
 };
 
-/**
- * Stores the reported signatures that the order does not have yet, as `unconfirmed`, and returns their
- * number.
- */
-const insertSignatures = async (
+/** Validates and stores a report. Returns whether a check is due, or null if the order must be locked first. */
+const storeReport = async (
   { idOf, clock }: CertifyingDeps,
-  tx: Tx,
-  orderKey: string,
-  { signatures }: Report,
-  { author }: Actor,
-): Promise<number> => {
-  const { rows } = await tx.query<{ added: number; before: number }>(
-    `WITH nova AS (
-       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, recebida_em,
-         assinada_no_dia, informada_por, nome)
-       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt", s."signedOn", s.author,
-         (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
-       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text, "receivedAt" timestamptz,
-         "signedOn" date, author text)
-       ON CONFLICT DO NOTHING RETURNING 1
-     )
-     SELECT (SELECT count(*)::int FROM nova) AS added,
-       (SELECT count(*)::int FROM assinaturas WHERE envelope_id = $1) AS before`,
-    [
-      orderKey,
-      JSON.stringify(
-        signatures.map(({ signedAt, ...one }) => ({
-          ...one,
-          person: idOf(one.document),
-          at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
-          ...(one.signedOn && { receivedAt: clock(), author }),
-        })),
-      ),
-      clock(),
-    ],
-  );
-  const { added = 0, before = 0 } = rows[0] ?? {};
-  if (before + added <= maxSignatures) return added;
-  throw invalid([
-    {
-      pointer: '/signatures',
-      message: `expected at most ${maxSignatures} per order, found ${before + added}`,
-    },
-  ]);
+  db: Db,
+  order: SigningRow,
+  report: Report,
+  options: Actor & { isLocked: boolean },
+): Promise<boolean | null> => {
+  const at = clock();
+  checkInstants(report, order.createdAt, at);
+  await checkPapers(db, order.orderKey, report);
+
+  const signatures = report.signatures.map(({ signedAt, ...one }) => ({
+    ...one,
+    person: idOf(one.document),
+    at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
+    ...(one.signedOn && { receivedAt: at, author: options.author }),
+  }));
+  const counts = await storeSignatures(db, order, signatures, { ...options, at });
+  if (!counts) return null;
+  if (counts.total > maxSignatures)
+    throw invalid([
+      {
+        pointer: '/signatures',
+        message: `expected at most ${maxSignatures} per order, found ${counts.total}`,
+      },
+    ]);
+
+  // If no signature is new but a check is pending, an earlier request was interrupted, so this one runs the check.
+  return counts.added > 0 || order.markedAt !== null;
 };
 
 /**
@@ -168,25 +148,11 @@ export const recordSignatures = async (
   order: SigningRow,
   report: Report,
   actor: Actor,
-): Promise<boolean> => {
-  const { orderKey } = order;
-  const at = deps.clock();
-  checkInstants(report, order.createdAt, at);
-  await checkPapers(tx, orderKey, report);
-  const count = await insertSignatures(deps, tx, orderKey, report, actor);
-  // No signature is new. If a check is still pending, the earlier request was interrupted, so this request
-  // runs the check.
-  if (count === 0) return order.markedAt !== null;
-  await recordEvent(tx, order, {
-    type: 'signatures_reported',
-    action: 'order.signatures',
-    at,
-    detail: { count },
-    ...actor,
-  });
-  await scheduleSignatureCheck(tx, orderKey);
-  return true;
-};
+): Promise<boolean> => (await storeReport(deps, tx, order, report, { ...actor, isLocked: true })) ?? false;
+
+function assertAcceptsSignatures(order: SigningRow | undefined): asserts order is SigningRow {
+  if (order?.state !== 'signed') assertAwaiting(order);
+}
 
 /**
  * Records who signed and when, and checks whether they had the signing power at that time. A signature that
@@ -200,14 +166,19 @@ export const reportSignatures = async (
   orderKey: string,
   report: Report,
 ): Promise<OrderView> => {
-  await requireOrder(deps, reader, orderKey);
+  const order = isOrderKey(orderKey) ? await readSigning(deps.db, orderKey) : undefined;
+  if (!order || !mayUseArea(reader.principal, order.areaId)) throw await missingOrder(deps, reader, orderKey);
+  assertAcceptsSignatures(order);
 
   const actor = actorOf(reader);
-  const needsCheck = await transaction(deps.db, async (tx) => {
-    const order = await readSigning(tx, orderKey, { lock: true });
-    if (order?.state !== 'signed') assertAwaiting(order);
-    return recordSignatures(deps, preparing(tx), order, report, actor);
-  });
+  const needsCheck =
+    (await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
+    (await transaction(deps.db, async (tx) => {
+      const locked = await readSigning(tx, orderKey, { lock: true });
+      assertAcceptsSignatures(locked);
+      return recordSignatures(deps, tx, locked, report, actor);
+    }));
+
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return getOrder(deps, reader, orderKey);
 };

@@ -14,28 +14,38 @@ const notFound = (orderKey: string): Problem => new Problem('not-found', `No suc
 /** Whether a text has the format of an order key. Other texts are not looked up. */
 export const isOrderKey = (text: string): boolean => /^ord_[0-9A-Z]{26}$/.test(text);
 
+/** Returns the problem for an order that the desk does not have, or that belongs to another area. */
+export const missingOrder = async (
+  { archivedOrder }: Pick<OrdersDeps, 'archivedOrder'>,
+  { principal }: Pick<Reader, 'principal'>,
+  orderKey: string,
+): Promise<Problem> => {
+  const archived = isStorableText(orderKey) ? await archivedOrder?.(orderKey) : undefined;
+  // Do not disclose an archived order to other areas either.
+  if (!archived || !mayUseArea(principal, archived.areaId)) return notFound(orderKey);
+
+  const since = archived.archivedAt.toISOString().slice(0, 10);
+  return new Problem(
+    'order-archived',
+    `Order ${orderKey} was archived on ${since}. Orders older than six months are available only in reports. Request one for this order with POST /v1/reports.`,
+    { headers: { link: '</v1/reports>; rel="related"' } },
+  );
+};
+
 /**
  * Loads an order for a reader. @throws Problem `not-found`, also for another area's order, so that its
  * existence is not disclosed
  */
 export const getOrder = async (
-  { db, archivedOrder }: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
+  deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
   orderKey: string,
 ): Promise<OrderView> => {
   const order = isOrderKey(orderKey)
-    ? await readOrder(preparing(db), orderKey, visibleAreas(principal), voice)
+    ? await readOrder(preparing(deps.db), orderKey, visibleAreas(principal), voice)
     : null;
   if (order) return order;
-  const archived = isStorableText(orderKey) ? await archivedOrder?.(orderKey) : undefined;
-  // Do not disclose an archived order to other areas either.
-  if (!archived || !mayUseArea(principal, archived.areaId)) throw notFound(orderKey);
-  const since = archived.archivedAt.toISOString().slice(0, 10);
-  throw new Problem(
-    'order-archived',
-    `Order ${orderKey} was archived on ${since}. Orders older than six months are available only in reports. Request one for this order with POST /v1/reports.`,
-    { headers: { link: '</v1/reports>; rel="related"' } },
-  );
+  throw await missingOrder(deps, { principal }, orderKey);
 };
 
 /** Checks that a reader may see an order, without building it. @throws Problem as `getOrder` does */
@@ -47,7 +57,8 @@ export const requireOrder = async (
     [isOrderKey(orderKey) ? orderKey : ''],
   );
 
-  if (!rows[0] || !mayUseArea(reader.principal, rows[0].area_id)) await getOrder(deps, reader, orderKey);
+  if (!rows[0] || !mayUseArea(reader.principal, rows[0].area_id))
+    throw await missingOrder(deps, reader, orderKey);
 };
 
 /**

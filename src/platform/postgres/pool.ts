@@ -22,6 +22,13 @@ export const prepared =
   (name: string, text: string) =>
   (values: unknown[]): PreparedStatement => ({ name, text, values });
 
+/**
+ * Builds the `unnest` of a batch's array parameters, such as `$1::text[]`, and hides their length from the planner.
+ * Otherwise PostgreSQL plans a prepared statement again for every batch of fewer than ten items.
+ */
+export const unnestBatch = (...arrays: string[]): string =>
+  `unnest(${arrays.map((array) => `(SELECT ${array})`).join(', ')})`;
+
 const statementNames = new Map<string, string>();
 
 /** A connection keeps each prepared statement until it closes, so further texts run unprepared. */
