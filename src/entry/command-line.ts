@@ -2,8 +2,8 @@ import { Command, CommanderError } from 'commander';
 import { expectedError } from '../platform/cli/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/cli/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
+import { version } from '../platform/version.ts';
 import { firstError } from '../shared/errors.ts';
-import { version } from '../shared/version.ts';
 import { type OpenCliContext, openCliContext } from './commands/context.ts';
 import { commandGroups, commandSections } from './commands/groups.ts';
 

@@ -1,7 +1,7 @@
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
+import { version } from '../../platform/version.ts';
 import { searchWords } from '../../shared/search-words.ts';
-import { version } from '../../shared/version.ts';
 import { upsertCompaniesSql } from '../companies.ts';
 import { inState, type OrderEvent, type Transition, transition } from '../lifecycle/transitions.ts';
 import {

@@ -1,6 +1,6 @@
 import { isOnlyFromMandates } from '../../mandates/mandates.ts';
+import { version } from '../../platform/version.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { version } from '../../shared/version.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, recordedEvidence } from '../assembly/facts.ts';
 import { readUses } from '../assembly/period-limits.ts';

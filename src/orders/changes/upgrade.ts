@@ -1,7 +1,7 @@
 import type { Log } from '../../platform/log.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { version } from '../../platform/version.ts';
 import { newId } from '../../shared/ids.ts';
-import { version } from '../../shared/version.ts';
 import type { RevalidationDeps } from '../signing/revalidation.ts';
 import { loadOrder } from '../store.ts';
 import { markOrder } from './affected.ts';
