@@ -54,6 +54,7 @@ const typeIn = (nodes: readonly Node[]): string =>
     .map(sourceText)
     .join('')
     .trim()
+    .toLowerCase()
     .replace(/^\[(.*)\]/, '$1');
 
 const cast = (value: string, type: string): string => {

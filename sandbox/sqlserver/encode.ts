@@ -90,16 +90,19 @@ const clock = (time: string, scale: number): bigint => {
 
 const clockSize = (scale: number): number => (scale < 3 ? 3 : scale < 5 ? 4 : 5);
 
+/** Splits a timestamp into day, time and offset. Some types are stored as text, in a script's own ISO 8601 form. */
+const timestampParts = (value: string): string[] => value.replace(/Z$/, '').split(/[ T]|(?=[+-]\d\d:\d\d$)/);
+
 const datetime2 = (scale: number) =>
   sized([0x2a, scale], (value) => {
-    const [day = '', time = '0'] = value.split(' ');
+    const [day = '', time = '0'] = timestampParts(value);
     return Buffer.concat([little(clock(time, scale), clockSize(scale)), little(dayNumber(day), 3)]);
   });
 
 /** Encodes a value such as `2026-12-17 10:00:00.1234567 -03:00` as UTC plus the offset in minutes. */
 const datetimeOffset = (scale: number) =>
   sized([0x2b, scale], (value) => {
-    const [day = '', time = '0', zone = '+00:00'] = value.split(' ');
+    const [day = '', time = '0', zone = '+00:00'] = timestampParts(value);
     const [hours = 0, minutes = 0] = zone.slice(1).split(':').map(Number);
     const offset = (zone.startsWith('-') ? -1 : 1) * (hours * 60 + minutes);
     const second = 10n ** BigInt(scale);

@@ -85,6 +85,16 @@ it('reads TRY blocks, dynamic definitions, and statements without semicolons', a
   expect(await rowsOf('vnota')).toEqual([{ texto: 'a\nGO\n' }, { texto: 'c' }]);
 });
 
+it('serves timestamps as SSMS and Entity Framework write them', async () => {
+  await fixture.server.run(`CREATE TABLE Evento (A datetime2(7), B datetime2, C datetimeoffset)
+    INSERT Evento VALUES (CAST(N'2026-03-04T10:30:00.5000000' AS DateTime2), '2026-03-04T10:30:00.5000000Z', '2026-03-04T07:30:00.5000000-03:00')`);
+
+  const [row] = await withSqlServer(fixture.server.url, undefined, (server) =>
+    server.query('SELECT * FROM Evento'),
+  );
+  expect(row).toEqual(['2026-03-04 10:30:00.5', '2026-03-04 10:30:00.5', '2026-03-04 10:30:00.5+00']);
+});
+
 it('lists what it skips by line, without passwords, and goes on', async () => {
   const skipped = await fixture.server.load(`CREATE LOGIN ana WITH PASSWORD = 'segredo'
     GO
