@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startMailSink } from '../../../sandbox/mail.ts';
 import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';
+import { eventually } from '../../../test/services/desk.ts';
 import { notified, received } from '../../../test/services/signing.ts';
 import { notifyParticipants } from '../assembly/notification.ts';
 import type { OrderView } from '../view/view.ts';
@@ -49,6 +51,22 @@ it('tells those who were asked to sign of each hold once, and asks them again wh
     asked,
   ]);
   expect(notices[1]?.mensagem?.texto).toContain('Não a assine por enquanto');
+});
+
+it("Lastro's own e-mail tells of a hold without a setting", async ({ onTestFinished }) => {
+  const sink = await startMailSink('127.0.0.1');
+  onTestFinished(() => sink.close());
+  const mailing = await openChangingDesk({ SMTP_URL: sink.url });
+  onTestFinished(() => mailing.close());
+  const company = await mailing.company([A], [{ power: '*', signers: [{ diretor: 1 }] }]);
+  await notified(mailing, (await mailing.orderFor(company.cnpj)).orderKey, 'signature_requested', 1);
+
+  await mailing.store({ ...company, active: false });
+
+  const mail = await eventually('the notice', async () =>
+    sink.list().find(({ subject }) => subject.startsWith('Ordem suspensa')),
+  );
+  expect(mail.to).toContain(A.email);
 });
 
 it('rechecks only the orders signed since an edit changes a power', async () => {
