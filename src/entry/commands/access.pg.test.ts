@@ -125,3 +125,15 @@ describe('access explain', () => {
     );
   });
 });
+
+it('`access withdraw` and `access restore` say how to keep a leaked token from working again', async () => {
+  const steps = 'rotate the credentials at the issuer, and wait until the old tokens expire';
+
+  const withdrawn = await access('withdraw', 'credit-system', '--reason', 'Leaked secret');
+  expect(withdrawn.stdout).toContain(steps);
+
+  const id = /wdr_\w+/.exec(withdrawn.stdout)?.[0] ?? '';
+  const restored = await access('restore', id, '--json');
+  expect(restored.stderr).toContain(steps);
+  expect(JSON.parse(restored.stdout)).toEqual({ id });
+});

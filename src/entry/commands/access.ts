@@ -4,6 +4,7 @@ import { jsonOption } from '../../platform/cli/json-option.ts';
 import { table } from '../../platform/cli/table.ts';
 import { readWithdrawals, type Withdrawal } from '../../platform/http/withdrawals.ts';
 import {
+  leakSteps,
   restoreAsOperator,
   type WithdrawOptions,
   withdrawAsOperator,
@@ -93,6 +94,7 @@ const withdraw = async (
   );
   const text = [
     table([rowOf(result)]),
+    `If a token or secret leaked, ${leakSteps} before you restore access.`,
     ...pendingChanges.map(
       (id) =>
         `Their mandate change ${id} is still pending; to end it: POST /v1/mandates/changes/${id}/reject`,

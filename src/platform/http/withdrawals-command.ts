@@ -15,6 +15,9 @@ export type WithdrawOptions = Partial<Record<'subject' | Right['type'], string>>
 
 type Request = Omit<WithdrawOptions, 'json'> & { clientId: string; reportsOnly?: boolean };
 
+/** What an operator must do after a leak, since lifting a withdrawal also lifts it for the leaked tokens. */
+export const leakSteps = 'rotate the credentials at the issuer, and wait until the old tokens expire';
+
 const clock = (): Date => new Date();
 
 /**
@@ -56,8 +59,14 @@ export const withdrawAsOperator = async (
 export const restoreAsOperator = async (context: CliContext, id: string): Promise<boolean> => {
   const db = await context.postgres();
   const restored = await restoreRight({ db, clock }, runOrigin(context.env).startedBy, id);
-  if (restored) await publishOrWarn(context);
-  return restored;
+  if (!restored) return false;
+
+  await publishOrWarn(context);
+  await write(
+    context.stderr,
+    `lastro: WARNING: Unexpired tokens regain this access, including leaked ones. After a leak, withdraw it again unless you have done both: ${leakSteps}.\n`,
+  );
+  return true;
 };
 
 const unknownCallerWarning = ({ clientId, subject }: Request): string => {
