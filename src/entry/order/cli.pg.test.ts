@@ -1,13 +1,16 @@
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { processName } from '../../platform/cli/temp-dir.ts';
 import { writeUpRecord } from '../home-lock.ts';
 import { register } from './cli.ts';
 
 let desk: Desk;
 beforeAll(async () => {
-  desk = await openDesk();
+  desk = await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } });
   const addresses = { api: desk.url, sandbox: desk.sandbox.url };
   await writeUpRecord(desk.home, {
     ...addresses,
@@ -73,4 +76,24 @@ it('needs a token and explicit choices outside the sandbox', async () => {
   await expect(order(place, { env })).rejects.toThrow('--platform (bankline, mobile, web_portal)');
   await expect(order(`${place} ${choices} fax`, { env })).rejects.toMatchObject({ exitCode: 2 });
   expect(await order(`${place} ${choices} mobile`, { env })).toContain('CRD02');
+});
+
+it("shows an order's history, and its own undelivered messages if the token may see them", async () => {
+  const receiver = createServer((_, response) => response.writeHead(410).end()).listen(0, '127.0.0.1');
+  onTestFinished(() => receiver.close().closeAllConnections());
+  await once(receiver, 'listening');
+  const callbackUrl = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/orders`;
+  for (const contractId of ['CCB-4', 'CCB-5'])
+    await desk.decide(orderOf('alone', { contractId, callbackUrl }));
+  await order('withdraw CCB-4 --reason Desistiu');
+
+  const shown = await eventually('a dead delivery', async () => {
+    const text = await order('show CCB-4');
+    return text.includes('  dead  ') ? text : undefined;
+  });
+  expect(shown).toMatch(/History\n.*order_created.*decided by lastro: quorum\n.*withdrawn by .*Desistiu\n/s);
+  expect(shown).toMatch(/0 of 2 delivered\n {2}dead {2}envelope.quorum_decided .*\n {4}attempt 1: .*410/);
+
+  const env = { LASTRO_TOKEN: await desk.token('CRD01', 'orders:read') };
+  expect(await order('show CCB-4', { env })).toMatch(/History\n.*not shown \(the token needs ops:read\)/s);
 });

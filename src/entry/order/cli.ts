@@ -8,7 +8,15 @@ import { startOfDay } from '../../shared/local-days.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import { type ConnectOptions, withApi } from './connect.ts';
 import { amountOption, type RequestOptions, requestOf } from './request.ts';
-import { type Order, type OrderPage, orderText, pageText } from './text.ts';
+import {
+  type Delivery,
+  deliveriesText,
+  historyText,
+  type Order,
+  type OrderPage,
+  orderText,
+  pageText,
+} from './text.ts';
 
 type Options = ConnectOptions & { area?: string; json?: boolean };
 type ListOptions = Options & {
@@ -91,16 +99,41 @@ const addPlace = (parent: Command, context: CliContext): Command =>
         }),
     );
 
+/** Describes an order's deliveries, oldest first, or says why the API does not list them. */
+const describeDeliveries = async (api: Client, { orderKey }: Order): Promise<string> => {
+  const deliveries: Delivery[] = [];
+  let cursor: string | undefined;
+
+  try {
+    do {
+      const { items, next } = await api('GET /v1/deliveries', {
+        query: { orderKey, cursor, limit: maxPage },
+      });
+      deliveries.push(...items);
+      cursor = next ?? undefined;
+    } while (cursor);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return `Deliveries: not shown (${error.status === 403 ? 'the token needs ops:read' : `HTTP ${error.status}`})`;
+  }
+
+  return deliveriesText(deliveries.toReversed());
+};
+
 const addShow = (parent: Command, context: CliContext): Command =>
   parent
     .command('show')
-    .description("show an order's state, signers and signatures")
+    .description("show an order's state, signers, signatures, history and undelivered messages")
     .argument(...orderArgument)
     .addHelpText('after', '\nExamples:\n  lastro order show CCB-1')
     .action((name: string, options: Options) =>
       withApi(context, options, async ({ api }) => {
         const path = await pathOf(api, name, options);
-        await printOrder(context, options, await api('GET /v1/orders/{orderKey}', { path }));
+        const order = await api('GET /v1/orders/{orderKey}', { path });
+        if (options.json) return printOrder(context, options, order);
+
+        const sections = [orderText(order), historyText(order), await describeDeliveries(api, order)];
+        await write(context.stdout, `${sections.join('\n\n')}\n`);
       }),
     );
 

@@ -24,7 +24,8 @@ const sandboxToken = async (sandbox: string): Promise<string> => {
     new URL('../../../sandbox/token.ts', import.meta.url),
   );
   const issuer = `${sandbox}/oidc`;
-  return (await mintToken({ issuer, area: '*', scope: 'orders:read orders:write', system: true })).token;
+  const scope = 'orders:read orders:write ops:read';
+  return (await mintToken({ issuer, area: '*', scope, system: true })).token;
 };
 
 const fetchIn =

@@ -4,6 +4,7 @@ import { timeInBrazil } from '../../shared/brazil-time.ts';
 
 export type Order = Result<'GET /v1/orders/{orderKey}'>;
 export type OrderPage = Result<'GET /v1/orders'>;
+export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
 
 const reais = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const amountText = (cents: number | null): string =>
@@ -47,6 +48,33 @@ export const orderText = (order: Order): string => {
     ...presentation.details,
     ...parties.flatMap((party, index) => partyLines(order, party, index)),
     ...(signatures.length > 0 ? ['', 'Signatures', ...signatures] : []),
+  ]
+    .map(printable)
+    .join('\n');
+};
+
+const eventLine = ({ at, type, by, name, detail }: Order['timeline'][number]): string => {
+  const { verdict, cause, reason, failureReason, partner } = detail;
+  const notes = [verdict, cause, reason, failureReason, partner].filter((note) => typeof note === 'string');
+
+  return `  ${timeText(at)}  ${type} by ${name ?? by}${notes.length > 0 ? `: ${notes.join(', ')}` : ''}`;
+};
+
+/** An order's timeline, oldest first. */
+export const historyText = ({ timeline }: Order): string =>
+  ['History', ...timeline.map(eventLine)].map(printable).join('\n');
+
+/** Counts an order's deliveries, and lists those that have not arrived. */
+export const deliveriesText = (deliveries: readonly Delivery[]): string => {
+  if (deliveries.length === 0) return 'Deliveries: none that this token can see';
+
+  const undelivered = deliveries.filter(({ state }) => state !== 'delivered');
+  return [
+    `Deliveries: ${deliveries.length - undelivered.length} of ${deliveries.length} delivered`,
+    ...undelivered.flatMap(({ state, type, messageId, target, attempts, lastError }) => [
+      `  ${state}  ${type}  ${messageId}  ${target}`,
+      ...(lastError ? [`    attempt ${attempts}: ${lastError}`] : []),
+    ]),
   ]
     .map(printable)
     .join('\n');

@@ -119,6 +119,7 @@ export const deliveryRoutes =
       operation('ops:read', {
         querystring: z.strictObject({
           target: storableText(2_000).optional(),
+          orderKey: storableText(64).optional().describe('Only the messages about this order.'),
           state: deliveryState.optional(),
           cursor: z.string().max(64).optional(),
           limit: z.coerce.number().int().min(1).max(200).default(50),

@@ -71,6 +71,7 @@ export type Delivery = z.output<typeof deliverySchema>;
 type DeliveryFilter = {
   areas: readonly string[] | null;
   target?: string | undefined;
+  orderKey?: string | undefined;
   state?: Delivery['state'] | undefined;
   /** Cursor: the `next` value of the previous page. */
   after?: string | undefined;
@@ -87,7 +88,7 @@ export const isDeliveryCursor = (text: string): boolean =>
 /** Deliveries, newest first. */
 export const listDeliveries = async (
   db: Db,
-  { areas, target, state, after, limit }: DeliveryFilter,
+  { areas, target, orderKey, state, after, limit }: DeliveryFilter,
 ): Promise<{ items: Delivery[]; next: string | null }> => {
   const [transaction = null, sequence = null, afterChannel = null] = after?.split('-') ?? [];
   const { rows } = await db.query<Delivery & { place: string }>(
@@ -101,10 +102,20 @@ export const listDeliveries = async (
      FROM mensagens m JOIN todas_entregas e USING (mensagem_id)
      WHERE ($1::text[] IS NULL OR area_id = ANY ($1)) AND ($2::text IS NULL OR destino = $2)
        AND ($3::text IS NULL OR status_entrega = $3)${state && state !== 'delivered' ? ` AND status_entrega <> 'entregue'` : ''}
+       AND ($8::text IS NULL OR envelope_id = $8)
        AND ($4::bigint IS NULL
          OR (m.transacao, m.sequencia) <= ($4, $5::bigint) AND (m.transacao, m.sequencia, canal) < ($4, $5, $6))
      ORDER BY m.transacao DESC, m.sequencia DESC, canal DESC LIMIT $7`,
-    [areas, target ?? null, state ? states[state] : null, transaction, sequence, afterChannel, limit + 1],
+    [
+      areas,
+      target ?? null,
+      state ? states[state] : null,
+      transaction,
+      sequence,
+      afterChannel,
+      limit + 1,
+      orderKey ?? null,
+    ],
   );
   const page = rows.slice(0, limit);
   return {
