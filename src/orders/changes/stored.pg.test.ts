@@ -214,10 +214,34 @@ describe('open orders after a mandate change', () => {
       'quorum_decided',
       'partially_signed',
       'held',
+      'partially_signed',
       'redecided',
       'partially_signed',
       'signed',
     ]);
+  });
+
+  it('announces which signatures count and who is missing after each revocation', async () => {
+    const [C, D] = [p('C', 'diretor'), p('D', 'diretor')];
+    const company = await desk.company([A, B, C, D], [rule({ diretor: 2 })]);
+    const order = await desk.sign(await desk.orderFor(company.cnpj), 'A');
+
+    for (const { people, signatures } of [
+      { people: [A, B, C], signatures: [{ document: cpfOfLetter('A') }] },
+      { people: [B, C], signatures: [] },
+    ]) {
+      await desk.store({ ...company, people });
+      const { signing } = await desk.read(order);
+
+      const { rows } = await desk.db.query<{ message: object }>(
+        'SELECT corpo::json AS message FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia',
+        [order.orderKey],
+      );
+      expect(rows.slice(-2).map(({ message }) => message)).toMatchObject([
+        { type: 'envelope.redecided' },
+        { type: 'envelope.partially_signed', signatures, missing: signing?.missing },
+      ]);
+    }
   });
 
   it("completes an order once a signer's mistaken removal is corrected, if the other signer signed meanwhile", async () => {

@@ -20,7 +20,7 @@ const withdrawal = {
   reason: z
     .string()
     .nullable()
-    .describe('The text given to `withdraw`, or the `failureReason` of the new decision.'),
+    .describe('The text given to `withdraw` or `not-signed`, or the `failureReason` of the new decision.'),
 };
 
 const signature = z.object({
@@ -172,7 +172,11 @@ export const signingMessages = [
       signatures: z.array(signature).describe('The signatures that count so far.'),
       missing: signingSchema.shape.missing,
     })
-    .meta({ title: 'OrderPartiallySigned' }),
+    .meta({
+      title: 'OrderPartiallySigned',
+      description:
+        'Replaces the previous lists. Sent when a signature starts to count or its signer loses the power, and after `envelope.redecided` if any counts.',
+    }),
   z
     .object({
       type: z.literal('envelope.outdated'),

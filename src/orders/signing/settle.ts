@@ -41,12 +41,15 @@ const countedSignatures = ({ signatures }: Settling, { rejections }: SignatureCh
     .filter((_, index) => rejections[index] === null)
     .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
 
-/** Marks the order as signed if its signatures are sufficient. Otherwise announces any that newly count. */
+/**
+ * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
+ * changed or a new decision may have changed who is missing.
+ */
 const applySignatures = async (
   deps: SettleDeps,
   tx: Tx,
   settling: Settling,
-  { order, check }: { order: LockedOrder; check: SignatureCheck },
+  { order, check, isRedecided }: { order: LockedOrder; check: SignatureCheck; isRedecided?: boolean },
 ): Promise<void> => {
   const { loaded, actor } = settling;
   const signatures = countedSignatures(settling, check);
@@ -63,11 +66,14 @@ const applySignatures = async (
     return;
   }
 
-  const hasNew = settling.signatures.some(({ rejection }, index) => rejection && !check.rejections[index]);
+  const haveChanged = settling.signatures.some(
+    ({ rejection }, index) => (rejection === null) !== (check.rejections[index] === null),
+  );
   const missing = check.parties.flatMap(({ completedAt, completions }, party) =>
     completedAt ? [] : [{ party, anyOf: completions }],
   );
-  if (hasNew) await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
+  if (haveChanged || (isRedecided && signatures.length > 0))
+    await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
 };
 
 /**
@@ -216,7 +222,9 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     plan.step === 'keep' || plan.step === 'redecide'
       ? await settleWithQuorum(deps, tx, settling, { ...plan, check })
       : { order: await settleWithoutQuorum(deps, tx, settling, { ...plan, ...upgrade, questions }), check };
-  if (settled.check) await applySignatures(deps, tx, settling, { ...settled, check: settled.check });
+  const isRedecided = plan.step === 'redecide';
+  if (settled.check)
+    await applySignatures(deps, tx, settling, { ...settled, check: settled.check, isRedecided });
 
   return plan.storesDecision;
 };
