@@ -19,6 +19,7 @@ type Parameter = { in: string; name: string; required?: boolean; schema?: Schema
 type Operation = {
   parameters?: readonly Parameter[];
   requestBody?: { content?: Record<string, { schema?: Schema }> };
+  'x-optional-body'?: boolean;
   responses?: Record<string, { content?: Record<string, { schema?: Schema }> }>;
 };
 
@@ -54,7 +55,7 @@ export const typesOf = (document: Document, isWanted: (path: string) => boolean)
 const operationType = (
   method: string,
   path: string,
-  { parameters = [], requestBody, responses = {} }: Operation,
+  { parameters = [], requestBody, 'x-optional-body': isOptional, responses = {} }: Operation,
   write: (schema: Schema) => string,
 ): string => {
   const query: Schema = {
@@ -74,7 +75,7 @@ const operationType = (
     .map(([type, { schema = {} }]) => (type === json ? write(schema) : 'Response'));
   const lines = [
     ...(Object.keys(query.properties ?? {}).length > 0 ? [`query: ${write(query)}`] : []),
-    ...(requestBody ? [`body: ${body ? write(body) : 'Blob'}`] : []),
+    ...(requestBody ? [`body${isOptional ? '?' : ''}: ${body ? write(body) : 'Blob'}`] : []),
     `answer: ${[...new Set(answers)].join(' | ') || 'unknown'}`,
   ];
   return `'${method} ${path}': { ${lines.join('; ')} };\n`;

@@ -19,7 +19,11 @@ type PathNames<Template> = Template extends `${string}{${infer Name}}${infer Res
   : never;
 
 type PathPart<O> = [PathNames<O>] extends [never] ? unknown : { path: Record<PathNames<O>, string | number> };
-type BodyPart<O extends keyof Api> = Api[O] extends { body: infer Body } ? { body: Body } : unknown;
+type BodyPart<O extends keyof Api> = Api[O] extends { body: infer Body }
+  ? { body: Body }
+  : 'body' extends keyof Api[O]
+    ? { body?: Api[O]['body'] }
+    : unknown;
 type QueryPart<O extends keyof Api> = Api[O] extends { query: infer Query }
   ? object extends Query
     ? { query?: Query }

@@ -3492,7 +3492,7 @@ export type Api = {
   'GET /v1/areas/{areaId}/standards': { answer: AreaStandards };
   'GET /v1/orders/{orderKey}/contacts': { answer: SignerContacts };
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
-  'POST /v1/orders/{orderKey}/not-signed': { answer: Order };
+  'POST /v1/orders/{orderKey}/not-signed': { body?: { reason?: string | null } | null; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
   'POST /v1/orders/{orderKey}/remind': { answer: Order };
   'POST /v1/orders/{orderKey}/revalidate': { query: { hold?: 'true' | 'false' }; answer: Order };
@@ -3579,7 +3579,13 @@ export type Api = {
   'POST /v1/data-access/{accessId}/{decision}': { answer: DataAccess };
   'GET /v1/receivers': { answer: Receivers };
   'GET /v1/deliveries': {
-    query: { target?: string; state?: 'pending' | 'delivered' | 'dead'; cursor?: string; limit?: number };
+    query: {
+      target?: string;
+      orderKey?: string;
+      state?: 'pending' | 'delivered' | 'dead';
+      cursor?: string;
+      limit?: number;
+    };
     answer: Deliveries;
   };
   'POST /v1/deliveries/resend': { body: Resend; answer: Resent };

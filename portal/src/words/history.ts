@@ -63,7 +63,7 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
     case 'abandoned':
       return { at, text: 'Abandonada: o rascunho passou do prazo' };
     case 'not_signed':
-      return { at, text: `${who} avisou que a ordem não foi assinada` };
+      return { at, text: `${who} avisou que a ordem não foi assinada`, ...(reason ? { reason } : {}) };
     case 'withdrawn':
       return detail['cause'] === 'quorum_lost'
         ? { at, text: 'Decidida de novo: sem quórum. A ordem foi retirada' }

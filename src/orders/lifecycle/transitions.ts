@@ -216,7 +216,7 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       ending: { at: endedAt, charged: [] },
       entry:
         cause === 'not_signed'
-          ? { type: 'not_signed', action: 'order.not_signed' }
+          ? { type: 'not_signed', action: 'order.not_signed', ...(reason && { detail: { reason } }) }
           : { type: 'withdrawn', action: 'order.withdraw', detail: { cause, reason } },
       message: { type: 'envelope.withdrawn', fields: { signingState: 'withdrawn', cause, reason, endedAt } },
       notices: 'order_withdrawn',

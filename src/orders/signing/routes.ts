@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { operationsOf } from '../../platform/http/operation.ts';
 import type { Routes } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
+import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
@@ -18,11 +19,26 @@ const operation = operationsOf('orders');
 const onOrder = { params: orderKeyParams, response: { 200: orderSchema } } as const;
 const problems = ['conflict', 'order-archived', 'too-much-work'] as const;
 
+const reasonSchema = storableText(500).trim().describe('Kept in the timeline. Not sent to the signers.');
+
 const withdrawalSchema = z
   .strictObject({
-    reason: storableText(500).trim().min(3).describe('Kept in the timeline. Not sent to the signers.'),
+    reason: reasonSchema.min(3),
   })
   .meta({ title: 'Withdrawal', examples: [{ reason: 'O cliente desistiu da operação.' }] });
+
+const endsWholeOrder =
+  "`not-signed` ends the whole order, for every signer. One person's refusal needs no call.";
+
+// Unknown fields are ignored, because releases up to 0.4 accept any body.
+const notSignedSchema = z
+  .looseObject({ reason: optional(reasonSchema) })
+  .refine(({ document }) => document === undefined || document === null, {
+    path: ['document'],
+    error: `${endsWholeOrder} To end the order, omit this field.`,
+  })
+  .nullable()
+  .meta({ examples: [{ reason: 'Os sócios recusaram a taxa.' }] });
 
 const reportSchema = signatureReportSchema.meta({
   title: 'SignatureReport',
@@ -67,15 +83,17 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
     '/v1/orders/:orderKey/not-signed',
     operation('orders:write', {
       ...onOrder,
+      body: notSignedSchema,
+      'x-optional-body': true,
       operationId: 'reportUnsigned',
       problems,
       summary: 'Report that a completed order was not signed',
-      description: 'The same as `withdraw`, without a reason.',
+      description: `${endsWholeOrder} A body with a \`document\` is refused.`,
     }),
     async (request) =>
       withdrawOrder(deps, readerOf(deps, request), request.params.orderKey, {
         cause: 'not_signed',
-        reason: null,
+        reason: request.body?.reason || null,
       }),
   );
   app.post(

@@ -88,6 +88,34 @@ describe('withdrawal', () => {
     }
   });
 
+  it('`not-signed` records a reason, and refuses a report about one person', async () => {
+    const { orderKey } = await desk.decide(orderOf('joint'));
+    const reason = 'Discorda da taxa.';
+
+    const refused = await post(orderKey, 'not-signed', { document: cpf('ana'), reason });
+    expect([refused.status, refused.text]).toEqual([422, expect.stringContaining('ends the whole order')]);
+    expect((await desk.order(orderKey)).state).toBe('awaiting_signatures');
+
+    const { body } = await post(orderKey, 'not-signed', { reason });
+    expect(body.signing?.withdrawal).toEqual({ cause: 'not_signed', reason });
+    expect((await messagesOf(orderKey)).at(-1)).toMatchObject({ cause: 'not_signed', reason });
+  });
+
+  it('`not-signed` accepts an empty body and ignores unknown fields', async () => {
+    const { orderKey } = await desk.decide(orderOf('alone'));
+    const authorization = `Bearer ${await desk.token('CRD01', 'orders:write')}`;
+    const headers = { authorization, 'content-type': 'application/json' };
+
+    for (const body of ['', 'null', '{}', '{"reason":"","document":null,"source":"crm"}']) {
+      const response = await fetch(`${desk.url}/v1/orders/${orderKey}/not-signed`, {
+        method: 'POST',
+        headers,
+        body,
+      });
+      expect(await response.json()).toMatchObject({ signing: { withdrawal: { reason: null } } });
+    }
+  });
+
   it('treats a `not-signed` event written by an older release during an upgrade as a withdrawal', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     await desk.db.query(

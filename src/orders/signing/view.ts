@@ -45,7 +45,10 @@ type Facts = {
 const withdrawalOf = ({ state, timeline }: Facts): Signing['withdrawal'] => {
   if (state !== 'withdrawn') return null;
   const event = timeline.find(({ type }) => type === 'withdrawn');
-  return event ? (event.detail as Signing['withdrawal']) : { cause: 'not_signed', reason: null };
+  if (event) return event.detail as Signing['withdrawal'];
+
+  const reason = timeline.find(({ type }) => type === 'not_signed')?.detail['reason'];
+  return { cause: 'not_signed', reason: typeof reason === 'string' ? reason : null };
 };
 
 /** The signing state of an order with a quorum. */

@@ -12,6 +12,8 @@ declare module 'fastify' {
     problems?: readonly ProblemType[];
     /** True if the route accepts an `Idempotency-Key` and returns the new resource's `Location`. */
     creates?: boolean;
+    /** True if a request may omit the body. The body's schema then gets `null`. */
+    'x-optional-body'?: boolean;
     /** Route-specific headers of successful responses, with their descriptions. */
     answerHeaders?: Readonly<Record<string, string>>;
   }
@@ -166,6 +168,8 @@ type Operation = {
   operationId?: string;
   summary?: string;
   parameters?: { name: string }[];
+  requestBody?: { required: boolean };
+  'x-optional-body'?: boolean;
   responses?: Record<string, Response>;
 };
 type Document = {
@@ -302,7 +306,12 @@ const webhooks = {
 const asContract = (document: Document): object => {
   const bodies: JsonSchema[] = [];
   const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
-  for (const { summary, parameters = [], responses = {} } of operations) {
+  for (const operation of operations) {
+    const { summary, parameters = [], requestBody, responses = {} } = operation;
+    // @fastify/swagger marks every body as required.
+    if (requestBody && operation['x-optional-body']) requestBody.required = false;
+    delete operation['x-optional-body'];
+
     for (const parameter of parameters) if (parameter.name === '*') parameter.name = 'key';
     for (const [status, response] of Object.entries(responses)) {
       if (response.description === 'Default Response')

@@ -139,8 +139,9 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
       await waitInClientQueue(request, reply, routeOptions.config.lanes);
     if (!isUnread || (routeOptions.config.parsesInThread && body.length > threadBodyBytes)) return;
 
-    // Many clients send a JSON content type with every request, also to routes that take no body.
-    const isAbsent = body.length === 0 && routeOptions.schema !== undefined && !routeOptions.schema.body;
+    // Many clients send a JSON content type with every request, also to routes that need no body.
+    const { schema } = routeOptions;
+    const isAbsent = body.length === 0 && schema !== undefined && (!schema.body || schema['x-optional-body']);
     request.body = isAbsent ? undefined : await yieldAfter(() => readJsonBody(body));
   });
   // Responses are not validated: our own typed code builds them, so the check would not be worth its cost.
