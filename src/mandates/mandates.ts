@@ -4,6 +4,7 @@ export { requireCompany, requireStaff } from './changes/access.ts';
 export { parseOption } from './commands/options.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
+export { wholeGroupOf } from './model/papers/compile-papers.ts';
 export { withPrecedence } from './model/precedence.ts';
 export { isRevoked } from './model/terms.ts';
 export { readAreaNames } from './records/reference-routes.ts';

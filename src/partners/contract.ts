@@ -113,6 +113,30 @@ export type Precedence = {
    * sign. `limitedGroup` is the id of a copy of the group that carries the rule's limits.
    */
   delegators: { group: string; rule: string; limitedGroup?: string }[];
+  subgroups?: Subgroup[];
+  signing?: Clause[];
+};
+
+/** The members of the group `of` who have the same title and powers of attorney. */
+export type Subgroup = {
+  id: string;
+  of: string;
+  /** The subgroup of the members' own role. It differs from `id` if `of` belongs to one rule. */
+  seat: string;
+  /** The powers of attorney that bound the members. */
+  papers: { id: string; powers?: string[]; maxCents?: number }[];
+};
+
+/** A clause that says who signs, with the ids of its engine rules and of its instrument (`paper`). */
+export type Clause = {
+  rules: string[];
+  paper: string;
+  /** Whether the instrument is a power of attorney. */
+  isGrant: boolean;
+  /** The clause prevails for an act if one of these rules applies to it. */
+  prevailsWith: string[];
+  /** The facts that an act needs even if another clause displaces this one. */
+  binds: string[];
 };
 
 export type Representative = {

@@ -51,7 +51,10 @@ export function* actsOf(
     people: cases.flatMap(({ people }) => people),
   };
   const [channels = [], products = []] = ['channels', 'products'].map((field) => namesIn(all, [field]));
-  for (const power of [...namedPowers([all]), '*'])
+  for (const power of [
+    ...namedPowers([all, ...cases.map(({ context }) => Object(context?.precedence))]),
+    '*',
+  ])
     for (const { channel, product, range } of actClassesOf(all, power)) {
       // Skip a product that no rule names: it is decided like an act without a product, since neither matches
       // any rule's product list.

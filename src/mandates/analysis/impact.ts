@@ -74,7 +74,14 @@ export const impactOf = (
   powers: readonly string[] = [],
 ): Impact => {
   const cases = [before, after];
-  const named = namedPowers(cases.flatMap(({ groups, rules, people }) => [groups, rules, people]));
+  const named = namedPowers(
+    cases.flatMap(({ groups, rules, people, context }) => [
+      groups,
+      rules,
+      people,
+      Object(context?.precedence),
+    ]),
+  );
   const hasOtherPowers = powers.length === 0 || powers.some((power) => !named.includes(power));
   const instants = instantsOf(cases, after.at);
   const readings = cases.some(({ facts }) => facts?.length) ? [false, true] : [false];

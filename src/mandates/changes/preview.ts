@@ -287,7 +287,12 @@ const companyImpact = async (
       ]),
     ]),
     namedPowers: namedPowers(
-      [earlier, input].flatMap(({ groups, rules, people }) => [groups, rules, people]),
+      [earlier, input].flatMap(({ groups, rules, people, context }) => [
+        groups,
+        rules,
+        people,
+        Object(context?.precedence),
+      ]),
     ),
     gains: impact?.gains.map(nameOf) ?? [],
     loses: impact?.loses.map(nameOf) ?? [],

@@ -50,7 +50,7 @@ type Seats = { role: string | null; holders: string[]; count: number; isAll: boo
 /** A company's groups: the members in office in each group, and the roles that each group represents. */
 type Roles = Holders & { rolesOf: (group: string) => readonly string[] };
 
-const headsNeeded = ({ min }: Requirement, size: number): number =>
+export const headsNeeded = ({ min }: Requirement, size: number): number =>
   Math.max(1, typeof min === 'number' ? min : min === 'all' ? size : Math.floor(size / 2) + 1);
 
 const seatsOf = (rule: Rule, alternative: Alternative, roles: Roles, time: number): Seats[] => [
@@ -107,7 +107,7 @@ const admits = (own: readonly Seats[], wanted: readonly Seats[]): boolean => {
 };
 
 /** Returns the facts, such as a board approval, that every signer alternative of a rule requires. */
-const needsOf = ({ alternatives = [] }: Rule): string[] =>
+export const needsOf = ({ alternatives = [] }: Rule): string[] =>
   (alternatives[0]?.needs ?? []).filter((fact) => alternatives.every(({ needs }) => needs?.includes(fact)));
 
 /**
@@ -122,6 +122,16 @@ const bypassed = (rule: Rule, other: Rule, roles: Roles, time: number): string[]
   });
   return needsOf(rule).filter((fact) => admitting.some(({ needs }) => !needs?.includes(fact)));
 };
+
+/** Whether `other` admits the signers of every alternative of `rule` at an instant, without further facts. */
+export const isAdmittedBy = (rule: Rule, other: Rule, roles: Roles, time: number): boolean =>
+  (rule.alternatives ?? []).every((own) =>
+    other.alternatives?.some(
+      (wanted) =>
+        (wanted.needs ?? []).every((fact) => own.needs?.includes(fact)) &&
+        admits(seatsOf(rule, own, roles, time), seatsOf(other, wanted, roles, time)),
+    ),
+  );
 
 /** Returns the prohibitions that enforce a rule's required facts (`needs`) on the company's other rules. */
 export const bindingNeeds = (rule: Rule, rules: readonly Rule[], roles: Roles): Rule[] => {

@@ -1,6 +1,6 @@
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
 import { centsOf, roleId } from './fields.ts';
-import { chainOf, termOf } from './instruments.ts';
+import { chainOf, isPowerOfAttorney, termOf } from './instruments.ts';
 import {
   grantDaysOf,
   isSameGrant,
@@ -9,6 +9,7 @@ import {
   reservationsOf,
   sourceRoles,
 } from './members.ts';
+import { mayOverlap } from './papers/attorneys.ts';
 import { mandateOf } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
 import {
@@ -63,6 +64,12 @@ const checkInstruments = (company: Company, refuse: Refuse): void => {
     const { id, delegatedFrom } = instrument;
     const refuseIt = within(refuse, 'instruments', index);
     checkTerm(instrument, refuseIt);
+    for (const field of ['powers', 'upTo', 'grantedBy'] as const)
+      refuseIt(
+        instrument[field] && !isPowerOfAttorney(instrument),
+        [field],
+        'allowed only in a procuracao or substabelecimento',
+      );
     refuseIt(instruments.findIndex((one) => one.id === id) < index, ['id'], 'another instrument has this id');
     refuseIt(isUnknown(delegatedFrom), ['delegatedFrom'], unknown);
     refuseIt(
@@ -102,7 +109,9 @@ const checkRepresentative = (
   refuse(
     earlier.some(
       (other) =>
-        isSameGrant(other, entry) && overlap(grantDaysOf(company, other), grantDaysOf(company, entry)),
+        isSameGrant(other, entry) &&
+        !mayOverlap(company, other, entry) &&
+        overlap(grantDaysOf(company, other), grantDaysOf(company, entry)),
     ),
     [],
     'this person is listed above in the same role, with a term that overlaps',
@@ -135,6 +144,11 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
   refuse(rule.exceptPowers && power !== '*', ['exceptPowers'], 'allowed only with power "*"');
   refuse(rule.unless && !forbid, ['unless'], 'allowed only with "forbid: true"');
   refuse(rule.needs && !signers, ['needs'], 'allowed only with "signers"');
+  refuse(
+    rule.prevails !== undefined && !signers && !template,
+    ['prevails'],
+    'allowed only with "signers" or "template"',
+  );
   refuse(rule.with && !template, ['with'], 'allowed only with "template"');
   refuse(
     rule.addsSigners && (!review || forbid),

@@ -4,7 +4,10 @@ import { namesIn } from '../../quorum/quorum.ts';
 import { bindingNeeds } from './binding-needs.ts';
 import { centsOf, roleId, roleStem } from './fields.ts';
 import { termOf } from './instruments.ts';
-import { isNeverInForce, membershipOf, reservationsOf, validityOf } from './members.ts';
+import { boundsOf, isNeverInForce, membershipOf, reservationsOf, validityOf } from './members.ts';
+import { citesPowerOfAttorney } from './papers/attorneys.ts';
+import { clausesOf, type Seated, splitGroups, wholeGroupOf } from './papers/compile-papers.ts';
+import { proposedRole, type TitleDoubt, withTitleDoubts } from './papers/titles.ts';
 import {
   type Company,
   type MandateRule,
@@ -35,6 +38,8 @@ export type Compiled = {
   otherHolders: Office[];
   /** Returns the ids of the single-role groups that a group combines. */
   rolesOf: (group: string) => string[];
+  /** Returns the terms of office in a group, including its subgroups. */
+  officesOf: OfficesOf;
   precedence: Precedence;
   facts: Fact[];
   approvals: Approval[];
@@ -56,11 +61,7 @@ export type CompileOptions = {
  * Builds a company's groups of signers: one per role, plus any that a rule's template defines for its own
  * use.
  */
-const openGroups = (
-  company: Company,
-  { prefix, limitsPerson }: CompileOptions,
-  origins: Compiled['origins'],
-) => {
+const openGroups = (company: Company, { prefix, limitsPerson }: CompileOptions) => {
   const { people = [] } = company;
   const groups = new Map<string, Group>();
   const names = new Map<string, string>();
@@ -72,14 +73,20 @@ const openGroups = (
     if (!groups.has(id)) {
       groups.set(id, { id, members: [] });
       names.set(id, role);
+      const titled = people.filter(
+        (one) => one.title && roleId(one.title) === roleId(role) && roleId(one.role) !== roleId(role),
+      );
+      groups.get(id)?.members.push(...titled.flatMap(membership));
     }
     return id;
   };
   const membership: TemplateTarget['membership'] = (entry) => {
     if (isNeverInForce(company, entry)) return [];
-    const reservations = limitsPerson(entry) ? [] : reservationsOf(entry);
-    const member = membershipOf(company, entry, { prefix, reservations });
-    origins.set(member, ['people', people.indexOf(entry)]);
+    const ceilings = boundsOf(company, entry).flatMap(({ upTo }) =>
+      upTo === undefined ? [] : [{ kind: 'value_limit' as const, maxCents: centsOf(upTo) }],
+    );
+    const reservations = [...(limitsPerson(entry) ? [] : reservationsOf(entry)), ...ceilings];
+    const member: Seated = { ...membershipOf(company, entry, { prefix, reservations }), entry };
     return [member];
   };
   for (const entry of people) groups.get(groupOf(entry.role))?.members.push(...membership(entry));
@@ -127,24 +134,41 @@ const otherHoldersOf = (roles: Groups, rules: readonly Rule[]): Office[] => {
     .filter(({ member }) => member.weight !== undefined);
 };
 
+const titleDoubtsOf = (roles: Groups, named: readonly string[], prefix: string): TitleDoubt[] => {
+  const candidates = named.map((id) => id.slice(prefix.length));
+
+  return roles.held.flatMap((group) =>
+    roles.officesOf(group).flatMap(({ member, ...span }) => {
+      const { entry } = member as Seated;
+      const role = entry && proposedRole(entry, candidates);
+      const proposed = `${prefix}${role}`;
+      const isListed =
+        role &&
+        roles.officesOf(proposed).some((one) => one.member.person === member.person && one.end >= span.end);
+      return role && !isListed ? [{ ...span, title: entry.role, group, proposed }] : [];
+    }),
+  );
+};
+
 /** For each role that has sub-delegates and that a rule names: the rules under which that role may sign. */
 const delegatorsOf = (
-  { groups, rolesOf, limited }: Groups,
+  { rolesOf, limited }: Groups,
+  { groups, subgroups }: ReturnType<typeof splitGroups>,
   rules: readonly Rule[],
 ): Precedence['delegators'] =>
-  [
-    ...new Set(
-      [...groups.values()].flatMap(({ members }) => members.flatMap(({ source }) => source?.group ?? [])),
-    ),
-  ].flatMap((group) => {
-    const naming = rules.flatMap((rule) =>
-      namesIn(rule, ['group'])
-        .filter((id) => rolesOf(id).includes(group))
-        .map((id) => ({ group, rule: rule.id, ...(limited.has(id) && { limitedGroup: id }) })),
-    );
-    const unread = rules.filter(({ coverage, effect }) => coverage === 'unknown' && effect !== 'forbid');
-    return naming.length === 0 ? [] : [...naming, ...unread.map(({ id }) => ({ group, rule: id }))];
-  });
+  [...new Set(groups.flatMap(({ members }) => members.flatMap(({ source }) => source?.group ?? [])))].flatMap(
+    (group) => {
+      const naming = rules.flatMap((rule) =>
+        namesIn(rule, ['group']).flatMap((id) => {
+          const own = subgroups.find(({ of, seat }) => of === id && seat === group)?.id;
+          if (!own && !rolesOf(id).includes(group)) return [];
+          return [{ group, rule: rule.id, ...(limited.has(id) && { limitedGroup: own ?? id }) }];
+        }),
+      );
+      const unread = rules.filter(({ coverage, effect }) => coverage === 'unknown' && effect !== 'forbid');
+      return naming.length === 0 ? [] : [...naming, ...unread.map(({ id }) => ({ group, rule: id }))];
+    },
+  );
 
 /**
  * Compiles a company's record into groups and rules for the quorum engine. The record must have passed
@@ -153,7 +177,7 @@ const delegatorsOf = (
 export const compile = (company: Company, options: CompileOptions): Compiled => {
   const { version, prefix } = options;
   const origins = new Map<object, Path>();
-  const roles = openGroups(company, options, origins);
+  const roles = openGroups(company, options);
   const { groupOf, membership } = roles;
   const texts = new Map<string, string | undefined>();
   const clauses: string[] = [];
@@ -183,18 +207,50 @@ export const compile = (company: Company, options: CompileOptions): Compiled => 
       return made;
     });
   const holders = { ...roles, otherHolders: otherHoldersOf(roles, stated) };
-  const binding = derived((rule) => bindingNeeds(rule, stated, holders));
-  const rules = [...derived((rule) => ofWholeCapital(rule, holders)), ...binding];
+  const writtenOf = (rule: Rule): MandateRule =>
+    company.rules?.[Number(origins.get(rule)?.[1])] as MandateRule;
+  const binding = derived((rule) => {
+    const written = writtenOf(rule);
+    // The conditions of a power of attorney concern only its own holders.
+    const bound = citesPowerOfAttorney(company, written)
+      ? stated.filter((other) => writtenOf(other).instrument === written.instrument)
+      : stated;
+    return written.prevails === false ? [] : bindingNeeds(rule, bound, holders);
+  });
+
+  const named = namesIn(stated, ['group']).flatMap(roles.rolesOf);
+  const doubts = titleDoubtsOf(roles, named, prefix);
+  const expanded = stated.map((rule) => ({
+    rule,
+    written: writtenOf(rule),
+    made: ofWholeCapital(rule, holders).flatMap((one) => withTitleDoubts(one, doubts, roles.rolesOf)),
+  }));
+  const rules = [...derived((rule) => expanded[stated.indexOf(rule)]?.made ?? []), ...binding];
+
+  const papers = { prefix, named, rolesOf: roles.rolesOf, origins };
+  const split = splitGroups(company, [...roles.groups.values()], papers);
+  const { groups, subgroups } = split;
+
   for (const [id, text] of Object.entries(company.facts ?? {})) texts.set(id, text);
   return {
-    groups: [...roles.groups.values()],
-    groupNames: [...roles.names],
+    groups,
+    groupNames: groups.map(({ id }) => {
+      const title = subgroups.find((one) => one.id === id && one.of !== wholeGroupOf(id))?.of;
+      return [id, roles.names.get(title ?? id) ?? roles.names.get(wholeGroupOf(id)) ?? id];
+    }),
     rules,
     stated,
     binding,
     otherHolders: holders.otherHolders,
-    rolesOf: roles.rolesOf,
-    precedence: { clauses, delegators: delegatorsOf(roles, rules) },
+    rolesOf: (id) =>
+      subgroups.filter((one) => one.id === id).map(({ seat }) => [seat])[0] ?? roles.rolesOf(id),
+    officesOf: roles.officesOf,
+    precedence: {
+      clauses,
+      delegators: delegatorsOf(roles, split, rules),
+      subgroups,
+      signing: clausesOf(company, expanded, papers),
+    },
     facts: namesIn(stated, ['needs', 'unless']).map((id) => {
       const plain = id.slice(prefix.length);
       return { id, holds: null, text: texts.get(plain) ?? plain };

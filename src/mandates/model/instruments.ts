@@ -56,12 +56,14 @@ export const daysOf = ({ from, until, revokedAt }: Term): Pick<Term, 'from' | 'u
   until: earliest(until, revokedAt && addDays(dayInBrazil(new Date(revokedAt)), -1)),
 });
 
+export const isPowerOfAttorney = ({ kind }: Pick<Instrument, 'kind'>): boolean =>
+  kind === 'procuracao' || kind === 'substabelecimento';
+
 /** Returns the powers of attorney that were granted to this person and to nobody else. */
 export const personalInstruments = (company: Company, cpf: string): Instrument[] => {
   const { instruments = [], people = [] } = company;
   return instruments.filter(({ id, kind }) => {
     const holders = people.filter(({ instrument }) => instrument === id);
-    const isPowerOfAttorney = kind === 'procuracao' || kind === 'substabelecimento';
-    return isPowerOfAttorney && holders.length > 0 && holders.every((entry) => entry.cpf === cpf);
+    return isPowerOfAttorney({ kind }) && holders.length > 0 && holders.every((entry) => entry.cpf === cpf);
   });
 };

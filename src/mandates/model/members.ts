@@ -3,7 +3,8 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { centsOf, roleId } from './fields.ts';
 import { chainOf, daysOf, earliest, type Term, termOf } from './instruments.ts';
-import { type Company, documentOf, type Representative, signersOf } from './schema.ts';
+import { isBounding, mayOverlap } from './papers/attorneys.ts';
+import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';
 import { endingBy, isEmpty, spanOf } from './terms.ts';
 
 type Validity = { from: string | null; to: string | null };
@@ -78,20 +79,20 @@ export const candidateGrantsOf = (company: Company, entry: Representative): Repr
 };
 
 /**
- * Returns the delegator's term that a sub-delegation belongs to, and the following term, which does not
+ * Returns the delegator's term that a sub-delegation belongs to, and the following terms, which do not
  * revive the sub-delegation.
  */
 export const grantOf = (
   company: Company,
   entry: Representative,
-): { grant: Representative | undefined; next: Representative | undefined } => {
+): { grant: Representative | undefined; later: Representative[] } => {
   const grants = grantsOf(company, entry);
-  if (grants.length < 2) return { grant: grants[0], next: undefined };
+  if (grants.length < 2) return { grant: grants[0], later: [] };
   const candidates = candidateGrantsOf(company, entry);
   const { from = '' } = termOf(company, entry);
   const grant = candidates.findLast((one) => (termOf(company, one).from ?? '') <= from) ?? candidates[0];
   const later = grants.slice(grants.indexOf(grant as Representative) + 1);
-  return { grant, next: later.find((one) => !isEmpty(spanOf(validityOf(termOf(company, one))))) };
+  return { grant, later: later.filter((one) => !isEmpty(spanOf(validityOf(termOf(company, one))))) };
 };
 
 /** A grant and those that it is delegated from, nearest first. Stops at a cycle. */
@@ -118,6 +119,26 @@ export const grantTermOf = (company: Company, entry: Representative): Term => ({
 export const grantDaysOf = (company: Company, entry: Representative): Pick<Term, 'from' | 'until'> =>
   daysOf(grantTermOf(company, entry));
 
+/** Returns the powers of attorney that bound a grant: its own, and those that it is delegated from. */
+export const boundsOf = (company: Company, entry: Representative): Instrument[] =>
+  [...new Set(delegationOf(company, entry).flatMap(({ instrument }) => chainOf(company, instrument)))].filter(
+    (one) => isBounding(company, one),
+  );
+
+/** Returns what sets a grant apart from others of its role: the papers that bound it, or that let it overlap. */
+export const paperOf = (company: Company, entry: Representative): string => {
+  if (!company.instruments) return '';
+
+  const overlaps = company.people?.some(
+    (other) =>
+      isSameGrant(entry, other) &&
+      mayOverlap(company, entry, other) &&
+      overlap(grantDaysOf(company, entry), grantDaysOf(company, other)),
+  );
+  const bounds = boundsOf(company, entry).map(({ id }) => id);
+  return [...new Set([...(overlaps ? [entry.instrument] : []), ...bounds])].join('@');
+};
+
 /**
  * Returns a grant's validity period, without any extension. A grant that begins on the day that its
  * predecessor is revoked begins at the instant of that revocation.
@@ -143,7 +164,8 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
  * quorum engine would accept any current term of the delegator.
  */
 const renewalOf = (company: Company, entry: Representative): string | null => {
-  const { next } = grantOf(company, entry);
+  const { grant, later } = grantOf(company, entry);
+  const next = later.find((one) => grant && paperOf(company, one) === paperOf(company, grant));
   return next ? grantValidityOf(company, next).from : null;
 };
 

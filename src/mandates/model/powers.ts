@@ -19,7 +19,7 @@ export type CompiledPart = Versioned & { prefix: string; compiled: Compiled };
 
 /** A company's mandate for every power, together with those of the companies that represent it. */
 export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors'>> &
-  Omit<Compiled, 'stated' | 'binding' | 'otherHolders' | 'rolesOf'> & { parts: CompiledPart[] };
+  Omit<Compiled, 'stated' | 'binding' | 'otherHolders' | 'rolesOf' | 'officesOf'> & { parts: CompiledPart[] };
 
 /**
  * Builds a rule that sends the order to review if the mandate of a holding company that represents this one
@@ -75,6 +75,9 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
     };
   });
   const compiled = records.map((part) => asPart(part, part.compiled));
+  const subgroups = compiled.flatMap(({ precedence }) => precedence.subgroups ?? []);
+  const signing = compiled.flatMap(({ precedence }) => precedence.signing ?? []);
+
   return {
     parts: records,
     representatives: [...Map.groupBy(listed, ({ id }) => id)].map(
@@ -99,6 +102,7 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
     precedence: {
       clauses: compiled.flatMap(({ precedence }) => precedence.clauses),
       delegators: compiled.flatMap(({ precedence }) => precedence.delegators),
+      ...(subgroups.length + signing.length > 0 && { subgroups, signing }),
     },
     groups: compiled.flatMap(({ groups }) => groups),
     groupNames: compiled.flatMap(({ groupNames }) => groupNames),
@@ -158,7 +162,7 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     groupNames: Object.fromEntries(mandate.groupNames),
     grantors: mandate.grantors,
     rules,
-    ...(precedence.clauses.length + precedence.delegators.length > 0 && { precedence }),
+    ...(Object.values(precedence).some(({ length }) => length > 0) && { precedence }),
     ...(facts.length > 0 && { facts, approvals }),
   };
 };

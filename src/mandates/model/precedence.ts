@@ -1,6 +1,7 @@
 import type { Precedence } from '../../partners/contract.ts';
 import type { Membership, QuorumInput, Rule } from '../../quorum/contract.ts';
 import { ruleApplies } from '../../quorum/quorum.ts';
+import { withPapers } from './papers/with-papers.ts';
 
 /**
  * Removes the permitting rules that a free-text clause of the same company overrides. Until the clause is reviewed,
@@ -33,18 +34,19 @@ const withinGrant = (member: Membership, input: QuorumInput, { delegators }: Pre
 };
 
 /**
- * Adjusts the quorum input for one act in two ways that the engine cannot express: free-text clauses override
- * other permitting rules, and sub-delegates are limited to what their delegator may do. Call it after
- * applying any review.
+ * Adjusts the quorum input for one act in ways that the engine cannot express: some clauses override other rules,
+ * and attorneys and sub-delegates are limited to what was granted. Call it after applying any review.
  */
-export const withPrecedence = (input: QuorumInput, precedence: Precedence | undefined): QuorumInput =>
-  precedence
-    ? {
-        ...input,
-        rules: withoutOverridden(input, precedence.clauses),
-        groups: input.groups.map((group) => ({
-          ...group,
-          members: group.members.map((member) => withinGrant(member, input, precedence)),
-        })),
-      }
-    : input;
+export const withPrecedence = (input: QuorumInput, precedence: Precedence | undefined): QuorumInput => {
+  if (!precedence) return input;
+
+  const bounded = withPapers(input, precedence);
+  return {
+    ...bounded,
+    rules: withoutOverridden(bounded, precedence.clauses),
+    groups: bounded.groups.map((group) => ({
+      ...group,
+      members: group.members.map((member) => withinGrant(member, bounded, precedence)),
+    })),
+  };
+};

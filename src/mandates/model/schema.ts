@@ -37,6 +37,16 @@ const instrumentSchema = z
     registry: text(500).optional().describe('Where it is registered, such as "JUCESP 123.456/25-1".'),
     document,
     delegatedFrom: key.optional().describe('The `id` of the instrument that it is delegated from.'),
+    grantedBy: z
+      .array(cpfOrCnpj)
+      .min(1)
+      .max(20)
+      .optional()
+      .describe('Who signed a power of attorney for the company. It decides nothing.'),
+    powers: keys.optional().describe('The only acts that the holders of a power of attorney may sign.'),
+    upTo: amount
+      .optional()
+      .describe('The ceiling per act, in reais, for the holders of a power of attorney.'),
     revokedAt,
   })
   .meta({ title: 'MandateInstrument' });
@@ -55,6 +65,7 @@ const representativeSchema = z
     email: email.optional(),
     phone: phone.optional(),
     role,
+    title: role.optional().describe('Such as "Diretor-Presidente". A rule can name the title or the role.'),
     ...term,
     afterTerm: z
       .enum(['stays', 'unconfirmed'])
@@ -125,6 +136,10 @@ const ruleSchema = z
       .max(50)
       .optional(),
     needs: factIds.optional(),
+    prevails: z
+      .boolean()
+      .optional()
+      .describe("true: displaces the signers of its instrument's other rules. false: only adds signers."),
     template: key.optional(),
     with: z.record(key, z.union([text(100), z.number(), keys])).optional(),
     forbid: z.boolean().optional(),

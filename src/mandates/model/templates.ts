@@ -18,10 +18,22 @@ type Bound = { values: Values; roles: Map<string, string>; issues: Issue[] };
  */
 const defaultRole = ({ people = [] }: Company, parameter: string): string | undefined => {
   const id = roleId(parameter);
-  return [id, id.replace(/es$/, ''), id.replace(/s$/, '')].find((one) =>
-    people.some(({ role }) => roleId(role) === one),
-  );
+  const spellings = [
+    id,
+    id.replace(/es$/, ''),
+    id.replace(/s$/, ''),
+    ...(id === 'presidente'
+      ? ['diretor-presidente', 'diretor presidente', 'diretora-presidente', 'diretora presidente']
+      : []),
+  ];
+  const held = spellings.find((one) => people.some((entry) => holds(entry, one)));
+
+  // By-laws provide for attorneys before the company appoints any.
+  return held ?? (id === 'procuradores' ? 'procurador' : undefined);
 };
+
+const holds = ({ role, title = role }: Representative, id: string): boolean =>
+  roleId(role) === id || roleId(title) === id;
 
 /**
  * Reads the template parameters in a rule's `with` field. A missing parameter is a validation error: the
@@ -49,7 +61,7 @@ export const bindTemplate = (company: Company, { template = '', with: given = {}
       }
       bound.roles.set(name, role);
       bound.values[name] = (company.people ?? []).flatMap((entry, index) =>
-        roleId(entry.role) === role ? [`e${index}`] : [],
+        holds(entry, role) ? [`e${index}`] : [],
       );
       continue;
     }
@@ -104,7 +116,7 @@ export const templateRules = (
     made.groups.map(({ id, members }): [string, string] => {
       const role = roles.get(id) ?? id;
       const isRole = members.every(
-        ({ person, reservations }) => !reservations && roleId(entryOf(person).role) === role,
+        ({ person, reservations }) => !reservations && holds(entryOf(person), role),
       );
       if (isRole) return [id, groupOf(role)];
       const own = members.flatMap(({ person, reservations = [] }): Membership[] => {

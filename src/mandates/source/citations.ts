@@ -3,6 +3,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { approvalsOf } from '../model/compile.ts';
 import { roleId } from '../model/fields.ts';
 import { chainOf } from '../model/instruments.ts';
+import { wholeGroupOf } from '../model/papers/compile-papers.ts';
 import type { CompiledPart, Mandate } from '../model/powers.ts';
 import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
 import { officesOf } from '../model/terms.ts';
@@ -86,8 +87,11 @@ const citedMandate = (
     groups: Object.fromEntries(compiled.groups.map(({ id }) => [id, compiled.rolesOf(id)])),
     grants: people.flatMap((entry, index) =>
       (listed.has(documentOf(entry)) ? citationOf(content, entry) : []).flatMap((citation) => {
-        const group = `${prefix}${roleId(entry.role)}`;
-        const members = compiled.groups.find(({ id }) => id === group)?.members ?? [];
+        const role = `${prefix}${roleId(entry.role)}`;
+        const { id: group = role, members = [] } =
+          compiled.groups.find(
+            (one) => wholeGroupOf(one.id) === role && one.members.some((member) => indexOf(member) === index),
+          ) ?? {};
         const office = officesOf(members.filter(({ person }) => person === documentOf(entry))).find(
           ({ member }) => indexOf(member) === index,
         );

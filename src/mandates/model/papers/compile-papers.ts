@@ -1,0 +1,106 @@
+import type { Clause, Subgroup } from '../../../partners/contract.ts';
+import type { Group, Membership, Rule } from '../../../quorum/contract.ts';
+import { needsOf } from '../binding-needs.ts';
+import { centsOf, roleId } from '../fields.ts';
+import { boundsOf, grantOf, paperOf } from '../members.ts';
+import type { Company, MandateRule, Path, Representative } from '../schema.ts';
+import { citesPowerOfAttorney, isPermitting } from './attorneys.ts';
+import { asksForMore, isWithin } from './special-clauses.ts';
+
+/** A membership during compilation, with the entry that it comes from. */
+export type Seated = Membership & { entry?: Representative };
+
+/** Returns the group that a subgroup was split from, or the group itself. */
+export const wholeGroupOf = (id: string): string => id.split('@')[0] ?? id;
+
+type Splitting = {
+  prefix: string;
+  /** The groups that the rules name. */
+  named: readonly string[];
+  rolesOf: (group: string) => string[];
+  origins: Map<object, Path>;
+};
+
+/**
+ * Moves the holders of each power of attorney, and of each title that a rule names, into a subgroup. No rule names
+ * a subgroup until `withPapers` admits it for an act, so a reader that skips that step grants its members nothing.
+ */
+export const splitGroups = (
+  company: Company,
+  whole: readonly Group[],
+  { prefix, named, rolesOf, origins }: Splitting,
+): { groups: Group[]; subgroups: Subgroup[] } => {
+  const idOf = (role: string): string => `${prefix}${roleId(role)}`;
+  const suffixOf = (entry: Representative): string => {
+    const { role, title = role, weight } = entry;
+    // Capital is counted within one group, so a shareholder is listed under the title as well as the role.
+    const isTitled = weight === undefined && idOf(title) !== idOf(role) && named.includes(idOf(title));
+    const paper = paperOf(company, entry);
+    return `${isTitled ? `@(${roleId(title)})` : ''}${paper && `@${paper}`}`;
+  };
+
+  const groups = new Map(whole.map(({ id }): [string, Membership[]] => [id, []]));
+  const subgroups = new Map<string, Subgroup>();
+  for (const { id: of, members } of whole)
+    for (const { entry, ...member } of members as Seated[]) {
+      if (!entry) continue;
+      const suffix = suffixOf(entry);
+      const seat = `${idOf(entry.role)}${suffix}`;
+      const isByTitle = suffix !== '' && of !== idOf(entry.role) && rolesOf(of)[0] === of;
+      const id = isByTitle ? seat : `${of}${suffix}`;
+
+      const papers = boundsOf(company, entry).map(({ id: paper, powers, upTo }) => ({
+        id: `${prefix}${paper}`,
+        ...(powers && { powers }),
+        ...(upTo !== undefined && { maxCents: centsOf(upTo) }),
+      }));
+      if (suffix) subgroups.set(`${of} ${id}`, { id, of, seat, papers });
+      if (isByTitle) continue;
+
+      const { grant } = grantOf(company, entry);
+      if (member.source && grant)
+        member.source = { ...member.source, group: `${member.source.group}${suffixOf(grant)}` };
+      origins.set(member, ['people', company.people?.indexOf(entry) ?? 0]);
+      groups.set(id, [...(groups.get(id) ?? []), member]);
+    }
+
+  return {
+    groups: [...groups].map(([id, members]) => ({ id, members })),
+    subgroups: [...subgroups.values()],
+  };
+};
+
+/** A rule of the record, for one of its powers, and the engine rules that it became. */
+export type StatedRule = { written: MandateRule; rule: Rule; made: Rule[] };
+
+/** Describes the rules that say who signs. Empty if none prevails and none belongs to a power of attorney. */
+export const clausesOf = (
+  company: Company,
+  stated: readonly StatedRule[],
+  { prefix, rolesOf }: Pick<Splitting, 'prefix' | 'rolesOf'>,
+): Clause[] => {
+  const permitting = stated.filter(
+    ({ written }) => written.signers ?? written.template ?? written.addsSigners,
+  );
+  const powerCount = ({ written }: StatedRule): number => [written.power].flat().length;
+  const overrides = (special: StatedRule, general: StatedRule): boolean =>
+    special.written !== general.written &&
+    special.written.instrument === general.written.instrument &&
+    general.written.prevails !== false &&
+    asksForMore(special.rule, general.rule, rolesOf) &&
+    isWithin(special.rule, general.rule) &&
+    (!isWithin(general.rule, special.rule) || powerCount(special) < powerCount(general));
+
+  const clauses = permitting.map((one): Clause => {
+    const { written, rule, made } = one;
+    const general = written.prevails === undefined ? permitting.filter((other) => overrides(one, other)) : [];
+    return {
+      rules: made.map(({ id }) => id),
+      paper: `${prefix}${written.instrument ?? ''}`,
+      isGrant: rule.for === undefined && isPermitting(written) && citesPowerOfAttorney(company, written),
+      prevailsWith: (written.prevails ? [one] : general).flatMap((other) => other.made.map(({ id }) => id)),
+      binds: written.prevails === false ? [] : needsOf(rule),
+    };
+  });
+  return clauses.some(({ isGrant, prevailsWith }) => isGrant || prevailsWith.length > 0) ? clauses : [];
+};

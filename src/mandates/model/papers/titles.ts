@@ -1,0 +1,66 @@
+import type { Alternative, Rule } from '../../../quorum/contract.ts';
+import { roleId, roleStem } from '../fields.ts';
+import type { Representative } from '../schema.ts';
+import { contains, datesOf, type Span, spanOf, timeline } from '../terms.ts';
+
+const offices = ['diretor', 'administrador', 'procurador', 'gerente', 'conselheiro'];
+
+/** Returns the role among `roles` that a title suggests, such as `diretor` for "Diretora Financeira". */
+export const roleForTitle = (title: string, roles: readonly string[]): string | undefined => {
+  const words = roleStem(title).split(' ');
+  const isPresident = /^(vice[ -])?president[ea]$/.test(roleId(title));
+
+  return roles.find((role) => {
+    const stem = roleStem(role);
+    return isPresident
+      ? stem === 'diretor'
+      : offices.map(roleStem).includes(stem) && words.length > 1 && words.includes(stem);
+  });
+};
+
+/** Returns the role that an entry probably has, if its `role` reads like a title and nobody has confirmed it. */
+export const proposedRole = (entry: Representative, roles: readonly string[]): string | undefined =>
+  entry.title === undefined ? roleForTitle(entry.role, roles) : undefined;
+
+/** A term of office in `group` whose holder may also belong to the group `proposed`. */
+export type TitleDoubt = Span & { title: string; group: string; proposed: string };
+
+/**
+ * Sends "all" or "majority" of a role to review while somebody with an unconfirmed title may belong to it.
+ * Counting that person would grant a power, and leaving them out would lower the quorum.
+ */
+export const withTitleDoubts = (
+  rule: Rule,
+  doubts: readonly TitleDoubt[],
+  rolesOf: (group: string) => string[],
+): Rule[] => {
+  const { alternatives = [], ...scope } = rule;
+  const affects = (doubt: TitleDoubt, { requires = [] }: Alternative): boolean =>
+    requires.every(({ group }) => group !== doubt.group) &&
+    requires.some(
+      ({ group, min, by }) =>
+        typeof min === 'string' && by !== 'weight' && rolesOf(group).includes(doubt.proposed),
+    );
+
+  const relevant = doubts.filter((doubt) => alternatives.some((one) => affects(doubt, one)));
+  if (relevant.length === 0) return [rule];
+
+  const periods = timeline(spanOf(rule), relevant, (time) => relevant.filter((one) => contains(one, time)));
+  return periods.flatMap(({ value: open, ...span }, index): Rule[] => {
+    const dated = {
+      ...scope,
+      ...datesOf(span),
+      id: index === 0 ? rule.id : `${rule.id}/periodo-${index + 1}`,
+    };
+    const certain = alternatives.filter((one) => !open.some((doubt) => affects(doubt, one)));
+    const titles = [...new Set(open.map(({ title }) => title))].join(', ');
+    const text = `A regra pede todos ou a maioria de um cargo, e o cadastro não diz se ele inclui: ${titles}.`;
+
+    return [
+      ...(certain.length > 0 ? [{ ...dated, alternatives: certain }] : []),
+      ...(open.length > 0
+        ? [{ ...dated, id: `${dated.id}/titulo-v${rule.version}`, coverage: 'unknown' as const, text }]
+        : []),
+    ];
+  });
+};
