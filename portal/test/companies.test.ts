@@ -24,6 +24,12 @@ it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
   },
 );
 
+it('the approver can tell a rule that prevails from one that adds signers and from one that does not say', () => {
+  const rule = { power: '*', signers: [{ diretor: 2 }] };
+  const texts = [true, false, undefined].map((prevails) => itemWords('rules', { ...rule, prevails }, {}));
+  expect(new Set(texts).size).toBe(3);
+});
+
 it.each([
   ['the same person under a new name renews', { cpf: '52998224725', name: 'Ana Lima Reis' }, 0],
   ['another person of the same name does not renew', { cpf: '11144477735', name: 'Ana Lima' }, 1],

@@ -4,6 +4,7 @@ import type { MandateCompany, MandateRepresentative } from '../../src/client/ope
 import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { amount } from '../../src/mandates/model/fields.ts';
+import { roleForTitle } from '../../src/mandates/model/papers/titles.ts';
 import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import {
@@ -35,6 +36,7 @@ import {
   type Value,
   withValue,
 } from '../src/pages/companies/editor/rows.ts';
+import { doubtfulRole } from '../src/pages/companies/editor/titles.ts';
 import { ana, bia, caio, companies, fullCompany } from './sample-companies.ts';
 import { missingPaths } from './schema-fields.ts';
 
@@ -154,6 +156,28 @@ describe('editing a person, rule or instrument in the company form', () => {
     },
   );
 
+  it("proposes a role for a new representative's title, and leaves a stored role alone", () => {
+    const { fields } = tables.people;
+    const title = fields.find(({ name }) => name === 'title') as Field;
+    const proposed = (typed: string) =>
+      edit(newRow(fields, 1, { role: 'sócio' }), title, typed, choices).values.role;
+    expect(['Diretora Financeira', 'Tesoureiro'].map(proposed)).toEqual(['diretor', 'tesoureiro']);
+    expect(edited('people', 1, { title: 'Diretora Financeira' })).toMatchObject({ role: 'procurador' });
+  });
+
+  it.each([
+    'Diretor-Presidente',
+    'Vice-Presidente',
+    'Sócia Administradora',
+    'diretora',
+    'Presidente do Conselho',
+  ])('asks about the role %s exactly if the server doubts it', (role) => {
+    const rules = [{ power: '*', signers: [{ diretor: 1, administrador: 1 }] }];
+    expect(doubtfulRole(newRow(tables.people.fields, 1, { role }), { ...fullCompany, rules })).toBe(
+      roleForTitle(role, ['diretor', 'administrador']),
+    );
+  });
+
   it('drops the values of fields that no longer apply to a rule', () => {
     expect(edited('rules', 3, { kind: 'isoladamente', 'with/administradores': 'diretor' })).toEqual({
       power: 'sign_guarantee',
@@ -268,6 +292,25 @@ describe('revoking and replacing representatives and instruments', () => {
   const withAna = (change: Partial<MandateRepresentative>): MandateCompany => ({
     ...record,
     people: record.people?.map((entry, index) => (index === 1 ? { ...entry, ...change } : entry)),
+  });
+
+  it("an attorney's successor is bound by the same acts, ceiling and rules", () => {
+    const bounds = { kind: 'procuracao' as const, powers: ['open_account'], upTo: '9.00' };
+    const rule = { power: '*', signers: [{ procurador: 2 }] };
+    const before = {
+      ...record,
+      instruments: [{ id: 'p', ...bounds }],
+      rules: [{ ...rule, instrument: 'p' }],
+    };
+    const after = replaced(before, 1, {
+      successor: { cpf: caio, name: 'Caio', role: 'procurador' },
+      instrument: { id: 'n', ...appointmentOf(before, 1) },
+      now: new Date('2026-05-10'),
+    });
+    expect([after.instruments?.[1], after.rules?.[1]]).toEqual([
+      { id: 'n', ...bounds },
+      { ...rule, instrument: 'n' },
+    ]);
   });
 
   it('replacing a representative never postpones a revocation that is already scheduled', () => {

@@ -2110,6 +2110,9 @@ export type MandateInstrument = {
   registry?: string;
   document?: string;
   delegatedFrom?: string;
+  grantedBy?: string[];
+  powers?: string[];
+  upTo?: string;
   revokedAt?: string;
 };
 
@@ -2120,6 +2123,7 @@ export type MandateRepresentative = {
   email?: string;
   phone?: string;
   role: string;
+  title?: string;
   from?: string;
   until?: string;
   afterTerm?: 'stays' | 'unconfirmed';
@@ -2168,6 +2172,7 @@ export type MandateRule = {
     | Record<string, number | 'all' | 'majority' | { weight: number | 'all' | 'majority' }>
   )[];
   needs?: string[];
+  prevails?: boolean;
   template?: string;
   with?: Record<string, string | number | string[]>;
   forbid?: boolean;

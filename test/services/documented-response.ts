@@ -5,10 +5,8 @@ import { closedDocument } from './closed-schemas.ts';
 type Operation = { responses: Record<string, { content?: Record<string, { schema?: object }> }> };
 type OpenApi = { paths: Record<string, Record<string, Operation>>; components: object };
 
-const openDocument = () => {
-  // `npm run check` verifies that this OpenAPI file equals the document that the API serves.
-  const file = new URL('../../surface/current/openapi.json', import.meta.url);
-  const { paths, components } = closedDocument<OpenApi>(JSON.parse(readFileSync(file, 'utf8')));
+const openDocument = (text: string) => {
+  const { paths, components } = closedDocument<OpenApi>(JSON.parse(text));
   const routes = Object.entries(paths)
     .map(([path, operations]) => ({
       path,
@@ -21,17 +19,13 @@ const openDocument = () => {
   return { routes, components, ajv, validators: new Map<object, ValidateFunction>() };
 };
 
-let document: ReturnType<typeof openDocument> | undefined;
+type Document = ReturnType<typeof openDocument>;
+type Response = { method: string; url: string; status: number; body: unknown };
 
-/**
- * Checks a successful JSON response against the OpenAPI document. The server does not validate its responses,
- * so a handler could return a field that typed clients do not know.
- * @throws Error with the violations
- */
-export const assertDocumented = (method: string, url: string, status: number, body: unknown): void => {
-  if (status >= 300) return;
-  document ??= openDocument();
-  const { routes, components, ajv, validators } = document;
+const mismatchOf = (
+  { routes, components, ajv, validators }: Document,
+  { method, url, status, body }: Response,
+): string | undefined => {
   const [path = '', verb] = [url.split('?')[0], method.toLowerCase()];
   const route = routes.find(({ pattern, operations }) => verb in operations && pattern.test(path));
   const schema = route?.operations[verb]?.responses[status]?.content?.['application/json']?.schema;
@@ -42,5 +36,27 @@ export const assertDocumented = (method: string, url: string, status: number, bo
   const violations = (validate.errors ?? []).map(
     ({ instancePath, message, params }) => `${instancePath} ${message} ${JSON.stringify(params)}`,
   );
-  throw new Error(`${method} ${route?.path} does not match its OpenAPI schema: ${violations.join('; ')}`);
+  return `${method} ${route?.path} does not match its OpenAPI schema: ${violations.join('; ')}`;
+};
+
+let document: Document | undefined;
+
+/**
+ * Checks a successful JSON response against the OpenAPI document. The server does not validate its responses,
+ * so a handler could return a field that typed clients do not know.
+ * @throws Error with the violations
+ */
+export const assertDocumented = async (api: string, response: Response): Promise<void> => {
+  if (response.status >= 300) return;
+
+  document ??= openDocument(
+    readFileSync(new URL('../../surface/current/openapi.json', import.meta.url), 'utf8'),
+  );
+  if (!mismatchOf(document, response)) return;
+
+  // The file is cheaper than the document that the API serves, but lags until `npm run surface`. `npm run check`
+  // verifies that they are equal.
+  document = openDocument(await (await fetch(`${api}/openapi.json`)).text());
+  const mismatch = mismatchOf(document, response);
+  if (mismatch) throw new Error(mismatch);
 };

@@ -82,7 +82,7 @@ export const CompanyPage = () => {
         {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
       </Section>
       <Lapses lapses={data.lapses} isWhole={data.isWhole} />
-      <Instruments view={data} />
+      <Instruments view={data} names={names} />
       <Representatives view={data} names={names} />
       <Section title="Regras">
         <ol className="lines mandate-lines">

@@ -1,16 +1,18 @@
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
+import { upperFirst } from '../../words/words.ts';
 import { EntryActions } from './editor/actions.tsx';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
-import { instrumentName } from './words/phrases.ts';
+import { grantWords } from './words/entries.ts';
+import { instrumentName, type Names } from './words/phrases.ts';
 
 /**
  * Lists the company's legal instruments, each with its file, its period of validity and the people whom it
  * names.
  */
-export const Instruments = ({ view }: { view: CompanyMandate }) => {
+export const Instruments = ({ view, names }: { view: CompanyMandate; names: Names }) => {
   const { cnpj, instruments = [], people = [] } = view.record;
   if (instruments.length === 0) return null;
   return (
@@ -34,6 +36,9 @@ export const Instruments = ({ view }: { view: CompanyMandate }) => {
                   ) : (
                     instrumentName(instrument)
                   )}
+                  {grantWords(instrument, names).map((words) => (
+                    <small key={words}>{upperFirst(words)}</small>
+                  ))}
                   {instrument.registry && <small>{instrument.registry}</small>}
                   {source && <small>Decorre de {instrumentName(source)}</small>}
                 </>

@@ -10,7 +10,7 @@ import { useDesk } from '../../session/session.tsx';
 import { upperFirst } from '../../words/words.ts';
 import { EntryActions } from './editor/actions.tsx';
 import { EntryLines, EntryTerm } from './entry-state.tsx';
-import { approvalWords, limitWords } from './words/entries.ts';
+import { approvalWords, limitWords, roleWords } from './words/entries.ts';
 import type { Names } from './words/phrases.ts';
 
 type Props = { view: CompanyMandate; names: Names };
@@ -32,7 +32,7 @@ export const Representatives = ({ view, names }: Props) => (
             </>
           ),
         },
-        { name: 'Cargo', of: ({ role }) => upperFirst(role) },
+        { name: 'Cargo', of: (entry) => upperFirst(roleWords(entry)) },
         {
           name: 'Mandato',
           of: ({ index }) => (

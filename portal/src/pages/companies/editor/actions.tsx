@@ -27,7 +27,7 @@ import { instrumentFields, personFields } from './entry-fields.ts';
 import { useOffered } from './offered.ts';
 import { appointmentOf, endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
 import { MoreFields, RowFields } from './row-box.tsx';
-import { itemOf, newRow, openRow, withValue } from './rows.ts';
+import { itemOf, prefilledRow } from './rows.ts';
 
 type Props = { view: CompanyMandate; target: Target };
 type DialogProps = Props & { onClose: () => void };
@@ -111,12 +111,10 @@ const Replace = (props: DialogProps) => {
   const { people = [], instruments = [] } = record;
   const [now] = useState(() => new Date());
   const offered = successorOf(props.view, index, isoDay(now));
-  const [person, setPerson] = useState(() =>
-    withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', ''),
-  );
+  const [person, setPerson] = useState(() => prefilledRow(successorFields, offered));
   const [isNew, setNew] = useState(people[index]?.instrument !== undefined);
   const [source, setSource] = useState(() =>
-    newRow(instrumentFields, 1, {
+    prefilledRow(instrumentFields, {
       id: freeInstrumentId(instruments.map(({ id }) => id)),
       ...appointmentOf(record, index),
     }),

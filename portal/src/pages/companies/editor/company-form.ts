@@ -212,13 +212,20 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
   const { people = [], rules = [], approvals = [], instruments = [], facts = {} } = record;
   const alternatives = rules.flatMap(({ signers = [] }) => signers.map(longForm));
   const held = people.map(({ role }) => role);
+  const titles = people.flatMap(({ title }) => title ?? []);
   const members = distinct(
     people.map(({ cpf, cnpj, name }) => ({ value: cpf ?? cnpj ?? '', name: name ?? '' })),
   );
   const limits = people.flatMap((person) => person.limits ?? []);
   return {
     heldRoles: named(held),
-    roles: named([...held, ...alternatives.flatMap(({ roles = {} }) => Object.keys(roles)), ...usualRoles]),
+    titles: named(titles),
+    roles: named([
+      ...held,
+      ...titles,
+      ...alternatives.flatMap(({ roles = {} }) => Object.keys(roles)),
+      ...usualRoles,
+    ]),
     people: members,
     individuals: members.filter(({ value }) => value.length !== 14),
     holdings: members.filter(({ value }) => value.length === 14),
@@ -265,7 +272,10 @@ const shownPointer = (pointer: string): string =>
     .replace(/\/delegatedBy$/, '/delegatedBy/cpf')
     .replace(/(\/signers\/\d+)\/.*/, '$1')
     .replace(/\/facts\/.*/, '/facts')
-    .replace(/\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes)\/\d+$/, '/$1');
+    .replace(
+      /\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes|grantedBy)\/\d+$/,
+      '/$1',
+    );
 
 export const shownViolations = (violations: readonly Violation[] = []): Violation[] =>
   violations.map((one) => ({ ...one, pointer: shownPointer(one.pointer) }));

@@ -2,6 +2,7 @@ import { isoDay, plainDocument } from '../../../format.ts';
 import { periods } from '../words/entries.ts';
 import { instrumentKinds } from '../words/phrases.ts';
 import { type Field, type Item, optionsOf, type Row, textIn, type Values } from './rows.ts';
+import { roleFromTitle } from './titles.ts';
 
 /** The fields of instruments, representatives and approvals. */
 
@@ -49,6 +50,12 @@ const revokedAt = rare({ name: 'revokedAt', label: 'Revogação', control: 'inst
 const isGrant = (values: Values): boolean =>
   ['procuracao', 'substabelecimento'].includes(textIn(values, 'kind'));
 
+/** A field of a power of attorney. Its value stays on screen if the kind changes, so that no limit is lost unseen. */
+const ofGrant = (field: Field): Field => ({
+  ...field,
+  when: (values) => isGrant(values) || Boolean(values[field.name]?.length),
+});
+
 export const instrumentFields: readonly Field[] = [
   { name: 'kind', label: 'Tipo', control: 'choice', options: optionsOf(instrumentKinds), required: true },
   { name: 'issued', label: 'Data do documento', control: 'date' },
@@ -56,6 +63,21 @@ export const instrumentFields: readonly Field[] = [
   { name: 'title', label: 'Título', control: 'text', isRare: (values) => values.kind !== 'outro' },
   rare({ ...from, label: 'Vale desde' }),
   { ...until, label: 'Vale até', isRare: (values) => !isGrant(values) },
+  ofGrant({
+    name: 'powers',
+    label: 'Poderes outorgados',
+    control: 'several',
+    options: 'powers',
+    hint: 'Em branco: os que as regras derem',
+  }),
+  ofGrant({ name: 'upTo', label: 'Valor máximo', control: 'money', hint: 'Por ato' }),
+  ofGrant({
+    name: 'grantedBy',
+    label: 'Quem outorgou',
+    control: 'several',
+    options: 'people',
+    other: 'Outro CPF…',
+  }),
   {
     name: 'delegatedFrom',
     label: 'Deriva de',
@@ -124,6 +146,15 @@ export const personFields: readonly Field[] = [
       return number.length === 14 ? { cnpj: number } : { cpf: number };
     },
     follow: contactsOf,
+  },
+  {
+    name: 'title',
+    label: 'Título no documento',
+    control: 'text',
+    hint: ({ title, role: held }) =>
+      title ? `Nas regras, conta também como ${held}` : 'Como Diretor-Presidente',
+    isRare: isAttorney,
+    follow: roleFromTitle,
   },
   role,
   { name: 'email', label: 'E-mail', control: 'email' },

@@ -21,6 +21,7 @@ import { useEditing } from './controls.tsx';
 import { DraftSigning } from './draft-signing.tsx';
 import { RowBox } from './row-box.tsx';
 import { type Row, rowsIn, textIn } from './rows.ts';
+import { TitleQuestion } from './title-question.tsx';
 
 /**
  * If a list has more entries than this, each stored entry is collapsed to one sentence until the user opens
@@ -148,6 +149,13 @@ const Entry = ({
       }}
       onRemove={() => onChange(withRow(form, list, row.id))}
     >
+      {list === 'people' && (
+        <TitleQuestion
+          row={row}
+          record={record}
+          onChange={(changed) => onChange(withRow(form, list, row.id, changed))}
+        />
+      )}
       {isRule && rule === row.id && !row.values.for && (
         <div className="rule-preview" role="status">
           <strong>Quem poderia assinar hoje, só por esta regra</strong>

@@ -3,6 +3,7 @@ import type {
   MandateCompany,
   MandateInstrument,
   MandateRepresentative,
+  MandateRule,
 } from '../../../../../src/client/openapi.ts';
 import { isoDay, startOfDay } from '../../../format.ts';
 
@@ -53,6 +54,7 @@ export const successorOf = ({ record, states }: View, index: number, today: stri
     until >= today && { until, ...(until === entry.until && { afterTerm, afterTermUntil }) };
   return {
     role,
+    title: entry.title,
     from: today,
     ...term,
     upTo,
@@ -66,17 +68,28 @@ export const successorOf = ({ record, states }: View, index: number, today: stri
 
 /**
  * Returns the defaults for the instrument that appoints a successor. If the predecessor held a power of
- * attorney or a sub-delegation, it is of the same kind and is delegated from the same instrument. Otherwise
+ * attorney or a sub-delegation, it has the same kind, acts, ceiling and parent instrument. Otherwise
  * it is meeting minutes (`ata`).
  */
 export const appointmentOf = (
   { people, instruments }: MandateCompany,
   index: number,
-): Pick<MandateInstrument, 'kind' | 'delegatedFrom'> => {
-  const { kind, delegatedFrom } = instruments?.find(({ id }) => id === people?.[index]?.instrument) ?? {};
+): Pick<MandateInstrument, 'kind' | 'delegatedFrom' | 'powers' | 'upTo'> => {
+  const { kind, delegatedFrom, powers, upTo } =
+    instruments?.find(({ id }) => id === people?.[index]?.instrument) ?? {};
   if (kind !== 'procuracao' && kind !== 'substabelecimento') return { kind: 'ata' };
-  return { kind, ...(delegatedFrom && { delegatedFrom }) };
+  return { kind, delegatedFrom, powers, upTo };
 };
+
+/** Copies an instrument's rules to the one that succeeds it, whose holders would otherwise be bound by none. */
+export const carriedRules = (
+  { rules = [] }: MandateCompany,
+  from: string | undefined,
+  to: string,
+): MandateRule[] =>
+  rules
+    .filter(({ instrument }) => instrument === from)
+    .map(({ id: _id, document: _document, ...rule }) => ({ ...rule, instrument: to }));
 
 /**
  * Adds a successor and revokes the predecessor's powers when the new term begins, or now if it begins today.
@@ -96,8 +109,13 @@ export const replaced = (
   const scheduled = record.people?.[index]?.revokedAt;
   const at = scheduled && Date.parse(scheduled) < Date.parse(handover) ? scheduled : handover;
   const { people = [], instruments = [] } = revoked(record, { list: 'people', index }, at);
+
+  const isAttorney = appointmentOf(record, index).kind !== 'ata';
+  const carried =
+    instrument && isAttorney ? carriedRules(record, people[index]?.instrument, instrument.id) : [];
   return {
     ...record,
+    ...(carried.length > 0 && { rules: [...(record.rules ?? []), ...carried] }),
     people: [...people, { ...successor, from, ...(instrument && { instrument: instrument.id }) }],
     ...(instrument && { instruments: [...instruments, instrument] }),
   };

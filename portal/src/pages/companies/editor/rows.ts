@@ -30,6 +30,7 @@ export type Choices = Readonly<
   Record<
     | 'roles'
     | 'heldRoles'
+    | 'titles'
     | 'people'
     | 'individuals'
     | 'holdings'
@@ -163,6 +164,12 @@ export const openRow = (fields: readonly Field[], stored: Item, id = 1): Row => 
   const opened = fields.filter((field) => holdsValue(field, values)).map(({ name }) => name);
   return { id, stored, values, opened, edited: [] };
 };
+
+/** A new row that starts with the values of an item. */
+export const prefilledRow = (fields: readonly Field[], item: Item, id = 1): Row => ({
+  ...openRow(fields, item, id),
+  stored: undefined,
+});
 
 /** An empty row. Each required list starts with one row of its own. */
 export const newRow = (fields: readonly Field[], id = 1, given: Values = {}): Row => {

@@ -194,17 +194,21 @@ const plain = (text: string): string =>
     .toLowerCase();
 
 /**
- * Suggests a role for each `people` parameter of a template: the company's role with a matching name, or else
- * its only role.
+ * Suggests a role for each `people` parameter of a template: the company's role or title with a matching
+ * name, or else its only role.
  */
-const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]): Values => {
+const suggestedRoles = ({ parameters }: MandateTemplate, { heldRoles, titles }: Choices): Values => {
+  const held = heldRoles.map(({ value }) => value);
+  const known = [...held, ...titles.map(({ value }) => value)];
   const wanted = parameters.filter(({ kind }) => kind === 'people');
   return Object.fromEntries(
     wanted.map(({ name }) => {
       const names = [plain(name), plain(name).replace(/e?s$/, ''), plain(name).replace(/a$/, 'o')];
       const found =
-        held.find((one) => names.includes(plain(one))) ??
-        held.find((one) => names.some((word) => plain(one).endsWith(word)));
+        known.find((one) => names.includes(plain(one))) ??
+        known.find((one) =>
+          names.some((word) => plain(one).endsWith(word) && !plain(one).endsWith(`vice${word}`)),
+        );
       return [`with/${name}`, found ?? (wanted.length === 1 && held.length === 1 ? (held[0] ?? '') : '')];
     }),
   );
@@ -274,10 +278,33 @@ const kindField = (templates: readonly MandateTemplate[]): Field => ({
   write: (kind, values) => (isTemplate(values) ? { template: kind } : membersOf(values)),
   follow: (row, choices) => {
     const template = templates.find(({ id }) => id === row.values.kind);
-    const held = choices.heldRoles.map(({ value }) => value);
-    return template ? suggestedRoles(template, held) : suggestedSeats(row, choices);
+    return template ? suggestedRoles(template, choices) : suggestedSeats(row, choices);
   },
 });
+
+const precedenceHints: Readonly<Record<string, string>> = {
+  '': 'Responda se outra regra, como uma cláusula geral, também cobre estes atos.',
+  true: 'Nestes atos e valores, os signatários das outras regras não bastam. As proibições e aprovações delas continuam.',
+  false: 'Quem assina por outra regra continua assinando, sem as exigências desta.',
+};
+
+const prevails: Field = {
+  name: 'prevails',
+  label: 'Diante das outras regras do instrumento',
+  control: 'choice',
+  isWide: true,
+  empty: 'Sem resposta',
+  options: optionsOf({
+    true: 'Esta prevalece: nestes atos, só se assina assim',
+    false: 'Esta é mais uma forma de assinar: as outras também valem',
+  }),
+  hint: (values) => precedenceHints[textIn(values, 'prevails')],
+  when: (values) => isSeats(values) || isTemplate(values),
+  isRare: (values) =>
+    textsIn(values, 'power').includes('*') &&
+    ['above', 'upTo', 'needs', 'channels', 'products'].every((name) => !values[name]?.length),
+  write: (answer) => ({ prevails: answer === 'true' }),
+};
 
 export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
   kindField(templates),
@@ -317,6 +344,7 @@ export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
   { name: 'upTo', label: 'Até o valor', control: 'money', when: (values) => !isTemplate(values) },
   { ...facts('needs', 'Depende de'), when: isSeats },
   { ...facts('unless', 'Salvo com'), when: (values) => membersOf(values).forbid === true },
+  prevails,
   clause,
   rare({ ...from, label: 'Vale desde' }),
   rare({ ...until, label: 'Vale até' }),

@@ -65,10 +65,13 @@ export const limitWords = (entry: MandateRepresentative, names: Names): string[]
   ]);
 };
 
+export const roleWords = ({ role, title }: MandateRepresentative): string =>
+  title ? `${title} (cargo: ${role})` : role;
+
 export const personWords = (entry: MandateRepresentative, names: Names): string =>
   given([
     `${entry.name} (${document(entry.cpf ?? entry.cnpj ?? '')})`,
-    entry.role,
+    roleWords(entry),
     termWords(entry) ?? 'sem prazo',
     ...limitWords(entry, names),
     entry.email,
@@ -91,11 +94,20 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
     cited(approval.document),
   ]).join(' · ');
 
+/** Describes the acts and the ceiling of a power of attorney, and who granted it. */
+export const grantWords = ({ powers, upTo, grantedBy }: MandateInstrument, names: Names): string[] =>
+  given([
+    powers && `só para ${named(powers, names)}`,
+    upTo && `até ${reais(upTo)} por ato`,
+    grantedBy && `outorgada por ${who(grantedBy, names)}`,
+  ]);
+
 export const instrumentWords = (one: MandateInstrument, names: Names): string =>
   given([
     `${instrumentName({ ...one, title: undefined })} (${one.id})`,
     one.title,
     termWords(one) ?? 'sem prazo',
+    ...grantWords(one, names),
     one.registry,
     one.delegatedFrom && `deriva de ${instrumentOf(one.delegatedFrom, names)}`,
     revocationWords(one.revokedAt),

@@ -144,6 +144,8 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   const effect = given([effectWords(rule, names), needs && `sempre com ${named(needs, names)}`]).join('; ');
   return given([
     `${upperFirst(scope.join(', '))}: ${effect}.`,
+    rule.prevails === true && 'Prevalece sobre as outras regras do instrumento.',
+    rule.prevails === false && 'Só soma signatários: as outras regras valem sem as exigências desta.',
     text && `“${text}”`,
     citationWords(rule, names) && `(${citationWords(rule, names)})`,
     rule.document && `(${cited(rule.document)})`,
