@@ -14,6 +14,7 @@ import {
   openPage,
 } from './chromium/fixture.ts';
 import { formatTests } from './chromium/formats.ts';
+import { grantTests } from './chromium/grants.ts';
 import { groundTests } from './chromium/grounds.ts';
 import { instrumentTests } from './chromium/instruments.ts';
 import { journeyTests, outageTests } from './chromium/journeys.ts';
@@ -63,6 +64,7 @@ describe.skipIf(missing !== undefined)(
     workListTests();
     groundTests();
     instrumentTests();
+    grantTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },

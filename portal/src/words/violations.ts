@@ -99,6 +99,10 @@ const patterns: Patterns = [
     /^expected "distinct" in a case with a company/,
     () => 'Com uma pessoa jurídica entre os representantes, cada pessoa vale por um só cargo.',
   ],
+  [
+    /^allowed only in a procuracao/,
+    () => 'Só vale em procuração ou substabelecimento. Apague, ou mude o tipo.',
+  ],
   [/^another rule has this id/, () => 'Outra regra tem este identificador.'],
   [/^the delegator has several roles/, () => 'Em “Mais campos”, informe o cargo de quem substabelece.'],
   [/^this template needs power/, () => 'Esta cláusula vale para todos os atos, sem outras exceções.'],

@@ -16,6 +16,7 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
+import { NewGrantButton } from './editor/grant.tsx';
 import { AfterLapse, EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -67,6 +68,7 @@ export const CompanyPage = () => {
       actions={
         <>
           <StatementButton view={data} />
+          {mayEdit && <NewGrantButton view={data} />}
           {mayEdit && (
             <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }}>
               Propor alteração

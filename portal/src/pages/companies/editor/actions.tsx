@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
-import { useNavigate, useSearch } from '@tanstack/react-router';
-import { type ReactNode, useId, useMemo, useState } from 'react';
+import { useSearch } from '@tanstack/react-router';
+import { type ReactNode, useState } from 'react';
 import type {
   CompanyMandate,
   MandateCompany,
@@ -8,23 +8,19 @@ import type {
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
 import { isoDay } from '../../../format.ts';
-import { useChange } from '../../../parts/action.ts';
-import { Dialog } from '../../../parts/dialog.tsx';
-import { AreaField, SwitchField, TextField, Violations } from '../../../parts/field.tsx';
-import { Form } from '../../../parts/form.tsx';
-import { FormErrors } from '../../../parts/form-errors.tsx';
+import { SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import { useClauseNames } from '../clause-names.ts';
 import { useIsClient } from '../links.tsx';
 import { approvalWords } from '../words/entries.ts';
-import { instrumentName, namesWith } from '../words/phrases.ts';
+import { given, instrumentName, namesWith } from '../words/phrases.ts';
 import { ruleWords } from '../words/rules.ts';
-import { choicesOf, freeInstrumentId, recordPointer, shownViolations } from './company-form.ts';
-import { DocumentField, EditingContext } from './controls.tsx';
-import { DraftImpact, useDraftView } from './draft-signing.tsx';
+import { freeInstrumentId, recordPointer } from './company-form.ts';
+import { useDraftView } from './draft-signing.tsx';
 import { instrumentFields, personFields } from './entry-fields.ts';
-import { useOffered } from './offered.ts';
+import { GrantDialog } from './grant.tsx';
+import { ProposalDialog } from './proposal-dialog.tsx';
 import { appointmentOf, endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
 import { MoreFields, RowFields } from './row-box.tsx';
 import { itemOf, prefilledRow } from './rows.ts';
@@ -49,8 +45,8 @@ const labelsOf = ({ view, target }: Props): Record<string, string> => ({
 });
 
 /**
- * The buttons that propose to revoke a legal instrument or a representative's powers, or to replace a
- * representative.
+ * The buttons that propose to revoke a legal instrument or a representative's powers, to replace a
+ * representative, or to renew a power of attorney.
  */
 export const EntryActions = (props: Props) => {
   const [action, setAction] = useState<string>();
@@ -61,9 +57,16 @@ export const EntryActions = (props: Props) => {
   const { list, index } = props.target;
   if (isClient || !may('mandates:write') || dia !== undefined) return null;
   if (props.view.states[list][index]?.state === 'revoked') return null;
+
+  const paper = list === 'instruments' ? props.view.record.instruments?.[index] : undefined;
+  const words = given([
+    list === 'people' && 'Substituir',
+    paper?.kind === 'procuracao' && 'Renovar',
+    'Revogar',
+  ]);
   return (
     <div className="entry-actions">
-      {(list === 'people' ? ['Substituir', 'Revogar'] : ['Revogar']).map((word) => (
+      {words.map((word) => (
         <Button
           key={word}
           variant="subtle"
@@ -74,6 +77,7 @@ export const EntryActions = (props: Props) => {
           {word}
         </Button>
       ))}
+      {action === 'Renovar' && <GrantDialog view={props.view} previous={paper} onClose={onClose} />}
       {action === 'Revogar' && <Revoke {...props} onClose={onClose} />}
       {action === 'Substituir' && <Replace {...props} onClose={onClose} />}
     </div>
@@ -173,66 +177,12 @@ const Ended = ({ view, target, record }: Props & { record: MandateCompany }) => 
   );
 };
 
-/** A dialog that submits the changed company record for a second person's approval. */
 const Proposal = ({
-  view,
-  target,
-  title,
-  record,
-  onClose,
   children,
-}: DialogProps & { title: string; record: MandateCompany; children: ReactNode }) => {
-  const { call } = useDesk();
-  const navigate = useNavigate();
-  const form = useId();
-  const [reason, setReason] = useState('');
-  const [proof, setProof] = useState('');
-  const { upload, ...offered } = useOffered(record.cnpj, view.documents);
-  const send = useChange(async () => {
-    const basedOn = { [record.cnpj]: view.version };
-    const body = { records: { companies: [record] }, basedOn, reason, document: proof || undefined };
-    const { id } = await call('POST /v1/mandates/changes', { body });
-    await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
-  });
-  const violations = useMemo(() => shownViolations(send.problem?.violations), [send.problem]);
-  const actions = (
-    <>
-      <Button variant="default" onClick={onClose} disabled={send.busy}>
-        Voltar
-      </Button>
-      <Button type="submit" form={form} loading={send.busy}>
-        Enviar para aprovação
-      </Button>
-    </>
-  );
-  return (
-    <Dialog opened onClose={onClose} closeOnClickOutside={false} size={720} title={title} actions={actions}>
-      <EditingContext value={{ choices: choicesOf(view.record, offered), upload }}>
-        <Violations value={violations}>
-          <Form id={form} send={send.run} className="stack entry-form">
-            <FormErrors problem={send.problem} violations={violations} />
-            {children}
-            <Ended view={view} target={target} record={record} />
-            <DraftImpact record={record} labels={labelsOf({ view, target })} />
-            <AreaField
-              label="Motivo"
-              pointer="/reason"
-              required
-              maxLength={4_000}
-              value={reason}
-              onChange={setReason}
-            />
-            <DocumentField
-              label="Documento que comprova"
-              pointer="/document"
-              required={false}
-              value={proof}
-              onChange={setProof}
-            />
-            <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>
-          </Form>
-        </Violations>
-      </EditingContext>
-    </Dialog>
-  );
-};
+  ...props
+}: DialogProps & { title: string; record: MandateCompany; children: ReactNode }) => (
+  <ProposalDialog {...props} labels={labelsOf(props)}>
+    {children}
+    <Ended {...props} />
+  </ProposalDialog>
+);

@@ -1,0 +1,209 @@
+import type {
+  MandateCompany,
+  MandateInstrument,
+  MandateRepresentative,
+  MandateRule,
+} from '../../../../../src/client/openapi.ts';
+import type { Violation } from '../../../api/problem.ts';
+import { freeInstrumentId, recordPointer } from './company-form.ts';
+import { everyAct, instrumentFields, personFields, role } from './entry-fields.ts';
+import { carriedRules } from './revocation.ts';
+import { type Field, fieldsFor, itemOf, prefilledRow, type Row, textIn, textsIn } from './rows.ts';
+
+/** The short form of *Nova procuração* and *Renovar*: one instrument, its holders and how they sign. */
+
+export type GrantForm = {
+  readonly paper: Row;
+  readonly holders: readonly Row[];
+  /** The power of attorney that is being renewed. */
+  readonly previous?: MandateInstrument;
+};
+
+type Way = { name: string; signers?: (own: string, other: string) => MandateRule['signers'] };
+
+const pair = (own: string, other: string) => (own === other ? { [own]: 2 } : { [own]: 1, [other]: 1 });
+
+const ways: Readonly<Record<string, Way>> = {
+  previous: { name: 'Como na procuração anterior' },
+  alone: { name: 'Cada um isoladamente', signers: (own) => [{ [own]: 1 }] },
+  withOfficer: {
+    name: 'Em conjunto com um diretor ou outro cargo',
+    signers: (own, other) => [pair(own, other)],
+  },
+  withAttorney: { name: 'Em conjunto com outro procurador da empresa', signers: (own) => [pair(own, own)] },
+  withEither: {
+    name: 'Em conjunto com outro procurador, ou com um diretor ou outro cargo',
+    signers: (own, other) => [pair(own, own), pair(own, other)],
+  },
+  all: { name: 'Todos os outorgados em conjunto' },
+  byLaws: { name: 'Como o contrato social ou o estatuto prevê' },
+};
+
+const instrumentField = (name: string, changes: Partial<Field> = {}): Field => ({
+  ...(instrumentFields.find((field) => field.name === name) as Field),
+  when: undefined,
+  ...changes,
+});
+
+export const paperFields = (previous?: MandateInstrument): Field[] => [
+  instrumentField('issued', { required: true }),
+  instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
+  instrumentField('upTo'),
+  { name: 'isOpenEnded', label: 'Por prazo indeterminado', control: 'flag' },
+  instrumentField('powers', {
+    required: true,
+    isWide: true,
+    hint: undefined,
+    first: everyAct,
+    write: (powers) => ((powers as string[]).includes('*') ? {} : { powers }),
+  }),
+  {
+    name: 'way',
+    label: 'Como assinam',
+    control: 'choice',
+    required: true,
+    isWide: true,
+    options: Object.entries(ways).flatMap(([value, { name }]) =>
+      previous || value !== 'previous' ? { value, name } : [],
+    ),
+    write: () => ({}),
+  },
+  {
+    ...role,
+    name: 'cosigner',
+    label: 'Junto com',
+    when: ({ way }) => way === 'withOfficer' || way === 'withEither',
+    write: () => ({}),
+  },
+  instrumentField('grantedBy'),
+  instrumentField('registry', { hint: 'Cartório, livro e folha' }),
+  ...['from', 'title', 'delegatedFrom', 'id', 'document'].map((name) => instrumentField(name)),
+];
+
+export const holderFields: readonly Field[] = personFields
+  .filter(({ name }) => name !== 'instrument' && name !== 'revokedAt')
+  .map((field) =>
+    ['name', 'cpf', 'email'].includes(field.name)
+      ? field
+      : { ...field, isRare: true, isImplied: field === role, follow: undefined },
+  );
+
+export const newHolder = (id: number, held = 'procurador'): Row =>
+  prefilledRow(holderFields, { role: held }, id);
+
+const freeId = ({ instruments = [] }: MandateCompany): string =>
+  freeInstrumentId(instruments.map(({ id }) => id));
+
+export const newGrant = (record: MandateCompany): GrantForm => ({
+  paper: prefilledRow(paperFields(), { id: freeId(record) }),
+  holders: [newHolder(1)],
+});
+
+const holdersOf = ({ people = [] }: MandateCompany, { id }: MandateInstrument): MandateRepresentative[] =>
+  people.filter(({ instrument, revokedAt }) => instrument === id && !revokedAt);
+
+/** The last day of a power of attorney, which may be recorded only on its holders. */
+const lastDayOf = (record: MandateCompany, paper: MandateInstrument): string | undefined =>
+  paper.until ??
+  holdersOf(record, paper)
+    .map(({ until }) => until)
+    .sort()
+    .at(-1);
+
+const isPermitting = (rule: MandateRule): boolean =>
+  !rule.for && Boolean(rule.signers ?? rule.template ?? rule.addsSigners);
+
+/** Returns a paper's only permitting rule, if the form's acts and ceiling can stand for its scope. */
+const soleRuleOf = (rules: readonly MandateRule[]): MandateRule | undefined => {
+  const [rule, another] = rules.filter(isPermitting);
+  return rule?.signers && !another && !rule.exceptPowers ? rule : undefined;
+};
+
+/** Starts a renewal with the same acts, ceiling, holders and restrictions. Whoever was revoked or left early is omitted. */
+export const renewalOf = (record: MandateCompany, previous: MandateInstrument): GrantForm => {
+  const id = freeId(record);
+  const rules = carriedRules(record, previous.id, id).filter(isPermitting);
+  const acts = rules.flatMap(({ power }) => power);
+  const powers =
+    acts.length === 0 || acts.includes('*')
+      ? (previous.powers ?? '*')
+      : [...new Set(acts)].filter((act) => previous.powers?.includes(act) ?? true);
+  const [upTo] = [previous.upTo, soleRuleOf(rules)?.upTo].sort((one, other) => Number(one) - Number(other));
+
+  const lastDay = lastDayOf(record, previous);
+  const undated = {
+    from: undefined,
+    until: undefined,
+    afterTerm: undefined,
+    afterTermUntil: undefined,
+    document: undefined,
+  };
+  const holders = holdersOf(record, previous)
+    .filter(({ until }) => !until || (lastDay && until >= lastDay))
+    .map((holder, index) => prefilledRow(holderFields, { ...holder, ...undated }, index + 1));
+
+  const { delegatedFrom } = previous;
+  return {
+    previous,
+    paper: prefilledRow(paperFields(previous), { id, powers, upTo, delegatedFrom, way: 'previous' }),
+    holders: holders.length > 0 ? holders : [newHolder(1)],
+  };
+};
+
+const rulesOf = (
+  record: MandateCompany,
+  { paper, holders, previous }: GrantForm,
+  { id, powers, upTo }: MandateInstrument,
+): MandateRule[] => {
+  const lastDay = previous && lastDayOf(record, previous);
+  const carried = (previous ? carriedRules(record, previous.id, id) : []).map((rule) =>
+    rule.until === lastDay ? { ...rule, until: undefined } : rule,
+  );
+  const sole = soleRuleOf(carried);
+  const scope = { power: powers ?? '*', upTo, instrument: id };
+
+  const way = textIn(paper.values, 'way');
+  if (way === 'previous') return carried.map((rule) => (rule === sole ? { ...rule, ...scope } : rule));
+
+  const roles = [...new Set(holders.map(({ values }) => textIn(values, 'role')))];
+  const each = roles.flatMap((own) => ways[way]?.signers?.(own, textIn(paper.values, 'cosigner')) ?? []);
+  const signers = way === 'all' ? [Object.fromEntries(roles.map((own) => [own, 'all' as const]))] : each;
+  return [
+    ...(signers.length > 0 ? [{ ...sole, ...scope, signers, text: undefined }] : []),
+    ...carried.filter((rule) => !isPermitting(rule)),
+  ];
+};
+
+/** Adds the power of attorney to a company's record. One that it renews stays in force until its own end. */
+export const granted = (record: MandateCompany, form: GrantForm): MandateCompany => {
+  const { instruments = [], people = [], rules = [] } = record;
+  const paper = {
+    ...itemOf(paperFields(form.previous), form.paper),
+    kind: 'procuracao',
+  } as MandateInstrument;
+  const holders = form.holders.map(
+    (row) => ({ ...itemOf(holderFields, row), instrument: paper.id }) as MandateRepresentative,
+  );
+
+  return {
+    ...record,
+    instruments: [...instruments, paper],
+    people: [...people, ...holders],
+    rules: [...rules, ...rulesOf(record, form, paper)],
+  };
+};
+
+export const paperPointer = ({ instruments = [] }: MandateCompany): string =>
+  `${recordPointer}/instruments/${instruments.length}`;
+
+/** Returns the unanswered questions. The API would read a missing act, end or co-signer as no limit. */
+export const unanswered = (record: MandateCompany, { paper, previous }: GrantForm): Violation[] =>
+  fieldsFor(paperFields(previous), paper)
+    .shown.filter(
+      ({ name, required }) =>
+        required && !textIn(paper.values, name).trim() && !textsIn(paper.values, name).some(Boolean),
+    )
+    .map(({ name }) => ({
+      pointer: `${paperPointer(record)}/${name}`,
+      message: 'required for a power of attorney',
+    }));

@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { approve, box } from './companies.ts';
+import { as, button, inaccessible, page, verdict } from './fixture.ts';
+
+const cnpj = cnpjNumber(60);
+const companyPage = `/empresas/${cnpj}`;
+const dialog = () => page.getByRole('dialog');
+
+const enter = async (row: string, name: string, number: number): Promise<void> => {
+  await box(row).getByLabel('Nome').fill(name);
+  await box(row).getByLabel('CPF').fill(cpfNumber(number));
+};
+
+/** Sends the proposal, waits for what its approver must see, and approves it. */
+const approveSeeing = async (...texts: RegExp[]): Promise<void> => {
+  await button('Enviar para aprovação').click();
+  await page.getByText('Outra pessoa precisa aprovar.').waitFor();
+  for (const text of texts) await page.getByText(text).waitFor();
+
+  await approve(new URL(page.url()).pathname.replace('/portal', ''));
+  await as('Ana Moreira', companyPage);
+};
+
+/** These tests run in order, on one company. */
+export const grantTests = (): void => {
+  it('asks whether a president is a director, and whether a special clause prevails', async () => {
+    await as('Ana Moreira', `/empresas/nova?cnpj=${cnpj}`);
+    await page.getByLabel('Razão social').fill('Aracati Têxtil S.A.');
+    await enter('Representante 1', 'Lúcia Reis', 601);
+    await box('Representante 1').getByLabel('Título no documento').fill('Diretora Financeira');
+    await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('isoladamente');
+
+    await button('Representante').click();
+    await enter('Representante 2', 'Marcos Teles', 602);
+    await box('Representante 2').getByLabel('Cargo').selectOption('presidente');
+    await button('Sim, conta como diretor').click();
+
+    await button('Regra').click();
+    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
+    await box('Regra 2').getByLabel('Ato', { exact: true }).selectOption('sign_guarantee');
+    await box('Regra 2').getByLabel('Diante das outras regras').selectOption('true');
+    await page.getByLabel('Motivo').fill('Estatuto.');
+    await approveSeeing(/presidente \(cargo: diretor\)/, /Prevalece sobre as outras regras/);
+
+    const guarantee = page.getByRole('row', { name: /^Prestar garantia/ });
+    expect(await guarantee.textContent()).toMatch(/Lúcia Reis e Marcos Teles|Marcos Teles e Lúcia Reis/);
+  });
+
+  it('grants a power of attorney in one form, and renews it before it ends', async () => {
+    await as('Ana Moreira', companyPage);
+    await button('Nova procuração').click();
+    await enter('Outorgado 1', 'Tiago Leite', 603);
+    await button('Enviar para aprovação').click();
+    await dialog().getByText('Corrija 4 pontos').waitFor();
+
+    await dialog().getByLabel('Data do documento').fill('15/01/2025');
+    await dialog().getByLabel('Vale até').fill('15/01/2090');
+    await dialog().getByLabel('Valor máximo').fill('50.000');
+    await dialog().getByLabel('Poderes outorgados').selectOption('sign_credit_contract');
+    await dialog().getByLabel('Como assinam').selectOption('Cada um isoladamente');
+    await dialog().getByLabel('Quem outorgou').selectOption('Marcos Teles');
+    await verdict('Tiago Leite ganha poder de assinar').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await approveSeeing(/só para Contratar.*50\.000,00 por ato · outorgada por Marcos Teles/);
+
+    const signs = page.getByRole('row', { name: /Tiago Leite, isoladamente/ });
+    expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
+
+    await button('Renovar Procuração de 15/01/2025').click();
+    await dialog().getByLabel('Data do documento').fill('21/12/2025');
+    await dialog().getByLabel('Vale até').fill('21/12/2091');
+    await approveSeeing(/até 21\/12\/2091 · só para Contratar.*50\.000,00 por ato/);
+
+    await page.getByRole('row', { name: /^Procuração de 21\/12\/2025.*Tiago Leite$/ }).waitFor();
+    expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
+  });
+};

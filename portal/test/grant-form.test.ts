@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest';
+import type { MandateCompany, MandateInstrument } from '../../src/client/openapi.ts';
+import { checkEntry } from '../../src/mandates/model/check.ts';
+import { granted, renewalOf } from '../src/pages/companies/editor/grant-form.ts';
+import type { Values } from '../src/pages/companies/editor/rows.ts';
+import { ana, bia, caio, fullCompany } from './sample-companies.ts';
+
+const previous: MandateInstrument = { id: 'old', kind: 'procuracao', until: '2026-01-15' };
+const attorney = { role: 'procurador', instrument: 'old' };
+const holder = {
+  ...attorney,
+  cpf: ana,
+  name: 'Ana',
+  upTo: '5.00',
+  suspended: true,
+  reservations: ['Só em SP.'],
+};
+const permission = {
+  power: ['sign_credit_contract'],
+  upTo: '9.00',
+  signers: [{ procurador: 2 }],
+  needs: ['ata'],
+};
+const prohibition = { power: 'sign_guarantee', forbid: true };
+const record: MandateCompany = {
+  cnpj: fullCompany.cnpj,
+  name: 'Empresa',
+  instruments: [previous],
+  people: [
+    { ...holder, until: previous.until },
+    { ...attorney, cpf: bia, name: 'Bia', revokedAt: '2025-06-01T12:00:00.000Z' },
+    { ...attorney, cpf: caio, name: 'Caio', until: '2025-06-01' },
+  ],
+  rules: [permission, prohibition].map((rule) => ({ ...rule, instrument: 'old', until: previous.until })),
+};
+
+/** Returns what a renewal adds to the record. */
+const renewed = (typed: Values = {}) => {
+  const form = renewalOf(record, previous);
+  const values = { ...form.paper.values, id: 'new', issued: '2025-12-21', until: '2026-12-21', ...typed };
+  const next = granted(record, { ...form, paper: { ...form.paper, values } });
+  expect(checkEntry('companies', JSON.parse(JSON.stringify(next))).issues).toEqual([]);
+
+  return { paper: next.instruments?.[1], people: next.people?.slice(3), rules: next.rules?.slice(2) };
+};
+const cited = (...entries: object[]) => entries.map((entry) => ({ ...entry, instrument: 'new' }));
+
+it('a renewal keeps every restriction, and brings back nobody who was revoked or left', () => {
+  expect(renewed()).toEqual({
+    paper: {
+      id: 'new',
+      kind: 'procuracao',
+      issued: '2025-12-21',
+      until: '2026-12-21',
+      powers: permission.power,
+      upTo: '9.00',
+    },
+    people: cited(holder),
+    rules: cited(permission, prohibition),
+  });
+});
+
+it('a renewal can change the acts and the ceiling', () => {
+  expect(renewed({ powers: ['*'], upTo: '20,00' }).rules).toEqual(
+    cited({ ...permission, power: '*', upTo: '20.00' }, prohibition),
+  );
+});
+
+it.each([
+  ['alone', [{ procurador: 1 }]],
+  ['withOfficer', [{ procurador: 1, diretor: 1 }]],
+  ['withEither', [{ procurador: 2 }, { procurador: 1, diretor: 1 }]],
+  ['all', [{ procurador: 'all' }]],
+])('signing %s replaces only the signers', (way, signers) => {
+  expect(renewed({ way, cosigner: 'diretor' }).rules).toEqual(cited({ ...permission, signers }, prohibition));
+});
+
+it('holders who sign as the by-laws say are still bound by the acts and the ceiling', () => {
+  expect(renewed({ way: 'byLaws' })).toMatchObject({
+    paper: { powers: permission.power, upTo: '9.00' },
+    rules: cited(prohibition),
+  });
+});
