@@ -11,7 +11,7 @@ import { type Proposed, previewRecords } from '../changes/preview.ts';
 import { type FileIssue, readEntries } from '../file/read.ts';
 import { text } from '../model/fields.ts';
 import type { SheetOptions } from '../sheet/rows.ts';
-import { assumedTexts, readSheet, type Sheet } from '../sheet/sheet.ts';
+import { assumedTexts, readSheet, rowTexts, type Sheet } from '../sheet/sheet.ts';
 import { ownsReferenceData } from '../source/sources.ts';
 import { readRecords } from '../store/records.ts';
 import type { Preview } from '../view/schema.ts';
@@ -66,7 +66,14 @@ export const importCommand = async (
   };
   await store(
     context,
-    { name: file, entries, folder: dirname(file), beforeCommit, sheet: { assumed, ignoredColumns, notices } },
+    {
+      name: file,
+      entries,
+      folder: dirname(file),
+      beforeCommit,
+      read: rowTexts(sheet),
+      sheet: { assumed, ignoredColumns, notices },
+    },
     options,
   );
 };
@@ -90,11 +97,13 @@ type Input = {
    * without the field's path in the record.
    */
   sheet?: Pick<Sheet, 'ignoredColumns' | 'notices'> & { assumed: string[] };
+  /** What the input was read as, for a dry run. */
+  read?: string[];
 } & Pick<ApplyOptions<never>, 'folder' | 'beforeCommit'>;
 
 const store = async (
   context: CliContext,
-  { name, entries, sheet, ...input }: Input,
+  { name, entries, sheet, read = [], ...input }: Input,
   options: ApplyCommandOptions,
 ): Promise<void> => {
   const reason =
@@ -132,6 +141,7 @@ const store = async (
   const { counts, warnings, preview = [] } = result;
   await write(context.stderr, lines(warnings, 'warning: '));
   const output = [
+    ...(dryRun ? read : []),
     ...preview.map(previewText),
     ...(preview.length === maxPreviews ? [`Only the first ${maxPreviews} changes are shown.`] : []),
     ...Object.entries(counts).map(

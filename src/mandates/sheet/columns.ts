@@ -11,6 +11,7 @@ const titles = {
   cpf: ['cpf', 'cpfdorepresentante'],
   name: ['nome', 'representante', 'nomedorepresentante', 'name'],
   role: ['cargo', 'papel', 'funcao', 'role'],
+  title: ['titulo', 'title'],
   email: ['email'],
   phone: ['telefone', 'celular', 'phone'],
   from: ['desde', 'inicio', 'de', 'from'],
@@ -140,8 +141,23 @@ const titleWords: Readonly<Record<Suggestion, RegExp>> = {
     'data dt$ date fim$ final termin venc valid vigen vigor prazo mandato inicio desde ate$ period posse encerr cessa gestao$ expir end$ ends$ start term$ until',
   ),
   restriction: words(
-    'restri ressalv veda proib impedi exce condic obs nota$ notas$ note coment comment remark status situac ativ inativ activ suspen bloq revog revok destitu deslig renunc saida falec obito poder power forma$ regra conjunt isolad joint assina sign delega substab',
+    'restri ressalv veda proib impedi exce condic status situac ativ inativ activ suspen bloq revog revok destitu deslig renunc saida falec obito poder power forma$ regra conjunt isolad joint assina sign delega substab',
   ),
+};
+
+const remarkWords = words('obs nota$ notas$ note coment comment remark');
+const endWords = words('fim$ final termin venc valid ate$ encerr cessa expir end$ ends$ until');
+const startWords = words('inicio desde posse start');
+
+/** Matches whole titles of dates and amounts that say nothing about a mandate. "Validade do cadastro" is not one. */
+const harmlessTitle =
+  /^((data|dt|date|d[aeo]|of|ultima)_)*(cadastr|nasc|aniversario|atualiza|inclu|cria[cd]|admiss|abertura|fundacao|constituicao|birth|created|updated|limite_(de_)?credito|capital_social|faturamento|renda)[a-z]*(_(em|at|date|d[aeo]|cadastr[a-z]+|conta|empresa|anual|mensal))*$/;
+
+/** Returns the standard title of the field that an unknown column probably means. A date alone suggests none. */
+export const likelyField = (title: string, suggests: Suggestion): string | undefined => {
+  if (suggests !== 'date') return suggests === 'ceiling' ? 'alçada' : 'ressalva';
+  if (startWords.test(snakeCase(title))) return 'desde';
+  return endWords.test(snakeCase(title)) ? 'até' : undefined;
 };
 
 const restrictingWords = words(
@@ -178,6 +194,13 @@ export const columnSuggests = (
 ): Suggestion | undefined => {
   const cells = rows.map((row) => row.cells[index]).filter((cell) => !isEmpty(cell));
   if (cells.length === 0) return undefined;
-  const byTitle = suggestions.find((one) => titleWords[one].test(snakeCase(title)));
-  return byTitle ?? valueSuggests(cells.find(valueSuggests));
+
+  if (harmlessTitle.test(snakeCase(title))) return undefined;
+
+  const byWords = (text: string) =>
+    suggestions.find((one) => titleWords[one].test(snakeCase(text.slice(0, 500))));
+  const hasRestrictingRemark =
+    remarkWords.test(snakeCase(title)) &&
+    cells.some((cell) => valueSuggests(cell) ?? byWords(cellText(cell)));
+  return byWords(title) ?? (hasRestrictingRemark ? 'restriction' : valueSuggests(cells.find(valueSuggests)));
 };

@@ -18,6 +18,14 @@ it('a renewal inherits the restrictions of the latest term, unless an empty cell
   expect(entryOf(row({ upTo: undefined }), base, isNamed)).not.toHaveProperty('upTo');
 });
 
+it('a new term keeps a title only if its row repeats it', () => {
+  const terms = [{ ...stored, role: 'diretor', title: 'Presidente' }];
+  expect(['diretor', 'presidente'].map((role) => renewalOf({}, terms, role)?.title)).toEqual([
+    undefined,
+    'Presidente',
+  ]);
+});
+
 it('a row that spells a role in another grammatical gender updates the stored entry for that role', () => {
   const context = { name: 'a.csv', today: '2026-06-01' };
   const company = { cnpj: '11222333000181', name: 'Aurora', people: [stored] };

@@ -1,21 +1,30 @@
 import { roleId } from '../model/fields.ts';
-import { termOf } from '../model/instruments.ts';
+import { chainOf, termOf } from '../model/instruments.ts';
+import { isBounding } from '../model/papers/attorneys.ts';
 import type { Company, Representative } from '../model/schema.ts';
 import type { SheetRow } from './rows.ts';
+import { isSameRole } from './terms.ts';
 
 /**
  * Returns the fields that a new term inherits from the person's latest term in that role, so that a renewal never
- * lifts a restriction by omission.
+ * lifts a restriction by omission. That includes a power of attorney that bounds its holder.
  */
 export const renewalOf = (
-  company: Pick<Company, 'instruments'>,
+  company: Company,
   terms: readonly Representative[],
+  givenRole?: unknown,
 ): Partial<Representative> | undefined => {
   const firstDay = (entry: Representative): string => termOf(company, entry).from ?? '';
   const latest = terms.toSorted((one, other) => firstDay(one).localeCompare(firstDay(other))).at(-1);
   if (!latest) return undefined;
+
+  const instrument = chainOf(company, latest.instrument).some((one) => isBounding(company, one))
+    ? latest.instrument
+    : undefined;
+  // A title can grant powers, so it passes to the new term only if the row repeats it.
+  const title = isSameRole(latest.title, givenRole) ? latest.title : undefined;
   const { role, delegatedBy, upTo, limits, suspended, reservations, access } = latest;
-  return { role, delegatedBy, upTo, limits, suspended, reservations, access };
+  return { role, title, instrument, delegatedBy, upTo, limits, suspended, reservations, access };
 };
 
 /**
@@ -32,11 +41,14 @@ export const entryOf = (
   // Keep the stored spelling of the role if no rule names the new one, so that the rules still apply to the
   // person.
   if (
-    role !== undefined &&
-    roleId(role) !== roleId(String(given.role)) &&
+    isSameRole(role, given.role) &&
+    roleId(String(role)) !== roleId(String(given.role)) &&
     !isNamed(roleId(String(given.role)))
   )
     entry.role = role;
+  // A sheet that still gives the title as the role does not undo the role that a person confirmed.
+  if (given.title === undefined && isSameRole(stored.title, given.role))
+    Object.assign(entry, { role, title: stored.title });
   // Moving the last day earlier also removes any extension of the term, as it does in the portal.
   if (until !== undefined && typeof given.until === 'string' && given.until < until)
     Object.assign(entry, { afterTerm: undefined, afterTermUntil: undefined });

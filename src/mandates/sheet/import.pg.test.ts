@@ -40,7 +40,10 @@ describe('a spreadsheet of representatives', () => {
         `${cnpj};${ana.cpf};Ana Prado;diretor;01/02/2098;;7`,
       ),
     );
-    expect((await desk.mandates(['import', file, '--dry-run'])).stdout).toContain('gain signing power: José');
+    const { stdout } = await desk.mandates(['import', file, '--dry-run']);
+    expect(stdout).toContain('gain signing power: José');
+    expect(stdout).toContain('line 2: José, "Diretor", until 2099-12-31, up to R$ 1000.00');
+    expect(stdout).toContain('line 3: Ana Prado, "diretor", until 2098-02-01, no ceiling');
     expect((await desk.mandates(['import', file])).stderr).toContain('ignored columns: Agência');
     expect((await page(cnpj)).body.record).toEqual(
       company(20, {

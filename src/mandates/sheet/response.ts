@@ -66,7 +66,7 @@ export const sheetSchema = z.object({
   assumed: readingSchema.nullable().describe('How the file was read; null if it was not.'),
   notices: z
     .array(z.object({ line: z.int(), code: z.enum(noticeCodes), field: z.string(), message: z.string() }))
-    .describe('Rows that rename a person, or whose empty cell removes a ceiling, an end or a reservation.'),
+    .describe('Rows that are read but may be mistaken, such as one whose empty cell removes a ceiling.'),
 });
 
 type SheetResponse = z.output<typeof sheetSchema>;

@@ -16,6 +16,7 @@ import {
   checkColumns,
   columnSuggests,
   type Field,
+  likelyField,
   listsPeople,
   readColumns,
   type SheetColumn,
@@ -35,8 +36,6 @@ export type SheetQuestion =
   | { about: 'hidden-rows'; count: number; lines: number[] }
   | { about: 'column'; title: string; suggests: Suggestion };
 
-const suggestedField = { ceiling: 'alçada', date: 'até', restriction: 'ressalva' } as const;
-
 export const questionText = (question: SheetQuestion): string => {
   if (question.about === 'sheet')
     return `several sheets may list representatives: ${question.sheets.map(quoted).join(', ')}. Choose one with --sheet.`;
@@ -46,7 +45,15 @@ export const questionText = (question: SheetQuestion): string => {
     return `${rows} hidden or filtered out. Pass --hidden-rows to read hidden rows, or --skip-hidden-rows to leave them out.`;
   }
   const { title, suggests } = question;
-  return `the unknown column ${quoted(title)} may hold a ${suggests}. Read it with --map ${JSON.stringify(`${title}=${suggestedField[suggests]}`)} or as another field, or leave it out with --ignore ${JSON.stringify(title)}.`;
+  const field = likelyField(title, suggests);
+  const [map, ignore] = [
+    `--map ${JSON.stringify(`${title}=${field ?? 'FIELD'}`)}`,
+    `--ignore ${JSON.stringify(title)}`,
+  ];
+  const advice = field
+    ? `Read it with ${map} or as another field, or leave it out with ${ignore}`
+    : `If it is neither the first nor the last day of a term, leave it out with ${ignore}; otherwise read it with ${map}`;
+  return `the unknown column ${quoted(title)} may hold a ${suggests}. ${advice}.`;
 };
 
 export class UnsettledSheet extends FileError {

@@ -89,6 +89,44 @@ describe('a row for a person with several terms', () => {
   );
 });
 
+describe('titles and powers of attorney', () => {
+  const read = async (company: object, titles: string, cells: string) => {
+    const rules = [{ power: '*', signers: [{ diretor: 2 }] }];
+    const stored = { n: 1, versao: 1, conteudo: JSON.stringify({ cnpj, name: 'Prado', rules, ...company }) };
+    const db = { query: async () => ({ rows: [stored] }) } as unknown as Db;
+    const bytes = Buffer.from(`cnpj,cpf,nome,${titles}\n${cnpj},${ana.cpf},Ana Prado,${cells}`);
+
+    const {
+      entries: [entry],
+      notices,
+    } = await readSheet(db, { name: 'a.csv', bytes }, {});
+    expect(checkEntry('companies', entry.value).issues).toEqual([]);
+    return { people: entry.value.people, notices };
+  };
+
+  it('proposes a role for a title, stores the correction, and keeps it when the first sheet comes again', async () => {
+    const title = 'Diretora Financeira';
+    const first = await read({}, 'cargo', title);
+    expect(first.people).toEqual([{ ...ana, role: title }]);
+    expect(first.notices[0].message).toContain('write "diretor" under "cargo"');
+
+    const corrected = await read({ people: first.people }, 'cargo,título', `diretor,${title}`);
+    expect(corrected).toEqual({ people: [{ ...ana, title }], notices: [] });
+    expect(await read({ people: corrected.people }, 'cargo', title)).toEqual(corrected);
+  });
+
+  it("an attorney's new term does not escape the power of attorney that bounds them", async () => {
+    const instruments = [{ id: 'p', kind: 'procuracao', until: '2019-12-31', powers: ['open_account'] }];
+    const attorney = { ...ana, role: 'procurador', instrument: 'p' };
+    expect(
+      await read({ instruments, people: [attorney] }, 'cargo,desde', 'procurador,13/01/2020'),
+    ).toMatchObject({
+      people: [attorney, { ...attorney, from: '2020-01-13' }],
+      notices: [{ code: 'bounded' }],
+    });
+  });
+});
+
 describe('spreadsheet layout', () => {
   const directors = [
     { cpf: '90000030163', name: 'Helena Prado' },
@@ -141,6 +179,9 @@ describe('spreadsheet layout', () => {
     ['Extra', 'Somente em conjunto', 'restriction'],
     ['', '10.000,00', 'ceiling'],
     ['Encerramento', '45657', 'date'],
+    ['Validade do cadastro', '31/01/2026', 'date'],
+    ['Observações', 'Assina com o Pedro', 'restriction'],
+    ['Observações', 'Vale por 50 mil', 'restriction'],
     ['Autonomia', '49999', 'ceiling'],
     ['Extra', 'dez/25', 'date'],
     ['Extra', '2020-2022', 'date'],
@@ -165,6 +206,29 @@ describe('spreadsheet layout', () => {
   it('ignores and reports unknown columns that do not look like restrictions', async () => {
     const sheet = await read(csv([...titles, 'Agência', 'Cidade', 'Obs'], row(0, '0042', 'São Paulo', '')));
     expect(sheet).toMatchObject({ people: directors, ignoredColumns: ['Agência', 'Cidade', 'Obs'] });
+  });
+
+  it.each([
+    ['Data de cadastro', '15/03/2024'],
+    ['Dt. Nasc.', '15/03/1970'],
+    ['Atualizado em', '15/03/2024'],
+    ['Limite de crédito', '10.000,00'],
+    ['Observações', 'Prefere contato pela manhã'],
+  ])('ignores and reports the harmless column %j', async (title, value) => {
+    expect(await read(csv([...titles, title], row(0, value)))).toMatchObject({
+      people: directors,
+      ignoredColumns: [title],
+    });
+  });
+
+  it.each([
+    ['Fim do mandato', 'até'],
+    ['Data da posse', 'desde'],
+    ['Data', 'FIELD'],
+  ])('advises reading the date column %j as %s', async (title, field) => {
+    await expect(read(csv([...titles, title], row(0, '15/03/2024')))).rejects.toThrow(
+      `--map "${title}=${field}"`,
+    );
   });
 
   it('--map makes a spreadsheet import read a column with an unrecognised heading as the given field', async () => {

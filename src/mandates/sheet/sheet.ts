@@ -7,6 +7,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
 import type { RawEntry } from '../file/read.ts';
 import { grantTermOf } from '../model/members.ts';
+import { proposedRole } from '../model/papers/titles.ts';
 import type { Company, Issue, Path, Representative } from '../model/schema.ts';
 import { namedRoles } from '../model/warnings.ts';
 import { readRecords } from '../store/records.ts';
@@ -16,12 +17,12 @@ import { readSheetRows, type SheetOptions, type SheetRow, type SheetRows } from 
 import { matchTerms, termsOf } from './terms.ts';
 import { isUnreadable } from './values.ts';
 
-export const noticeCodes = ['renamed', 'cleared', 'revoked'] as const;
+export const noticeCodes = ['renamed', 'cleared', 'revoked', 'title', 'bounded'] as const;
 
 /** A warning about a spreadsheet row that is imported but may be a mistake. */
 export type SheetNotice = { line: number; code: (typeof noticeCodes)[number]; field: Field; message: string };
 
-export type Sheet = Omit<SheetRows, 'rows'> & {
+export type Sheet = SheetRows & {
   /** One entry per company in the sheet, with its people from the sheet and its other fields as stored. */
   entries: RawEntry[];
   /**
@@ -56,6 +57,7 @@ export const readSheet = async (
   );
   return {
     ...sheet,
+    rows,
     entries: merged.map(({ entry }) => entry),
     basedOn: Object.fromEntries(companies.map(([cnpj], index) => [cnpj, stored[index]?.version ?? 0])),
     notices: merged.flatMap(({ notices }) => notices).sort((one, other) => one.line - other.line),
@@ -68,6 +70,24 @@ export const assumedTexts = ({ assumptions, mergedColumns, dayFirstColumns }: Sh
   ...skippedTexts(assumptions),
   ...mergedColumns.map((title) => `column ${quoted(title)}: a merged cell applies to all its rows`),
   ...dayFirstColumns.map((title) => `column ${quoted(title)}: dates are read day first; see --date-order`),
+];
+
+const maxRowsShown = 200;
+
+/** Describes the person, dates and ceiling that each valid row was read as. A field without a column is omitted. */
+export const rowTexts = ({ rows }: Sheet): string[] => [
+  ...rows.slice(0, maxRowsShown).map(({ line, values }) => {
+    const read = (field: Field, label: string, empty: string): string[] =>
+      field in values ? [values[field] === undefined ? empty : `${label} ${values[field]}`] : [];
+    return [
+      `line ${line}: ${values.name}`,
+      ...[values.role, values.title].flatMap((text) => (text ? quoted(String(text)) : [])),
+      ...read('from', 'from', 'no start'),
+      ...read('until', 'until', 'no end'),
+      ...read('upTo', 'up to R$', 'no ceiling'),
+    ].join(', ');
+  }),
+  ...(rows.length > maxRowsShown ? [`and ${rows.length - maxRowsShown} more rows`] : []),
 ];
 
 /** Returns the spreadsheet field that corresponds to a path in a company's record. */
@@ -84,8 +104,11 @@ const companyEntry = (
   const company = stored ?? { cnpj, name: '' };
   const matched = matchTerms(company, rows, context);
   const isRevoked = (entry: Representative): boolean => grantTermOf(company, entry).revokedAt !== undefined;
-  const bases = rows.map((row) => matched.get(row) ?? renewalOf(company, termsOf(before, rows, row.values)));
-  const isNamed = (role: string): boolean => stored !== undefined && namedRoles(stored).includes(role);
+  const bases = rows.map(
+    (row) => matched.get(row) ?? renewalOf(company, termsOf(before, rows, row.values), row.values.role),
+  );
+  const named = namedRoles(company);
+  const isNamed = (role: string): boolean => named.includes(role);
   const listed = rows.map((row, index) => entryOf(row, bases[index], isNamed));
   const line = rows[0]?.line ?? 1;
   const name = rows.find(({ values }) => values.company)?.values.company ?? stored?.name;
@@ -112,9 +135,29 @@ const companyEntry = (
     entry: { kind: 'companies', value, line, lineOf, explain },
     notices: rows.flatMap((row, index) => [
       ...noticesOf(row, bases[index], names.get(row.values.cpf) ?? []),
+      ...titleNotices(row, listed[index] ?? {}, named),
+      ...(matched.has(row) ? [] : boundNotices(row, bases[index])),
       ...revocationNotices(row, matched.get(row), termsOf(before, rows, row.values), isRevoked),
     ]),
   };
+};
+
+const titleNotices = (
+  { line }: SheetRow,
+  entry: Record<string, unknown>,
+  named: readonly string[],
+): SheetNotice[] => {
+  const role = typeof entry.role === 'string' && proposedRole(entry as Representative, named);
+  if (!role) return [];
+
+  const title = quoted(String(entry.role));
+  const message = `${title} does not count as "${role}" yet; if it should, write "${role}" under "cargo" and ${title} in a column "título"`;
+  return [{ line, code: 'title', field: 'role', message }];
+};
+
+const boundNotices = ({ line }: SheetRow, { instrument }: Partial<Representative> = {}): SheetNotice[] => {
+  const message = `this new term stays within the procuração "${instrument}" and ends with it; enter a new procuração in the portal or in a mandates file`;
+  return instrument ? [{ line, code: 'bounded', field: 'from', message }] : [];
 };
 
 const revocationNotices = (

@@ -8,25 +8,29 @@ import type { Company, Representative } from '../model/schema.ts';
 /** The fields that identify the term in a spreadsheet row. The values have not been validated. */
 export type TermRow = {
   readonly line: number;
-  readonly values: { cpf?: unknown; role?: unknown; from?: unknown; until?: unknown };
+  readonly values: { cpf?: unknown; role?: unknown; title?: unknown; from?: unknown; until?: unknown };
 };
+
+/** Whether a stored role or title and a cell differ at most in spelling, gender or number. */
+export const isSameRole = (stored: string | undefined, cell: unknown): boolean =>
+  stored !== undefined && typeof cell === 'string' && roleStem(stored) === roleStem(cell);
 
 /**
  * Returns the stored terms of office for a row's person and role. If there are none, returns the person's
- * terms in a role that differs only in grammatical gender or number, unless another of their rows names that
- * role.
+ * terms in a role that differs only in grammatical gender or number, or that the row or the record has
+ * as a title, unless another of their rows names that role.
  */
 export const termsOf = (
   stored: readonly Representative[],
   rows: readonly TermRow[],
-  { cpf, role }: TermRow['values'],
+  { cpf, role, title }: TermRow['values'],
 ): Representative[] => {
   const own = stored.filter((entry) => entry.cpf === cpf);
   const exact = own.filter((entry) => roleId(entry.role) === roleId(String(role)));
   if (exact.length > 0) return exact;
   return own.filter(
     (entry) =>
-      roleStem(entry.role) === roleStem(String(role)) &&
+      (isSameRole(entry.role, role) || isSameRole(entry.title, role) || isSameRole(entry.role, title)) &&
       !rows.some(({ values }) => values.cpf === cpf && roleId(String(values.role)) === roleId(entry.role)),
   );
 };

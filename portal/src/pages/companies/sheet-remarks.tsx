@@ -18,6 +18,7 @@ const columns: Names = {
   cpf: 'CPF',
   name: 'Nome',
   role: 'Cargo',
+  title: 'Título',
   email: 'E-mail',
   phone: 'Telefone',
   from: 'Desde',
@@ -158,10 +159,18 @@ const readingWords = (assumed: NonNullable<Sheet['assumed']>): string[] => [
   ...assumed.dayFirstColumns.map((title) => `Em “${title}”, as datas têm o dia antes do mês.`),
 ];
 
-const noticeWords = ({ line, code, field }: Sheet['notices'][number]): string =>
-  code === 'renamed'
-    ? `Linha ${line}: este CPF está cadastrado com outro nome.`
-    : `Linha ${line}: a célula vazia apaga o dado cadastrado em ${columns[field]}.`;
+const noticeWords = ({ line, code, field, message }: Sheet['notices'][number]): string => {
+  const [, title, role] = /^"(.*)" does not count as "(.*?)"/.exec(message) ?? [];
+  const words: Names = {
+    renamed: 'este CPF está cadastrado com outro nome.',
+    cleared: `a célula vazia apaga o dado cadastrado em ${columns[field]}.`,
+    revoked: 'esta pessoa foi revogada neste cargo. Só vale um mandato que comece a partir da revogação.',
+    title: `“${title}” ainda não conta como ${role}. Se deve contar, escreva “${role}” em Cargo e “${title}” em uma coluna Título.`,
+    bounded:
+      'o novo prazo termina com a procuração cadastrada. Para outra procuração, use Renovar na página da empresa.',
+  };
+  return `Linha ${line}: ${words[code] ?? message}`;
+};
 
 const Listed = ({ tone, title, texts }: { tone: 'bad' | 'warn' | 'off'; title: string; texts: string[] }) =>
   texts.length > 0 && (
