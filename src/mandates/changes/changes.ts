@@ -12,7 +12,8 @@ import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
 import { keyOf } from '../model/schema.ts';
-import { activate, lockMandates, readRecords, rowOf } from '../store/records.ts';
+import { lockMandates, readRecords, rowOf } from '../store/records.ts';
+import { activateKeepingPowers } from '../store/usual-powers.ts';
 import { actorSql, readKeyNames } from '../view/company.ts';
 import type { ChangeSummary, ChangeView, OpenOrders } from '../view/schema.ts';
 import { mayApproveFromOutside, mayChange, requireOutsider } from './access.ts';
@@ -276,7 +277,7 @@ export const approveChange = async (
       document,
       requestId,
     };
-    await activate(tx, { rows: records.map(rowOf) }, provenance);
+    await activateKeepingPowers(tx, { rows: records.map(rowOf) }, provenance);
     // Attach the supporting document to every company in the change, so that each can display it.
     await tx.query(
       `INSERT INTO documentos_mandato (parte, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)

@@ -2,6 +2,7 @@ import { hasAmount, type Precedence, withPersonIds } from '../../partners/partne
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Mandate } from './powers.ts';
 import { withPrecedence } from './precedence.ts';
+import { usualPowers } from './reference-data.ts';
 
 /**
  * Returns a function that assigns short opaque ids to CPFs and CNPJs. Quorum inputs that are compared with
@@ -54,7 +55,9 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
  * (see `withPrecedence`).
  */
 export const caseFor = (input: QuorumInput, act: QuorumInput['act'], at: string = input.at): QuorumInput => {
-  const isOpen = act.amountCents === null && hasAmount({ key: act.power });
+  const isOpen =
+    act.amountCents === null &&
+    hasAmount(usualPowers.find(({ key }) => key === act.power) ?? { key: act.power });
   return withPrecedence(
     { ...input, at, act: isOpen ? { ...act, openAmount: true } : act },
     input.context?.precedence as Precedence | undefined,

@@ -33,6 +33,25 @@ const builtIn: Catalog = {
   ],
 };
 
+/** Everyday acts that an installation may already have under keys of its own. */
+export const usualPowers: Catalog['powers'] = [
+  { key: 'operate_account', name: 'Movimentar conta', hasAmount: true },
+  { key: 'issue_cheque', name: 'Emitir ou endossar cheque', hasAmount: true },
+  { key: 'sell_real_estate', name: 'Alienar ou onerar imóvel', hasAmount: true },
+  { key: 'grant_power_of_attorney', name: 'Outorgar procuração' },
+];
+
+const shippedKeys = new Set([...builtIn.powers, ...usualPowers].map(({ key }) => key));
+
+/**
+ * Returns the usual powers that are in force beside `defined`. If any of those is the installation's own, a usual
+ * power could be a synonym that its prohibitions do not name, so each one waits until a person defines it too.
+ */
+export const enabledPowers = (defined: readonly { key: string }[]): Catalog['powers'] =>
+  defined.every(({ key }) => shippedKeys.has(key))
+    ? usualPowers
+    : usualPowers.filter(({ key }) => defined.some((one) => one.key === key));
+
 /**
  * Merges two lists by key. The fields that an item of `more` sets override those of the `base` item with the
  * same key.
@@ -48,7 +67,7 @@ export const overlaid = <Item extends { key: string }>(
 
 /** Merges the stored catalog over the built-in one. */
 export const withBuiltIn = (stored: Catalog): Catalog => ({
-  powers: overlaid(builtIn.powers, stored.powers),
+  powers: overlaid([...builtIn.powers, ...enabledPowers(stored.powers)], stored.powers),
   platforms: overlaid(builtIn.platforms, stored.platforms),
   signatureMethods: overlaid(builtIn.signatureMethods, stored.signatureMethods),
 });

@@ -7,7 +7,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { requireStaff } from '../changes/access.ts';
-import { type Catalog, withBuiltIn } from '../model/reference-data.ts';
+import { type Catalog, usualPowers, withBuiltIn } from '../model/reference-data.ts';
 import { type Content, sections } from '../model/schema.ts';
 import { usesStoredRecords } from '../source/sources.ts';
 
@@ -24,12 +24,19 @@ const listOf = <Schema extends z.ZodType>(record: Schema) =>
 
 const catalogSchema = z.object({
   powers: listOf(sections.powers),
+  disabledPowers: z
+    .array(sections.powers)
+    .optional()
+    .describe(
+      'Usual powers that wait for a person, because the installation has powers of its own. Store one to enable it.',
+    ),
   platforms: listOf(sections.platforms),
   signatureMethods: listOf(sections.signatureMethods),
   canNotify: z.boolean().describe('Whether mail or a partner system can notify signers.'),
 });
 
-const builtIn = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
+const nothingStored: Catalog = { powers: [], platforms: [], signatureMethods: [] };
+const builtIn = withBuiltIn(nothingStored);
 
 const listKeys = async <K extends keyof Catalog>(db: Db, kind: K) => {
   const { rows } = await db.query<{ key: string; version: number; record: Content<K> }>(
@@ -38,7 +45,8 @@ const listKeys = async <K extends keyof Catalog>(db: Db, kind: K) => {
     [kind],
   );
   const defaults = new Map(builtIn[kind].map((record) => [record.key, record as Content<K>]));
-  const all = new Map([...defaults].map(([key, record]) => [key, { version: 0, record }]));
+  const inForce = withBuiltIn({ ...nothingStored, [kind]: rows.map(({ record }) => record) })[kind];
+  const all = new Map(inForce.map((record) => [record.key, { version: 0, record: record as Content<K> }]));
   for (const { key, ...stored } of rows) all.set(key, stored);
   return [...all].map(([key, item]) => ({ ...item, builtIn: defaults.get(key) ?? null }));
 };
@@ -92,8 +100,10 @@ export const addReferenceRoutes = (app: App, { db, config }: { db: Db; config: C
     async (request) => {
       requireStaff(principalOf(request));
       const ownsMail = usesStoredRecords({ ...config, MANDATES_FIRST: false }, 'notifications');
+      const powers = await listKeys(db, 'powers');
       return {
-        powers: await listKeys(db, 'powers'),
+        powers,
+        disabledPowers: usualPowers.filter(({ key }) => powers.every(({ record }) => record.key !== key)),
         platforms: await listKeys(db, 'platforms'),
         signatureMethods: await listKeys(db, 'signatureMethods'),
         canNotify: config.SMTP_URL !== undefined || !ownsMail,

@@ -17,7 +17,7 @@ import {
   sendNotification,
 } from '../../platform/messaging/notifications.ts';
 import { approvalsOf } from '../model/compile.ts';
-import { catalogKinds, overlaid, referenceDataOf } from '../model/reference-data.ts';
+import { catalogKinds, enabledPowers, overlaid, referenceDataOf } from '../model/reference-data.ts';
 import { readStoredAnswers, readStoredAnswersAsOf } from '../store/answers.ts';
 import { readOwnOrHeadOffice, readRecord } from '../store/records.ts';
 import { completed, completedPeople } from './completed.ts';
@@ -148,7 +148,9 @@ const standards = (
       theirs: (partners) => partners.domains(call),
       own: async (fallback) => {
         if (!fallback) return marked(await storedReferenceData(deps));
-        const [theirs, catalog] = await Promise.all([fallback.domains(call), readCatalog(deps.db)]);
+        const [theirs, stored] = await Promise.all([fallback.domains(call), readCatalog(deps.db)]);
+        const usual = enabledPowers([...theirs.value.powers, ...stored.powers]);
+        const catalog = { ...stored, powers: overlaid(usual, stored.powers) };
         if (catalogKinds.every((kind) => catalog[kind].length === 0)) return theirs;
         // The partner system's definition of a key overrides the stored one, so that a stored platform cannot
         // drop the requirement for channel access.
@@ -156,7 +158,7 @@ const standards = (
         const value = {
           platforms: overlaid(own.platforms, theirs.value.platforms),
           signatureMethods: overlaid(own.signatureMethods, theirs.value.signatureMethods),
-          powers: overlaid(own.powers, theirs.value.powers),
+          powers: overlaid(theirs.value.powers, overlaid(own.powers, theirs.value.powers)),
         };
         return marked(responseOf('domains', value, deps.clock()));
       },

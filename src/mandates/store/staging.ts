@@ -2,7 +2,8 @@ import type { Pool } from 'pg';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Kind } from '../model/schema.ts';
 import type { DocumentFacts } from './documents.ts';
-import { activate, lockMandates, type Provenance, type RecordRow, recordColumns } from './records.ts';
+import { lockMandates, type Provenance, type RecordRow, recordColumns } from './records.ts';
+import { activateKeepingPowers } from './usual-powers.ts';
 
 export type Counts = { created: number; changed: number; unchanged: number };
 
@@ -126,7 +127,7 @@ export const commitStaged = async (
   await lockMandates(tx);
   await check?.(tx);
   const counts = await stagedCounts(tx);
-  const stored = await activate(tx, { table: 'staged' }, change);
+  const stored = await activateKeepingPowers(tx, { table: 'staged' }, change);
   await tx.query(
     `INSERT INTO documentos_mandato (parte, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)
      SELECT s.party, s.sha256, coalesce(s.file->>'name', d.nome), coalesce(s.file->>'mediaType', d.tipo_midia),

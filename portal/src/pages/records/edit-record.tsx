@@ -67,6 +67,8 @@ export const EditRecordPage = () => {
     if (kind === 'people')
       return people.data && { ...people.data, record: people.data.record ?? { ...person } };
     if (kind === 'areas') return areas.data?.items.find(({ record }) => record.id === key);
+    const disabled = kind === 'powers' && known.disabledPowers?.find((one) => one.key === key);
+    if (disabled) return { version: 0, record: disabled };
     return known[kind].find(({ record }) => record.key === key);
   };
   const loaded = find(catalog.data);

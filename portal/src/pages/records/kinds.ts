@@ -162,7 +162,13 @@ export const recordKinds: Readonly<Record<RecordKind, KindSpec>> = {
     newOne: 'Novo ato',
     key: 'key',
     parts: {
-      Identificação: [name, key],
+      Identificação: [
+        {
+          ...name,
+          hint: 'O primeiro ato próprio desativa os atos usuais que nenhum cadastro cita. Reative-os na lista de atos.',
+        },
+        key,
+      ],
       Efeitos: [
         field('choice', 'guarantee', 'Garantia de pessoas físicas', {
           options: { fianca: 'Fiança', aval: 'Aval, sem o cônjuge' },

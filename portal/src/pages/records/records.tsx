@@ -8,6 +8,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { Waiting } from '../companies/companies.tsx';
@@ -107,17 +108,31 @@ const Areas = () => (
   </QueryResult>
 );
 
+const DisabledPowers = ({ powers }: { powers: readonly { key: string; name: string }[] }) =>
+  powers.length > 0 && (
+    <Section title="Atos usuais a ativar">
+      <p className="soft">
+        Para ativar um ato, abra-o e envie para aprovação. Não ative o que já existe acima com outro nome: as
+        proibições de um não valem para o outro.
+      </p>
+      <Rows kind="powers" rows={powers.map(({ key, name }) => ({ key, name, standing: 'Desativado' }))} />
+    </Section>
+  );
+
 const Keys = ({ kind }: { kind: CatalogKind }) => (
   <QueryResult to={useApiQuery('GET /v1/mandates/catalog')} waiting="Carregando a lista">
     {(catalog) => (
-      <Rows
-        kind={kind}
-        rows={catalog[kind].map(({ version, record: { key, name } }) => ({
-          key,
-          name,
-          standing: version === 0 ? 'Vem com o Lastro' : `Versão ${version}`,
-        }))}
-      />
+      <>
+        <Rows
+          kind={kind}
+          rows={catalog[kind].map(({ version, record: { key, name } }) => ({
+            key,
+            name,
+            standing: version === 0 ? 'Vem com o Lastro' : `Versão ${version}`,
+          }))}
+        />
+        {kind === 'powers' && <DisabledPowers powers={catalog.disabledPowers ?? []} />}
+      </>
     )}
   </QueryResult>
 );
