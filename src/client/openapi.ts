@@ -3580,6 +3580,7 @@ export type Api = {
         record: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean };
         builtIn: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean } | null;
       }[];
+      disabledPowers?: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean }[];
       platforms: {
         version: number;
         record: { key: string; name: string; kind?: string; requiresAccess?: boolean };
@@ -3776,7 +3777,12 @@ export type Api = {
         dayFirstColumns: string[];
         texts: string[];
       } | null;
-      notices: { line: number; code: 'renamed' | 'cleared' | 'revoked'; field: string; message: string }[];
+      notices: {
+        line: number;
+        code: 'renamed' | 'cleared' | 'revoked' | 'title' | 'bounded';
+        field: string;
+        message: string;
+      }[];
     };
   };
   'POST /v1/orders/{orderKey}/review/documents': {
