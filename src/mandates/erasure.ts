@@ -63,6 +63,14 @@ const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
   return personal.length > 0 ? { ...company, instruments } : company;
 };
 
+const withoutGrantor = (company: Company, cpf: string): Company => ({
+  ...company,
+  instruments: company.instruments?.map((instrument) => {
+    const others = instrument.grantedBy?.filter((one) => one !== cpf);
+    return { ...instrument, grantedBy: others?.length ? others : undefined };
+  }),
+});
+
 /**
  * Redacts a person from a record's JSON. Their entries as a representative lose the identifying details but
  * keep the role, dates and signing limits, and a placeholder replaces their CPF everywhere.
@@ -76,6 +84,7 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
       const {
         cpf: own,
         role,
+        title,
         from,
         until,
         afterTerm,
@@ -93,6 +102,7 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
         cpf: own,
         name: erasedName,
         role,
+        title,
         from,
         until,
         afterTerm,
@@ -125,7 +135,7 @@ const withoutPerson = (
   });
   if (isInOffice && company.active !== false) return 'in_office';
   const rest = {
-    ...withoutPersonalInstruments(company, cpf),
+    ...withoutGrantor(withoutPersonalInstruments(company, cpf), cpf),
     people: company.people?.filter((entry) => entry.cpf !== cpf),
   };
   const json = JSON.stringify(rest);

@@ -106,7 +106,8 @@ describe('a revocation', () => {
 
   it('revoking an instrument ends its rules and approvals', () => {
     const rules = [{ power: '*', instrument: 'p', signers: [{ procurador: 1 }] }];
-    expect(around(company([attorney('A')], { instruments, rules }))).toEqual(['A', 'no_quorum']);
+    const minutes = [paper('p', { kind: 'ata', revokedAt })];
+    expect(around(company([attorney('A')], { instruments: minutes, rules }))).toEqual(['A', 'no_quorum']);
     const content = { ...company([]), instruments, approvals: [{ fact: 'conselho', instrument: 's' }] };
     expect(mandateOf({ content, version: 1 }).approvals).toMatchObject([{ to: revokedAt }]);
   });

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { withPrecedenceByAmount } from '../mandates/mandates.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { gatherFacts } from './assembly/facts.ts';
 import { readUses } from './assembly/period-limits.ts';
@@ -40,12 +41,14 @@ export const companyRules = async (
   if (!found?.powers || found.powers === 'unavailable') throw new Error('expected the powers of a company');
   const { idOf } = deps;
   const uses = await readUses(deps.db, facts, { at, idOf });
-  const { context: _, ...input } = companyInput(
+  const { precedence, ...powers } = found.powers;
+  const stated = companyInput(
     { orderKey: '', request, terms, party: found.party, at, settlements: [], uses, idOf },
-    found.powers,
+    powers,
     found.operators,
     facts.contacts,
   );
+  const { context: _, ...input } = withPrecedenceByAmount(stated, precedence);
   // Drop the flag for an unspecified amount (`openAmount`): no order is being decided here, and the caller
   // supplies the amount.
   const { openAmount: _open, ...act } = input.act;

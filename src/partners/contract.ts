@@ -125,6 +125,11 @@ export type Subgroup = {
   seat: string;
   /** The powers of attorney that bound the members. */
   papers: { id: string; powers?: string[]; maxCents?: number }[];
+  /**
+   * For sub-delegates in another role: the groups whose seats they fill under those papers' rules. If a rule names
+   * their own role, the inherited rules only bound them.
+   */
+  inherits?: { groups: string[]; hasOwnRules: boolean };
 };
 
 /** A clause that says who signs, with the ids of its engine rules and of its instrument (`paper`). */

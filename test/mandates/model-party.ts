@@ -4,6 +4,14 @@
  * requires.
  */
 import {
+  allowsAct,
+  isGranted,
+  mayBind,
+  papersOf,
+  prevailingAmong,
+  remainingOptions,
+} from './model-papers.ts';
+import {
   type Act,
   anyLargeAct,
   applies,
@@ -61,10 +69,10 @@ export type Decision = {
  * in the decision.
  */
 type Scope = Question & { company: string; record: Mandate; path: string[]; isHopeful: boolean };
-type Way = { seats: string[]; present: string[]; apart: string[][]; charges: Charge[] };
+type Way = { seats: string[]; present: string[]; apart: string[][]; charges: Charge[]; grants: Term[] };
 
 const [blocked, uncertain, eligible] = [0, 1, 2];
-const nobody: Way = { seats: [], present: [], apart: [], charges: [] };
+const nobody: Way = { seats: [], present: [], apart: [], charges: [], grants: [] };
 export const distinct = <T>(items: T[]): T[] => [...new Set(items)].sort();
 export const contains = (set: string[], part: string[]): boolean => part.every((one) => set.includes(one));
 
@@ -170,6 +178,7 @@ const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
       scope.note('sub-delegation bound by its grant');
     return blocked;
   }
+  if (!papersOf(scope.record, grant).every((paper) => allowsAct(paper, act))) return blocked;
   if (lacksAccess && act.channel === 'bankline') return blocked;
   const isUncertain = chain.some(
     (one) => one.reservations || (one.afterTerm === 'unconfirmed' && !covers(one)),
@@ -186,7 +195,8 @@ const read = (scope: Scope, stated: Rule[]) => {
     if (!facts || facts.some((id) => fact(id) === false)) return blocked;
     return facts.every(fact) ? eligible : uncertain;
   };
-  const binding = bindingFacts(options, rosterOf(scope));
+  const binding = bindingFacts(options, rosterOf(scope), mayBind(scope.record));
+  const prevailing = prevailingAmong(stated, scope.act);
   if (unless(binding) !== eligible)
     scope.note(unless(binding) === blocked ? 'binding refusal' : 'binding needs');
   const restrictions = rules.map((rule) => {
@@ -199,7 +209,8 @@ const read = (scope: Scope, stated: Rule[]) => {
   return {
     scope,
     status: Math.min(unless(binding), ...restrictions),
-    options: options.filter(({ needs }) => unless(needs) >= least),
+    prevailing,
+    options: remainingOptions(options, prevailing).filter(({ needs }) => unless(needs) >= least),
     isUnread: rules.some(({ review, forbid }) => review && !forbid),
   };
 };
@@ -245,6 +256,7 @@ const join = (lists: Way[][], mayShare = false): Way[] =>
             present: [...a.present, ...b.present],
             apart: [...a.apart, ...b.apart],
             charges: [...a.charges, ...b.charges],
+            grants: [...a.grants, ...b.grants],
           })),
       ),
     [nobody],
@@ -256,7 +268,8 @@ const subsetsOf = <T>(items: T[]): T[][] =>
 const waysOfGrant = (scope: Scope, grant: Term, rule: Rule): Way[] => {
   if (statusOf(scope, grant, rule) < (scope.isHopeful ? uncertain : eligible)) return [];
   const { who: signer } = grant;
-  if (isCompany(signer)) return join([[{ ...nobody, seats: [signer] }], waysOf(readHolding(scope, signer))]);
+  if (isCompany(signer))
+    return join([[{ ...nobody, seats: [signer], grants: [grant] }], waysOf(readHolding(scope, signer))]);
   const charges = chainOf(grant).map((one) => ({
     company: scope.company,
     who: one.who,
@@ -264,8 +277,11 @@ const waysOfGrant = (scope: Scope, grant: Term, rule: Rule): Way[] => {
     signer,
     under: (one === grant ? rule : limitingRule(scope, one))?.key,
   }));
-  return [{ seats: [signer], present: [signer], apart: [], charges }];
+  return [{ seats: [signer], present: [signer], apart: [], charges, grants: [grant] }];
 };
+
+const holds = ({ record }: Scope, grant: Term, rule: Rule): boolean =>
+  papersOf(record, grant).some(({ key }) => key === rule.instrument);
 
 const waysOfOption = (scope: Scope, option: Option): Way[] => {
   const { pool, capital } = rosterOf(scope);
@@ -278,7 +294,8 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
       .map((way) => (option.mandatoryCounts ? { ...way, seats: [] } : way)),
   );
   const required = Object.entries(option.roles).map(([role, count]) => {
-    const members = pool(role, option);
+    const holders = pool(role, option).filter((one) => holds(scope, one, option.rule));
+    const members = typeof count === 'string' && holders.length > 0 ? holders : pool(role, option);
     const heads = distinct(members.map(({ who }) => who)).length;
     if (role !== board && members.some((one) => plain(one.role) !== role)) scope.note('role spelling');
     if (typeof count === 'object' && capital(role, option) > weightOf(members))
@@ -299,9 +316,45 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
   return join([[{ ...nobody, apart }], ...named, ...required], mayShare);
 };
 
-const waysOf = ({ scope, status, options, isUnread }: Reading): Way[] => {
+/** Returns the signers who meet a way from each list. Everybody signs under one grant. */
+const meetingAll = (lists: Way[][]): Way[] =>
+  lists.length === 1
+    ? lists.flat()
+    : join(lists, true).filter(
+        ({ grants }) => new Set(grants).size === distinct(grants.map(({ who }) => who)).length,
+      );
+
+/** Returns the signers who meet a rule, the clauses that prevail beside it, and their own powers of attorney. */
+const waysUnderPapers = ({ scope, options, prevailing }: Reading): Way[] => {
+  const { record } = scope;
+  const waysOfRule = (rule: Rule): Way[] =>
+    options
+      .filter((option) => option.rule === rule)
+      .flatMap((option) => waysOfOption(scope, option))
+      .filter(({ grants }) => !isGranted(record, rule) || grants.some((one) => holds(scope, one, rule)));
+  const permitted = [...new Set(options.map(({ rule }) => rule))].flatMap((rule) => {
+    const others = prevailing.filter((other) => other !== rule && other.instrument === rule.instrument);
+    return meetingAll([rule, ...others].map(waysOfRule)).map((way) => ({ way, paper: rule.instrument }));
+  });
+
+  const bounded = (way: Way, met: Rule['instrument'][]): Way[] => {
+    const unmet = record.rules.find(
+      (rule) =>
+        isGranted(record, rule) &&
+        !met.includes(rule.instrument) &&
+        way.grants.some((one) => holds(scope, one, rule)),
+    );
+    if (!unmet) return [way];
+    const own = permitted.filter(({ paper }) => paper === unmet.instrument).map((one) => one.way);
+    return meetingAll([[way], own]).flatMap((one) => bounded(one, [...met, unmet.instrument]));
+  };
+  return permitted.flatMap(({ way, paper }) => bounded(way, [paper]));
+};
+
+const waysOf = (reading: Reading): Way[] => {
+  const { scope, status, isUnread } = reading;
   if (status < (scope.isHopeful ? uncertain : eligible)) return [];
-  const ways = options.flatMap((option) => waysOfOption(scope, option));
+  const ways = waysUnderPapers(reading);
   return [...ways, ...(isUnread && scope.isHopeful ? [nobody] : [])].filter(
     ({ apart, present }) => !apart.some((set) => contains(present, set)),
   );

@@ -202,13 +202,20 @@ const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
  * and another would otherwise let the same people sign without them (restriction 2 in
  * docs/desk/decision-rules.md).
  */
-export const bindingFacts = (options: Option[], roster: Roster): string[] =>
+export const bindingFacts = (
+  options: Option[],
+  roster: Roster,
+  mayBind: (rule: Rule, other: Rule) => boolean,
+): string[] =>
   options.flatMap((option) =>
     option.needs.filter(
       (fact) =>
         options.every(({ rule, needs }) => rule !== option.rule || needs.includes(fact)) &&
         options.some(
-          (other) => !other.needs.includes(fact) && canPair(seatsOf(other, roster), seatsOf(option, roster)),
+          (other) =>
+            mayBind(option.rule, other.rule) &&
+            !other.needs.includes(fact) &&
+            canPair(seatsOf(other, roster), seatsOf(option, roster)),
         ),
     ),
   );

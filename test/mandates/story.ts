@@ -5,7 +5,13 @@
  */
 
 type Dated = { key: number; from?: number; until?: number };
-export type Instrument = Dated & { delegatedFrom?: number; revokedAt?: number };
+export type Instrument = Dated & {
+  kind?: 'procuracao';
+  powers?: string[];
+  upTo?: number;
+  delegatedFrom?: number;
+  revokedAt?: number;
+};
 export type Entry = Dated & { instrument?: number };
 export type Scoped = { powers?: string[]; channels?: string[]; products?: string[] };
 /**
@@ -52,6 +58,7 @@ export type Rule = Entry &
     template?: string;
     with?: { limite?: number; quantos?: number; porAto?: number; porMes?: number; excecoes?: string[] };
     needs?: string[];
+    prevails?: boolean;
     forbid?: true;
     unless?: string[];
     review?: true;

@@ -138,7 +138,7 @@ export const cases: [title: string, company: string, order: object, expected: st
     'an approval on record',
     company(directors, [one, board], { approvals: [{ fact: 'conselho' }] }),
     large,
-    'A B',
+    'AB',
   ],
   [
     'a refusal and attorneys',

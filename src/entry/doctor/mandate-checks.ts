@@ -5,6 +5,13 @@ import { openPool } from '../../platform/postgres/pool.ts';
 import { type Finding, ok, warn } from './finding.ts';
 
 const descriptions = {
+  new_reading: 'the upgrade may have changed who signs (see `lastro mandates show`)',
+  rule_without_effect: 'a rule has no effect',
+  rule_bypassed: 'a general rule bypasses a stricter one',
+  attorney_bypasses: 'an attorney signs alone what a prevailing clause restricts',
+  holder_missing: 'nobody holds a procuração that has rules',
+  attorney_unlinked: 'an attorney cites no procuração',
+  title_unconfirmed: 'a title has no confirmed role',
   needs_binds: 'an approval binds other rules',
   clause_binds: 'a clause in words sends orders to review',
   capital_incomplete: 'part of the capital has no holder',
@@ -46,7 +53,7 @@ export const checkMandates = async (config: Config): Promise<Finding> => {
     });
     return warn(
       lines.join('; '),
-      'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/desk/mandates.md.',
+      'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/reference/mandates-file.md.',
     );
   } finally {
     await pool.end();

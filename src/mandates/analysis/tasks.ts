@@ -1,17 +1,11 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { lintRules } from '../../quorum/quorum.ts';
 import type { Budget } from './acts.ts';
 import { impactOf } from './impact.ts';
+import { lintMandate } from './lint.ts';
 import { quorumLosses, signingTable } from './signing.ts';
 
 /** How many days ahead the company page and the linter look for upcoming expiries. */
 export const lookAheadDays = 90;
-
-/**
- * Lint findings to ignore. Overlapping amount ranges are the usual way to write "up to", and a delegator or
- * mandatory signer needs no rule that names their role.
- */
-const harmless = ['band_overlap', 'person_in_no_group'];
 
 /** The analyses, as functions of plain data, so that they can run in a thread. */
 export const tasks = {
@@ -32,8 +26,7 @@ export const tasks = {
     }: { input: QuorumInput; before: QuorumInput; powers?: readonly string[] | undefined },
     budget: Budget,
   ) => impactOf(before, input, budget, powers),
-  lint: ({ input }: { input: QuorumInput }, _budget: Budget) =>
-    lintRules(input, { days: lookAheadDays }).filter(({ code }) => !harmless.includes(code)),
+  lint: ({ input }: { input: QuorumInput }, _budget: Budget) => lintMandate(input, lookAheadDays),
 };
 
 export type Task = keyof typeof tasks;

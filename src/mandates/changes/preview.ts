@@ -10,8 +10,16 @@ import { fieldOf } from '../file/read.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
-import { type Area, type Company, documentOf, type Entry, keyOf, type Person } from '../model/schema.ts';
-import { companyWarnings } from '../model/warnings.ts';
+import {
+  type Area,
+  type Company,
+  documentOf,
+  type Entry,
+  keyOf,
+  type Path,
+  type Person,
+} from '../model/schema.ts';
+import { changeWarnings, findingKey } from '../model/warnings.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
@@ -274,7 +282,12 @@ const companyImpact = async (
     !served || parseInput(earlier).ok
       ? await analyse(caller, 'impact', { input, before: earlier, powers: served?.asked })
       : null;
-  const findings = await analyse(caller, 'lint', { input });
+  const known = before
+    ? ((await analyse(caller, 'lint', { input: earlier })) ?? []).map((one) => lintKey(before, old, one))
+    : [];
+  const findings = (await analyse(caller, 'lint', { input }))?.filter(
+    (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
+  );
   const { nameOf, named } = namesOf([old, next], idOf);
   return {
     names: Object.fromEntries([
@@ -305,7 +318,7 @@ const companyImpact = async (
     })),
     isWhole: impact?.isWhole ?? false,
     findings: [
-      ...(after.active === false ? [] : companyWarnings(after, at))
+      ...(after.active === false ? [] : changeWarnings(before, after, at))
         .filter(({ code }) => code !== 'role_not_held')
         .map(({ code, path, message }) => ({
           severity: 'warning' as const,
@@ -316,7 +329,7 @@ const companyImpact = async (
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,
         code,
-        field: fieldAt(after, next, pointer),
+        field: fieldOf(pathAt(after, next, pointer)),
         message: message.replace(/\bp\d{3}\b/g, nameOf),
       })),
     ],
@@ -335,15 +348,24 @@ const unchecked = {
  * Maps a JSON Pointer into the quorum engine's input back to the field of the company record that it was
  * compiled from.
  */
-const fieldAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): string => {
+const pathAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): Path => {
   const [, list, index, , member] = pointer.split('/');
   if (list === 'people') {
     const found = people.findIndex(
       (entry) => documentOf(entry) === mandate.representatives[Number(index)]?.document,
     );
-    return found < 0 ? '' : fieldOf(['people', found]);
+    return found < 0 ? [] : ['people', found];
   }
   const origin =
     list === 'rules' ? mandate.rules[Number(index)] : mandate.groups[Number(index)]?.members[Number(member)];
-  return fieldOf((origin && mandate.origins.get(origin)) ?? []);
+  return (origin && mandate.origins.get(origin)) ?? [];
+};
+
+const lintKey = (
+  company: Company,
+  mandate: Mandate,
+  { code, pointer, message }: Record<'code' | 'pointer' | 'message', string>,
+): string => {
+  const path = pathAt(company, mandate, pointer);
+  return `${findingKey(company, code, path)} ${path.length === 0 || code === 'quorum_ends' ? message : ''}`;
 };

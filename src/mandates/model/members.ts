@@ -3,7 +3,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { centsOf, roleId } from './fields.ts';
 import { chainOf, daysOf, earliest, type Term, termOf } from './instruments.ts';
-import { isBounding, mayOverlap } from './papers/attorneys.ts';
+import { isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
 import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';
 import { endingBy, isEmpty, spanOf } from './terms.ts';
 
@@ -125,6 +125,12 @@ export const boundsOf = (company: Company, entry: Representative): Instrument[] 
     (one) => isBounding(company, one),
   );
 
+/** Returns the grants in other roles whose power of attorney a sub-delegate inherits. */
+export const inheritedGrantsOf = (company: Company, entry: Representative): Representative[] =>
+  delegationOf(company, entry).filter(
+    (one) => roleId(one.role) !== roleId(entry.role) && boundsOf(company, one).length > 0,
+  );
+
 /** Returns what sets a grant apart from others of its role: the papers that bound it, or that let it overlap. */
 export const paperOf = (company: Company, entry: Representative): string => {
   if (!company.instruments) return '';
@@ -136,7 +142,9 @@ export const paperOf = (company: Company, entry: Representative): string => {
       overlap(grantDaysOf(company, entry), grantDaysOf(company, other)),
   );
   const bounds = boundsOf(company, entry).map(({ id }) => id);
-  return [...new Set([...(overlaps ? [entry.instrument] : []), ...bounds])].join('@');
+  return [...new Set([...(overlaps ? [entry.instrument] : []), ...bounds])]
+    .map((id) => paperIdOf(company, id))
+    .join('@');
 };
 
 /**

@@ -21,7 +21,11 @@ const withoutOverridden = (input: QuorumInput, clauses: readonly string[]): Rule
 };
 
 /** A sub-delegate may do only what the rules let the delegator's role do, within the limits that they set. */
-const withinGrant = (member: Membership, input: QuorumInput, { delegators }: Precedence): Membership => {
+const withinGrant = (
+  member: Membership,
+  input: QuorumInput,
+  { delegators, subgroups = [], signing = [] }: Precedence,
+): Membership => {
   const { source, reservations = [] } = member;
   const stated = delegators.filter(({ group }) => group === source?.group);
   if (!source || stated.length === 0) return member;
@@ -29,7 +33,14 @@ const withinGrant = (member: Membership, input: QuorumInput, { delegators }: Pre
     input.rules.some((one) => one.id === rule && ruleApplies(one, input)),
   );
   if (applicable.length === 0) return { ...member, reservations: [...reservations, { kind: 'suspended' }] };
-  const group = applicable.find(({ limitedGroup }) => limitedGroup)?.limitedGroup;
+
+  // The limits of the delegator's own power of attorney come first, and those of other people's do not count.
+  const papers = subgroups.find(({ id }) => id === source.group)?.papers ?? [];
+  const paperOf = (rule: string) =>
+    signing.find(({ isGrant, rules }) => isGrant && rules.includes(rule))?.paper;
+  const limiting = applicable.filter(({ limitedGroup }) => limitedGroup);
+  const own = limiting.find(({ rule }) => papers.some(({ id }) => id === paperOf(rule)));
+  const group = (own ?? limiting.find(({ rule }) => paperOf(rule) === undefined))?.limitedGroup;
   return group ? { ...member, source: { ...source, group } } : member;
 };
 

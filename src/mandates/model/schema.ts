@@ -16,7 +16,7 @@ import {
   text,
 } from './fields.ts';
 
-/** The records of a mandates file (`docs/desk/mandates.md`). The API takes and returns the same form. */
+/** The records of a mandates file (`docs/reference/mandates-file.md`). The API takes and returns the same form. */
 
 const term = { from: day.optional(), until: day.optional() };
 const document = documentReference.optional();

@@ -1,31 +1,27 @@
 import { namesIn } from '../../quorum/quorum.ts';
+import { canonicalJson } from '../../shared/canonical-json.ts';
 import { sharedScope } from './binding-needs.ts';
 import { compile } from './compile.ts';
 import { roleId, roleStem } from './fields.ts';
 import { chainOf, termOf } from './instruments.ts';
-import { candidateGrantsOf, grantsOf, mandatoryPeople } from './members.ts';
-import { type Company, documentOf, type Issue, signersOf } from './schema.ts';
+import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
+import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
+import { clauseWarnings, isPlainCondition, wordedRules } from './papers/clause-warnings.ts';
+import { holderWarnings, remainingGrants } from './papers/holder-warnings.ts';
+import { proposedRole } from './papers/titles.ts';
+import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
-import { officesOf, spanOf } from './terms.ts';
+import { spanOf } from './terms.ts';
+import type { Warning } from './warning.ts';
 import { lacksCapital } from './whole-pools.ts';
 
-export type Warning = Issue & {
-  code:
-    | 'role_not_held'
-    | 'role_not_named'
-    | 'needs_binds'
-    | 'clause_binds'
-    | 'delegation_undated'
-    | 'delegation_unlinked'
-    | 'capital_incomplete';
-};
-
 const unheldRoles = ({ people = [], rules = [] }: Company): Warning[] => {
-  const held = new Set(people.map(({ role }) => roleId(role)));
+  const held = new Set(people.flatMap(({ role, title = role }) => [roleId(role), roleId(title)]));
+  const mayBeVacant = (role: string): boolean => isAttorneyRole(role) && ![...held].some(isAttorneyRole);
   return rules.flatMap(({ signers = [] }, rule) =>
     signers.flatMap((one, index) =>
       Object.keys(signersOf(one).roles ?? {})
-        .filter((role) => !held.has(roleId(role)))
+        .filter((role) => !held.has(roleId(role)) && !mayBeVacant(role))
         .map((role) => ({
           code: 'role_not_held' as const,
           path: ['rules', rule, 'signers', index],
@@ -44,6 +40,22 @@ export const namedRoles = (company: Company): string[] =>
     ])
     .map(roleId);
 
+/** Returns the role that an entry's title suggests, unless the person holds it too or the rules tell the two apart. */
+const unconfirmedRole = (
+  company: Company,
+  entry: Representative,
+  named: readonly string[],
+): string | undefined => {
+  const role = proposedRole(entry, named);
+  if (!role || company.people?.some((other) => isSameGrant(other, { ...entry, role }))) return undefined;
+
+  const countsWholeRole =
+    /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/;
+  return !named.includes(roleId(entry.role)) || countsWholeRole.test(JSON.stringify(company.rules))
+    ? role
+    : undefined;
+};
+
 /**
  * Warns about roles that no rule names. Delegators and mandatory people need no such rule, and a free-text clause may
  * name any role.
@@ -56,7 +68,16 @@ const unnamedRoles = (company: Company): Warning[] => {
   const mayBeNamed = rules.length === 0 || rules.some(({ review, forbid }) => review && !forbid);
   const reported = new Set(named);
   return people.flatMap((entry, index): Warning[] => {
-    if (reported.has(roleId(entry.role))) return [];
+    const proposed = unconfirmedRole(company, entry, named);
+    if (proposed) {
+      const message = `"${entry.role}" does not count as "${proposed}" in ${name}; if it should, write: role: ${proposed}, title: ${entry.role}; if not, add: title: ${entry.role}`;
+      return [{ code: 'title_unconfirmed', path: ['people', index, 'role'], message }];
+    }
+
+    if (reported.has(roleId(entry.role)) || named.includes(roleId(entry.title ?? entry.role))) return [];
+    if (inheritedGrantsOf(company, entry).some((one) => hasPermittingRules(company, one.instrument)))
+      return [];
+
     const similar = named.find((role) => roleStem(role) === roleStem(entry.role));
     if (!similar && (mayBeNamed || mandatory.has(documentOf(entry)) || delegators.has(entry))) return [];
     reported.add(roleId(entry.role));
@@ -83,40 +104,53 @@ const unlinkedDelegations = (company: Company): Warning[] =>
 const ruleWarnings = (company: Company, now: number): Warning[] => {
   // Skip compilation if no rule can raise a warning. That is true of most companies, and a file may list
   // 100,000.
-  if (!/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? []))) return [];
+  const mayBeSpecial = (company.rules?.length ?? 0) > 1;
+  if (!mayBeSpecial && !/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? [])))
+    return [];
   const { name } = company;
   const compiled = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
-  const { groups, origins, precedence, binding, otherHolders } = compiled;
+  const { origins, precedence, binding } = compiled;
   const rules = compiled.rules.filter((rule) => spanOf(rule).end > now);
-  const offices = (group: string) => officesOf(groups.find(({ id }) => id === group)?.members ?? []);
+  const worded = wordedRules(company, compiled, now);
+  const sourcesOf = (rule: object) => worded.filter(({ path }) => path === origins.get(rule));
   const warn = (code: Warning['code'], rule: object, message: string): Warning => ({
     code,
     path: origins.get(rule) ?? [],
     message,
   });
   const found = [
+    ...clauseWarnings(company, compiled, now),
     ...rules
-      .filter((rule) => binding.includes(rule))
+      .filter(
+        (rule) => binding.includes(rule) && !sourcesOf(rule).every((one) => isPlainCondition(one, worded)),
+      )
       .map((rule) => {
         const facts = namesIn(rule, ['unless']).join('", "');
-        const message = `another rule of ${name} admits the same signers without "${facts}", so every act that both rules cover needs it`;
+        const message = `another rule of ${name} admits the same signers without "${facts}", so every act that both rules cover needs it; add "prevails: false" if only this rule does, or "prevails: true" if it replaces the other`;
         return warn('needs_binds', rule, message);
       }),
     ...rules
       .filter(({ id }) => precedence.clauses.includes(id))
+      .filter((clause) => sourcesOf(clause).some(({ written }) => written.addsSigners === undefined))
       .filter((clause) => rules.some((other) => other.alternatives && sharedScope(clause, other)))
       .map((clause) => {
-        const message = `this clause sends orders of ${name} to review although other rules permit them; set "addsSigners: true" if it restricts nothing`;
+        const message = `this clause sends orders of ${name} to review although other rules permit them; set "addsSigners: true" if it restricts nothing, or else "addsSigners: false"`;
         return warn('clause_binds', clause, message);
       }),
     ...compiled.stated
-      .filter((rule) => lacksCapital(rule, { officesOf: offices, otherHolders }, now))
+      .filter((rule) => lacksCapital(rule, compiled, now))
       .map((rule) => {
         const message = `part of the capital of ${name} has no current holder in the roles that this rule counts, and still counts; enter who holds it in such a role, or remove the ended entries after a capital reduction`;
         return warn('capital_incomplete', rule, message);
       }),
   ];
-  return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
+  // One answer settles both warnings.
+  const isRepeated = ({ code, path }: Warning): boolean =>
+    code === 'rule_without_effect' &&
+    found.some((one) => one.code === 'needs_binds' && one.path[1] === path[1]);
+  return [
+    ...new Map(found.filter((one) => !isRepeated(one)).map((one) => [JSON.stringify(one), one])).values(),
+  ];
 };
 
 /** Returns warnings about parts of a company record that are valid, but probably mistaken or surprising in effect. */
@@ -125,5 +159,29 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...unnamedRoles(company),
   ...undatedDelegations(company),
   ...unlinkedDelegations(company),
+  ...holderWarnings(company, now.getTime()),
   ...ruleWarnings(company, now.getTime()),
 ];
+
+/** Identifies a finding by its code and the entry that it is about, wherever that entry stands in its list. */
+export const findingKey = (company: Company, code: string, [section, index]: Issue['path']): string => {
+  const entry = section === 'people' ? company.people?.[Number(index)] : undefined;
+  const rule = section === 'rules' ? company.rules?.[Number(index)] : undefined;
+  return canonicalJson([
+    code,
+    entry ? [documentOf(entry), entry.role, entry.instrument ?? null, entry.until ?? null] : (rule ?? null),
+  ]);
+};
+
+/** Returns the warnings that a change introduces. */
+export const changeWarnings = (before: Company | null, after: Company, now: Date): Warning[] => {
+  if (!before || before.active === false) return companyWarnings(after, now);
+
+  const keyIn = (company: Company, { code, path, message }: Warning): string =>
+    `${findingKey(company, code, path)} ${message}`;
+  const known = new Set(companyWarnings(before, now).map((one) => keyIn(before, one)));
+  return [
+    ...companyWarnings(after, now).filter((one) => !known.has(keyIn(after, one))),
+    ...remainingGrants(before, after, now.getTime()),
+  ];
+};

@@ -2,6 +2,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { chainOf, termOf } from '../model/instruments.ts';
+import { issuedOn } from '../model/papers/attorneys.ts';
 import type { Company, Representative } from '../model/schema.ts';
 import { readRecordAsOf } from './history.ts';
 import { companyAsKnown } from './known-at.ts';
@@ -24,7 +25,7 @@ const undatedPart = (first: Company, day: string, assumesAll: boolean): Company 
   return {
     ...company,
     people: people
-      .filter(isUndated)
+      .filter((entry) => isUndated(entry) && (assumesAll || (issuedOn(first, entry) ?? day) <= day))
       .map((entry) =>
         assumesAll || wasIssued(entry)
           ? entry

@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { addDays, daysOf, earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantTermOf, isSameGrant, overlap } from '../model/members.ts';
+import { citesPowerOfAttorney, issuedOn, mayOverlap } from '../model/papers/attorneys.ts';
 import type { Company, Instrument, MandateApproval, MandateRule, Representative } from '../model/schema.ts';
 import { withDistinctInstruments } from './instrument-ids.ts';
 
@@ -9,9 +10,13 @@ type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string
 
 /**
  * The representatives, rules or approvals in a later version of a company's record. `isDated` returns whether
- * a newly added one has a start date.
+ * a newly added one has a start date, which `impliedStart` gives if no `from` does.
  */
-type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
+type Version<T> = {
+  items: readonly T[];
+  isDated: (item: Item) => boolean;
+  impliedStart: (item: Item) => string | undefined;
+};
 
 /**
  * Predicates that recognise the same representative, rule or approval in a later version of a company's
@@ -147,7 +152,28 @@ const listAsKnown = <T extends Item>(
       (tracked: Tracked<T>[], version) => advance(tracked, version, matchers),
       (base ?? []).map((item) => ({ known: item, latest: item, original: item })),
     )
-    .map(({ known, removedIn }) => (removedIn ? whenRemoved(known, later.indexOf(removedIn)) : known));
+    .map(({ known, original, removedIn }) => {
+      if (removedIn) return whenRemoved(known, later.indexOf(removedIn));
+      const from = original ? undefined : later.at(-1)?.impliedStart(known);
+      return from ? { ...known, from } : known;
+    });
+
+/**
+ * Returns the first day of an undated entry of a power of attorney that was entered after `base`: the day of issue.
+ * Its rules begin no later than its new holders, who would otherwise be unbounded.
+ */
+const impliedStartOf = (base: Company, version: Company, item: Item): string | undefined => {
+  const isNew =
+    citesPowerOfAttorney(version, item) && !base.instruments?.some(({ id }) => id === item.instrument);
+  if (!isNew || termOf(version, item).from !== undefined) return undefined;
+
+  const holders = ('power' in item ? (version.people ?? []) : []).filter(
+    (entry) =>
+      entry.instrument === item.instrument &&
+      !base.people?.some((old) => isSameGrant(old, entry) && !old.instrument && old.from === entry.from),
+  );
+  return earliest(issuedOn(version, item), ...holders.map(({ from }) => from));
+};
 
 /**
  * Returns every instrument from any version, with its content as first stored and its dates from the last
@@ -200,7 +226,7 @@ const withoutOverlaps = (
 ): Representative[] => {
   const kept: Representative[] = [];
   for (const entry of people) {
-    const same = kept.filter((other) => isSameGrant(entry, other));
+    const same = kept.filter((other) => isSameGrant(entry, other) && !mayOverlap(company, entry, other));
     kept.push(
       ...same.reduce((parts, other) => parts.flatMap((part) => outside(company, part, other)), [entry]),
     );
@@ -223,11 +249,19 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
   const isDatedIn =
     (version: Company) =>
     (item: Item): boolean =>
-      item.from !== undefined ||
+      (item.from ?? impliedStartOf(base, version, item)) !== undefined ||
       (!base.instruments?.some(({ id }) => id === item.instrument) &&
         termOf(version, item).from !== undefined);
   const each = <T>(listOf: (version: Company) => readonly T[] | undefined): Version<T>[] =>
-    later.map((version) => ({ items: listOf(version) ?? [], isDated: isDatedIn(version) }));
+    later.map((version) => ({
+      items: listOf(version) ?? [],
+      isDated: isDatedIn(version),
+      impliedStart: (item) => impliedStartOf(base, version, item),
+    }));
+  // Two powers of attorney often have the same wording, and each needs its own rule to bound its holders.
+  const sameRule = sameClause.map(
+    (matches) => (one: Item, other: Item) => !mayOverlap({ instruments }, one, other) && matches(one, other),
+  );
   // Extending a legal instrument does not extend the term of office of a person who had already been removed
   // from it.
   const asWhenRemoved = (entry: Representative, version: number): Representative => {
@@ -244,7 +278,7 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
     rules: listAsKnown<MandateRule>(
       base.rules,
       each(({ rules }) => rules),
-      sameClause,
+      sameRule,
     ),
     approvals: listAsKnown<MandateApproval>(
       base.approvals,

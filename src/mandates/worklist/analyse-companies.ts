@@ -4,10 +4,14 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { addDays, earliest } from '../model/instruments.ts';
+import { hasNewReading } from '../model/papers/new-reading.ts';
 import { mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
+import type { Company } from '../model/schema.ts';
+import { type RecordAge, readRecordAges, requestAnalysesAfterUpgrade } from '../store/upgrade.ts';
 import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
+import { questionsOf } from './questions.ts';
 
 export type AnalysisDeps = {
   db: Pool;
@@ -90,6 +94,39 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   return { items: [...lapses, ...losses], due: isUnknown ? addDays(today, 2) : due };
 };
 
+/** Adds what a person should settle or check. Release 0.4.0 does not know these kinds, so they have a list of their own. */
+const withQuestions = (
+  { onFailure }: AnalysisDeps,
+  outlook: Outlook,
+  company: Company,
+  { changedOn, notice }: RecordAge,
+  now: Date,
+): Outlook => {
+  const item = (kind: string, day: string, ref = ''): Item => ({
+    list: 'questions',
+    day,
+    kind,
+    ref,
+    loses_quorum: false,
+  });
+
+  try {
+    const items = [
+      ...outlook.items,
+      ...questionsOf(company, now).map((ref) => item('clause', changedOn, ref)),
+    ];
+    if (!notice || !hasNewReading(company, now)) return { ...outlook, items };
+    // Companies are analysed a day before they are due.
+    return {
+      items: [...items, item('reading', notice.from)],
+      due: earliest(outlook.due, addDays(notice.until, 2)),
+    };
+  } catch (error) {
+    onFailure(company.cnpj, error);
+    return outlook;
+  }
+};
+
 // A locked row means that another transaction is requesting a new analysis of the company, so the result just
 // computed is stale and is skipped.
 const claimSql = `
@@ -144,6 +181,8 @@ export const analyseCompanies = async (
   hasTime = (): boolean => true,
 ): Promise<number> => {
   const { db, clock } = deps;
+  await requestAnalysesAfterUpgrade(db);
+
   let total = 0;
   while (hasTime()) {
     const now = clock();
@@ -154,9 +193,17 @@ export const analyseCompanies = async (
     if (rows.length === 0) break;
     const moment = momentOf(now, undefined, 'stored');
     const records = await Promise.all(rows.map(({ cnpj }) => readRecordsAt(db, cnpj, moment)));
+    const ages = await readRecordAges(
+      db,
+      rows.map(({ cnpj }) => cnpj),
+      now,
+    );
     const analysed: Analysed[] = [];
     for (const [index, row] of rows.entries()) {
-      analysed.push({ ...row, ...(await outlookOf(deps, records[index] ?? null, now)) });
+      const outlook = await outlookOf(deps, records[index] ?? null, now);
+      const [company, age] = [records[index]?.own.content, ages.get(row.cnpj)];
+      const isOpen = company && age && company.active !== false;
+      analysed.push({ ...row, ...(isOpen ? withQuestions(deps, outlook, company, age, now) : outlook) });
       if (!hasTime()) break;
     }
     const stored = await store(db, analysed);

@@ -4,6 +4,7 @@ import type { Company } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import { readKeyNames } from '../view/company.ts';
 import { subjectOf } from '../view/ends.ts';
+import { questionWords } from './questions.ts';
 import type { WorkItem } from './schema.ts';
 
 /**
@@ -23,6 +24,8 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   change: 'Alteração à espera de aprovação',
   document: 'Documento enviado pela empresa',
   unconfirmed: 'Cadastro a confirmar após uma restauração',
+  clause: 'Regra com duas leituras',
+  reading: 'A atualização pode ter mudado quem assina: confira procurações, cláusulas especiais e títulos',
 };
 
 /**
@@ -71,6 +74,7 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
       approval: `Aprovação: ${name}`,
     }[kind];
   }
+  if (kind === 'clause') return questionWords(ref);
   return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
 };
 

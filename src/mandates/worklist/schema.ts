@@ -31,6 +31,8 @@ const itemSchema = z
         'change',
         'document',
         'unconfirmed',
+        'clause',
+        'reading',
       ])
       .describe('`holding`: the quorum is lost through a company that represents this one.'),
     day: z.iso.date().describe('The last valid day or, in `waiting`, the day that the wait began.'),

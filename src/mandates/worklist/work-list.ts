@@ -35,6 +35,8 @@ const itemsSql = (paging = ''): string => `
   (SELECT list, day, cnpj, kind, ref, loses_quorum FROM mandate_work_items i
    WHERE list = $1 AND day BETWEEN $2::date AND $3::date ${paging && `AND ${paging}`})
   UNION ALL
+  SELECT 'waiting', day, cnpj, kind, ref, loses_quorum FROM mandate_work_items WHERE $1 = 'waiting' AND list = 'questions'
+  UNION ALL
   SELECT 'lapses', ${localDay("(valida_ate - interval '1 millisecond')")}, parte, 'kept_answer', resposta_id, false
   FROM respostas_revisao
   WHERE $1 = 'lapses' AND valida_ate > $4 AND valida_ate <= $5 AND revogada_em IS NULL AND length(parte) = 14

@@ -1,3 +1,4 @@
+import { isSameOffice } from '../../mandates/mandates.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import {
   hasPeriodLimits,
@@ -97,10 +98,10 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
 
 /**
  * Whether an accepted signature still counts at a later instant: its signer must still have signing power,
- * and must not act through any group that they joined after signing.
+ * and must not act through any role or title that they gained after signing.
  */
 const stillCounts = (reading: Reading, { person, groups }: Accepted): boolean =>
-  powersOf(reading, person)?.every((group) => groups.includes(group)) ?? false;
+  powersOf(reading, person)?.every((group) => groups.some((held) => isSameOffice(held, group))) ?? false;
 
 const signedIn = (reading: Reading, accepted: readonly Accepted[]): string[] => [
   ...new Set(accepted.filter((one) => stillCounts(reading, one)).map(({ person }) => person)),

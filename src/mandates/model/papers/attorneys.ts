@@ -1,3 +1,4 @@
+import { roleStem } from '../fields.ts';
 import { chainOf, isPowerOfAttorney } from '../instruments.ts';
 import type { Company, Instrument, MandateRule } from '../schema.ts';
 
@@ -5,21 +6,36 @@ import type { Company, Instrument, MandateRule } from '../schema.ts';
 export const isPermitting = (rule: MandateRule): boolean =>
   rule.for === undefined && Boolean(rule.signers ?? rule.template ?? rule.addsSigners);
 
+/** Identifies an instrument by its position. Its own id may name a person, and must stay out of certificates. */
+export const paperIdOf = ({ instruments = [] }: Company, id: string | undefined): string =>
+  `instrumento-${instruments.findIndex((one) => one.id === id) + 1}`;
+
+export const hasPermittingRules = ({ rules = [] }: Company, instrument: string | undefined): boolean =>
+  instrument !== undefined && rules.some((rule) => rule.instrument === instrument && isPermitting(rule));
+
 /** Whether an instrument is a power of attorney that limits its holders to some acts, amounts or co-signers. */
-export const isBounding = ({ rules = [] }: Company, instrument: Instrument): boolean =>
+export const isBounding = (company: Company, instrument: Instrument): boolean =>
   isPowerOfAttorney(instrument) &&
-  ((instrument.powers ?? instrument.upTo) !== undefined ||
-    rules.some((rule) => rule.instrument === instrument.id && isPermitting(rule)));
+  ((instrument.powers ?? instrument.upTo) !== undefined || hasPermittingRules(company, instrument.id));
 
 /** Whether a representative or rule comes from a power of attorney. */
 export const citesPowerOfAttorney = (
-  company: Company,
+  company: Pick<Company, 'instruments'>,
   { instrument }: Pick<MandateRule, 'instrument'>,
 ): boolean => chainOf(company, instrument).slice(0, 1).some(isPowerOfAttorney);
 
+/** Returns the date of the power of attorney that an entry comes from, if any. */
+export const issuedOn = (
+  company: Pick<Company, 'instruments'>,
+  { instrument }: Pick<MandateRule, 'instrument'>,
+): string | undefined => chainOf(company, instrument).slice(0, 1).find(isPowerOfAttorney)?.issued;
+
+/** By-laws provide for attorneys whether or not the company has any, so this role may be vacant. */
+export const isAttorneyRole = (role: string): boolean => roleStem(role) === 'procurador';
+
 /** Whether two grants come from different powers of attorney, and so may be in force together. */
 export const mayOverlap = (
-  company: Company,
+  company: Pick<Company, 'instruments'>,
   one: Pick<MandateRule, 'instrument'>,
   other: Pick<MandateRule, 'instrument'>,
 ): boolean =>

@@ -2,16 +2,20 @@ import type { Clause, Subgroup } from '../../../partners/contract.ts';
 import type { Group, Membership, Rule } from '../../../quorum/contract.ts';
 import { needsOf } from '../binding-needs.ts';
 import { centsOf, roleId } from '../fields.ts';
-import { boundsOf, grantOf, paperOf } from '../members.ts';
-import type { Company, MandateRule, Path, Representative } from '../schema.ts';
-import { citesPowerOfAttorney, isPermitting } from './attorneys.ts';
-import { asksForMore, isWithin } from './special-clauses.ts';
+import { boundsOf, grantOf, inheritedGrantsOf, paperOf } from '../members.ts';
+import type { Company, Path, Representative } from '../schema.ts';
+import { citesPowerOfAttorney, isPermitting, paperIdOf } from './attorneys.ts';
+import { overriddenBy, type Worded } from './special-clauses.ts';
 
 /** A membership during compilation, with the entry that it comes from. */
 export type Seated = Membership & { entry?: Representative };
 
 /** Returns the group that a subgroup was split from, or the group itself. */
 export const wholeGroupOf = (id: string): string => id.split('@')[0] ?? id;
+
+/** Whether a member of `held` has the role and title of `group`, under whichever power of attorney. */
+export const isSameOffice = (held: string, group: string): boolean =>
+  `${held}@`.startsWith(`${group.replace(/@(?!\().*/, '')}@`);
 
 type Splitting = {
   prefix: string;
@@ -36,7 +40,15 @@ export const splitGroups = (
     // Capital is counted within one group, so a shareholder is listed under the title as well as the role.
     const isTitled = weight === undefined && idOf(title) !== idOf(role) && named.includes(idOf(title));
     const paper = paperOf(company, entry);
-    return `${isTitled ? `@(${roleId(title)})` : ''}${paper && `@${paper}`}`;
+    const inherited = inheritedGrantsOf(company, entry).map((one) => `@${roleId(one.title ?? one.role)}`);
+    return `${isTitled ? `@(${roleId(title)})` : ''}${paper && `@${paper}`}${inherited.join('')}`;
+  };
+
+  const inheritanceOf = (entry: Representative): Pick<Subgroup, 'inherits'> => {
+    const groups = inheritedGrantsOf(company, entry).flatMap((grant) =>
+      whole.filter(({ members }) => members.some((one: Seated) => one.entry === grant)).map(({ id }) => id),
+    );
+    return groups.length > 0 ? { inherits: { groups, hasOwnRules: named.includes(idOf(entry.role)) } } : {};
   };
 
   const groups = new Map(whole.map(({ id }): [string, Membership[]] => [id, []]));
@@ -50,11 +62,12 @@ export const splitGroups = (
       const id = isByTitle ? seat : `${of}${suffix}`;
 
       const papers = boundsOf(company, entry).map(({ id: paper, powers, upTo }) => ({
-        id: `${prefix}${paper}`,
+        id: `${prefix}${paperIdOf(company, paper)}`,
         ...(powers && { powers }),
         ...(upTo !== undefined && { maxCents: centsOf(upTo) }),
       }));
-      if (suffix) subgroups.set(`${of} ${id}`, { id, of, seat, papers });
+      if (suffix)
+        subgroups.set(`${of} ${id}`, { id, of, seat, papers, ...(id === seat && inheritanceOf(entry)) });
       if (isByTitle) continue;
 
       const { grant } = grantOf(company, entry);
@@ -71,7 +84,7 @@ export const splitGroups = (
 };
 
 /** A rule of the record, for one of its powers, and the engine rules that it became. */
-export type StatedRule = { written: MandateRule; rule: Rule; made: Rule[] };
+type StatedRule = Worded & { made: Rule[] };
 
 /** Describes the rules that say who signs. Empty if none prevails and none belongs to a power of attorney. */
 export const clausesOf = (
@@ -82,21 +95,13 @@ export const clausesOf = (
   const permitting = stated.filter(
     ({ written }) => written.signers ?? written.template ?? written.addsSigners,
   );
-  const powerCount = ({ written }: StatedRule): number => [written.power].flat().length;
-  const overrides = (special: StatedRule, general: StatedRule): boolean =>
-    special.written !== general.written &&
-    special.written.instrument === general.written.instrument &&
-    general.written.prevails !== false &&
-    asksForMore(special.rule, general.rule, rolesOf) &&
-    isWithin(special.rule, general.rule) &&
-    (!isWithin(general.rule, special.rule) || powerCount(special) < powerCount(general));
 
   const clauses = permitting.map((one): Clause => {
     const { written, rule, made } = one;
-    const general = written.prevails === undefined ? permitting.filter((other) => overrides(one, other)) : [];
+    const general = overriddenBy(one, permitting, rolesOf);
     return {
       rules: made.map(({ id }) => id),
-      paper: `${prefix}${written.instrument ?? ''}`,
+      paper: `${prefix}${paperIdOf(company, written.instrument)}`,
       isGrant: rule.for === undefined && isPermitting(written) && citesPowerOfAttorney(company, written),
       prevailsWith: (written.prevails ? [one] : general).flatMap((other) => other.made.map(({ id }) => id)),
       binds: written.prevails === false ? [] : needsOf(rule),

@@ -99,6 +99,33 @@ export const spread = (
   return ways.map((requires) => ({ ...(hasOverlap ? distinct : alternative), requires }));
 };
 
+/** Keeps one attorney's grant from filling two seats, through the attorney and a sub-delegate or through two of those. */
+export const withDelegatesApart = (
+  roster: Roster,
+  alternative: Alternative,
+  poolOf: (required: Requirement) => string[],
+): Alternative => {
+  const pairs = (alternative.requires ?? [])
+    .filter(({ min, by }) => typeof min === 'number' && min > 1 && by !== 'weight')
+    .flatMap((required) => {
+      const members = poolOf(required).flatMap(roster.inOffice);
+      const rootOf = ({ person, source }: Membership): string => {
+        const above = source && roster.inOffice(source.group).find((one) => one.person === source.person);
+        return above && members.some((one) => one.person === above.person) ? rootOf(above) : person;
+      };
+
+      return [...Map.groupBy(members, rootOf).values()]
+        .map((line) => [...new Set(line.map(({ person }) => person))])
+        .flatMap((line) =>
+          line.flatMap((one, index) => line.slice(0, index).map((other): [string, string] => [other, one])),
+        );
+    });
+
+  return pairs.length > 0
+    ? { ...alternative, notTogether: [...(alternative.notTogether ?? []), ...pairs] }
+    : alternative;
+};
+
 /** The engine adds weights within one group, so one group must reach the weight that the whole pool requires. */
 const weightShares = (roster: Roster, required: Requirement, pool: readonly string[]): Requirement[][] => {
   const total = pool.flatMap(roster.inOffice).reduce((sum, { weight = 0 }) => sum + weight, 0);
@@ -131,7 +158,11 @@ const openSeats = (
 export const both = (roster: Roster, one: Alternative, other: Alternative): Alternative => {
   const mandatory = [...new Set([one, other].flatMap((side) => side.mandatory ?? []))];
   const needs = [...new Set([one, other].flatMap((side) => side.needs ?? []))];
-  const notTogether = [one, other].flatMap((side) => side.notTogether ?? []);
+  const notTogether = [
+    ...new Map(
+      [one, other].flatMap((side) => side.notTogether ?? []).map((pair) => [pair.join(), pair]),
+    ).values(),
+  ];
   const weights = [one, other].flatMap(({ requires = [] }) => requires.filter(({ by }) => by === 'weight'));
 
   const own = openSeats(roster, one, mandatory);

@@ -1,5 +1,6 @@
 import type { Alternative, Requirement, Rule } from '../../../quorum/contract.ts';
 import { sharedScope } from '../binding-needs.ts';
+import type { MandateRule } from '../schema.ts';
 
 /** Compares a special rule with a general one by their wording, whoever is in office. */
 
@@ -12,7 +13,7 @@ const isListWithin = (own?: string[], other?: string[]): boolean =>
   !other || (own !== undefined && isSubset(own, other));
 
 /** Whether `general` covers every act that `special` covers, at some time. */
-export const isWithin = (special: Rule, general: Rule): boolean =>
+const isWithin = (special: Rule, general: Rule): boolean =>
   sharedScope(special, general) !== null &&
   (special.power !== '*' ||
     (general.power === '*' && isSubset(general.exceptPowers, special.exceptPowers))) &&
@@ -44,10 +45,63 @@ const compare = (own: Alternative, other: Alternative, rolesOf: RolesOf): 'more'
   return isMore ? 'more' : 'same';
 };
 
-/** Whether `general` admits every combination of `special`, which asks for more people of one of its roles. */
-export const asksForMore = (special: Rule, general: Rule, rolesOf: RolesOf): boolean => {
-  const results = (special.alternatives ?? []).map((own) =>
+/** A rule of the record, for one of its powers. */
+export type Worded = { written: MandateRule; rule: Rule };
+
+const comparisons = (special: Rule, general: Rule, rolesOf: RolesOf): string[][] =>
+  (special.alternatives ?? []).map((own) =>
     (general.alternatives ?? []).flatMap((other) => compare(own, other, rolesOf) ?? []),
   );
-  return results.every(({ length }) => length > 0) && results.flat().includes('more');
+
+const forAnyAmount = ({ band: _, ...rule }: Rule): Rule => rule;
+
+/** Whether `special` covers fewer kinds of act than `general`, or the same kinds for fewer amounts. */
+export const isNarrower = (special: Worded, general: Worded): boolean => {
+  const [own, other] = [forAnyAmount(special.rule), forAnyAmount(general.rule)];
+  const powerCount = ({ written }: Worded): number => [written.power].flat().length;
+  if (!sharedScope(special.rule, general.rule) || !isWithin(own, other)) return false;
+
+  return (
+    !isWithin(other, own) ||
+    powerCount(special) < powerCount(general) ||
+    (isWithin(special.rule, general.rule) && !isWithin(general.rule, special.rule))
+  );
+};
+
+/** Whether the `general` rules together cover every act of `special`, for every amount. */
+export const isCoveredBy = (special: Rule, general: readonly Rule[]): boolean =>
+  general
+    .filter((rule) => isWithin(special, forAnyAmount(rule)))
+    .map(({ band }) => ({ min: band?.minCents ?? 0, max: band?.maxCents ?? Infinity }))
+    .sort((one, other) => one.min - other.min)
+    .reduce((end, { min, max }) => (min <= end ? Math.max(end, max) : end), special.band?.minCents ?? 0) >=
+  (special.band?.maxCents ?? Infinity);
+
+/**
+ * Returns the rules beside which a rule without `prevails` prevails: they leave it without effect, and it is
+ * narrower than one of them and asks for more people of the same role.
+ */
+export const overriddenBy = <T extends Worded>(special: T, rules: readonly T[], rolesOf: RolesOf): T[] => {
+  if (special.written.prevails !== undefined || !special.rule.alternatives) return [];
+
+  const admitting = rules.filter(
+    ({ written, rule }) =>
+      written !== special.written &&
+      written.instrument === special.written.instrument &&
+      written.prevails !== false &&
+      isWithin(special.rule, forAnyAmount(rule)) &&
+      comparisons(special.rule, rule, rolesOf).every(({ length }) => length > 0),
+  );
+  const isStricter = admitting.some(
+    (general) =>
+      isNarrower(special, general) &&
+      comparisons(special.rule, general.rule, rolesOf).flat().includes('more'),
+  );
+  return isStricter &&
+    isCoveredBy(
+      special.rule,
+      admitting.map(({ rule }) => rule),
+    )
+    ? admitting
+    : [];
 };

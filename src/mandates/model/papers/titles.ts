@@ -57,7 +57,8 @@ export const withTitleDoubts = (
     const text = `A regra pede todos ou a maioria de um cargo, e o cadastro não diz se ele inclui: ${titles}.`;
 
     return [
-      ...(certain.length > 0 ? [{ ...dated, alternatives: certain }] : []),
+      // Kept even without alternatives, so that it still prevails if the reviewer dismisses the question.
+      { ...dated, alternatives: certain },
       ...(open.length > 0
         ? [{ ...dated, id: `${dated.id}/titulo-v${rule.version}`, coverage: 'unknown' as const, text }]
         : []),

@@ -1,8 +1,8 @@
 import type { Clause, Precedence, Subgroup } from '../../../partners/contract.ts';
 import type { Alternative, Group, QuorumInput, Requirement, Rule } from '../../../quorum/contract.ts';
-import { ruleApplies } from '../../../quorum/quorum.ts';
+import { namesIn, ruleApplies } from '../../../quorum/quorum.ts';
 import { wholeGroupOf } from './compile-papers.ts';
-import { both, maxAlternatives, type Roster, rosterOf, spread } from './seats.ts';
+import { both, maxAlternatives, type Roster, rosterOf, spread, withDelegatesApart } from './seats.ts';
 
 /**
  * The engine takes any one alternative as enough. This file rewrites a mandate's rules for one act, so that each
@@ -46,12 +46,20 @@ const withSubgroups = (context: Context, rule: Rule): Rule => {
   const poolOf = ({ group, min }: Requirement): string[] => {
     const pool = [group, ...subgroups.filter(({ of }) => of === group).map(({ id }) => id)];
     const holders = pool.filter((id) => papersOf(id).some(isOwn));
+    const heirs = subgroups
+      .filter(({ inherits, papers }) => inherits?.groups.includes(group) && papers.some(isOwn))
+      .filter(({ of }) => !namesIn(rule, ['group']).includes(of))
+      .map(({ id }) => id);
+    if (typeof min === 'number') return [...new Set([...pool, ...heirs])];
+
     // "All" or "majority" of the attorneys means those whom this paper names.
-    return holders.length > 0 && typeof min === 'string' ? holders : pool;
+    return holders.length > 0 ? holders : pool;
   };
 
   const alternatives = rule.alternatives
-    ?.flatMap((one) => spread(roster, one, poolOf))
+    ?.flatMap((one) =>
+      spread(roster, clause?.isGrant ? withDelegatesApart(roster, one, poolOf) : one, poolOf),
+    )
     .filter((one) => !clause?.isGrant || papersUsed(context, one).flat().some(isOwn));
   return alternatives ? { ...rule, alternatives } : rule;
 };
@@ -99,6 +107,18 @@ const coversAct = (
 const seatsKey = ({ id: _, requires = [], ...rest }: Alternative): string =>
   JSON.stringify([requires.map((one) => JSON.stringify(one)).sort(), rest]);
 
+/** Whether an alternative seats a sub-delegate by inheritance, although other rules say how that role signs. */
+const isOnlyBound = ({ input, subgroups }: Context, rule: Rule, { requires = [] }: Alternative): boolean =>
+  subgroups.some(
+    ({ id, of, inherits }) =>
+      inherits?.hasOwnRules &&
+      requires.some(({ group }) => group === id) &&
+      !namesIn(
+        input.rules.filter((one) => one.id === rule.id),
+        ['group'],
+      ).includes(of),
+  );
+
 /** Adds to each alternative of a rule the co-signers and facts that its attorneys' papers demand. */
 const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string, Alternative[]>): Rule => {
   const { roster, input, clauseOf } = context;
@@ -108,6 +128,8 @@ const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string,
   function* bounded(alternative: Alternative, met: readonly string[]): Generator<Alternative> {
     for (const papers of papersUsed(context, alternative)) {
       if (steps-- <= 0 || !papers.every((paper) => coversAct(paper, input.act))) continue;
+      if (!met.every((id) => papers.some((paper) => paper.id === id))) continue;
+
       const next = papers.find(({ id }) => granted.has(id) && !met.includes(id));
       if (!next) {
         yield alternative;
@@ -123,7 +145,9 @@ const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string,
   }
 
   const clause = clauseOf(rule);
-  const found = rule.alternatives.flatMap((one) => [...bounded(one, clause?.isGrant ? [clause.paper] : [])]);
+  const found = rule.alternatives
+    .filter((one) => !isOnlyBound(context, rule, one))
+    .flatMap((one) => [...bounded(one, clause?.isGrant ? [clause.paper] : [])]);
   return numbered({
     ...rule,
     alternatives: [...new Map(found.map((one) => [`${one.id} ${seatsKey(one)}`, one])).values()],

@@ -1,0 +1,74 @@
+import type { Precedence } from '../../partners/contract.ts';
+import type { QuorumInput } from '../../quorum/contract.ts';
+import { lintRules, namesIn } from '../../quorum/quorum.ts';
+import { isAttorneyRole } from '../model/papers/attorneys.ts';
+
+type Finding = ReturnType<typeof lintRules>[number];
+
+/**
+ * Lint findings to ignore. Overlapping amount ranges are the usual way to write "up to", and a delegator or
+ * mandatory signer needs no rule that names their role.
+ */
+const harmless = ['band_overlap', 'person_in_no_group'];
+
+const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
+
+/** Lints the rules as they are worded, with the members of each subgroup back in their role. */
+const lintWholeGroups = (
+  input: QuorumInput,
+  { subgroups = [] }: Partial<Precedence>,
+  days: number,
+): Finding[] => {
+  const groups = input.groups.map(({ id, members }) => {
+    const parts = subgroups
+      .filter(({ of }) => of === id)
+      .flatMap((part) => input.groups.filter((one) => one.id === part.id));
+    return { id, members: [...members, ...parts.flatMap((part) => part.members)] };
+  });
+  const pointers = new Map<object | undefined, string>(
+    input.groups.flatMap(({ members }, group) =>
+      members.map((one, index) => [one, `/groups/${group}/members/${index}`] as const),
+    ),
+  );
+
+  const findings = lintRules({ ...input, groups }, { days }).map((finding) => ({
+    ...finding,
+    pointer: finding.pointer.replace(
+      /^\/groups\/(\d+)\/members\/(\d+)/,
+      (found, group, index) => pointers.get(groups[group]?.members[index]) ?? found,
+    ),
+  }));
+  return findings.filter(
+    (one) =>
+      one.code !== 'membership_ends' ||
+      one === findings.find(({ code, pointer }) => code === one.code && pointer === one.pointer),
+  );
+};
+
+/** Returns the engine's lint findings for an input built by `caseOf`, except those that ordinary papers draw. */
+export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
+  const precedence: Partial<Precedence> = input.context?.precedence ?? {};
+  const { signing = [] } = precedence;
+  const findings = lintWholeGroups(input, precedence, days);
+
+  return findings.filter(({ code, pointer }) => {
+    const [, list, index, , position, , seat] = pointer.split('/');
+    const rule = list === 'rules' ? input.rules[Number(index)] : undefined;
+    const alternative = rule?.alternatives?.[Number(position)];
+    const isGrant = signing.some((clause) => clause.isGrant && clause.rules.includes(rule?.id ?? ''));
+
+    if (rule?.alternatives?.length === 0) return false;
+    // The engine's linter knows neither that a rule can displace or bind another, nor that it can be for some holders only.
+    if (code === 'redundant_alternative') return signing.length === 0 && !alternative?.needs;
+    if (code === 'band_gap' || code === 'band_open_top') return !isGrant;
+    if (!vacancies.includes(code) || isGrant) return !harmless.includes(code);
+
+    const awaitsAttorney = namesIn(alternative?.requires?.[Number(seat)] ?? alternative ?? {}, [
+      'group',
+    ]).some(isAttorneyRole);
+    return (
+      !awaitsAttorney ||
+      findings.some((one) => one.code === 'unsatisfiable_rule' && one.pointer === `/rules/${index}`)
+    );
+  });
+};

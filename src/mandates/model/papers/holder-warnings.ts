@@ -1,0 +1,54 @@
+import { type Term, termOf } from '../instruments.ts';
+import { boundsOf, grantTermOf, isSameGrant, validityOf } from '../members.ts';
+import { type Company, documentOf, type Representative } from '../schema.ts';
+import { spanOf } from '../terms.ts';
+import type { Warning } from '../warning.ts';
+import { citesPowerOfAttorney, isAttorneyRole, isBounding, isPermitting, mayOverlap } from './attorneys.ts';
+
+const endOf = (term: Term): number => spanOf(validityOf(term)).end;
+
+/** Warns about powers of attorney and attorneys that are not linked to each other. */
+export const holderWarnings = (company: Company, now: number): Warning[] => {
+  const { name, instruments = [], people = [], rules = [] } = company;
+  if (!instruments.some((one) => isBounding(company, one))) return [];
+
+  const held = new Set(people.flatMap((entry) => boundsOf(company, entry).map(({ id }) => id)));
+  const unheld = rules.flatMap((rule, index): Warning[] => {
+    const isGrant = isPermitting(rule) && citesPowerOfAttorney(company, rule);
+    if (!isGrant || held.has(rule.instrument ?? '') || endOf(termOf(company, rule)) <= now) return [];
+    const message = `nobody in ${name} holds this rule's procuração, so nobody signs under it; add "instrument: ${rule.instrument}" to its attorneys`;
+    return [{ code: 'holder_missing', path: ['rules', index, 'instrument'], message }];
+  });
+
+  const unlinked = people.flatMap((entry, index): Warning[] => {
+    if (!isAttorneyRole(entry.role) || entry.delegatedBy || citesPowerOfAttorney(company, entry)) return [];
+    const message = `this attorney of ${name} cites no procuração, so none empowers or bounds them; add its id as "instrument"`;
+    return endOf(termOf(company, entry)) > now
+      ? [{ code: 'attorney_unlinked', path: ['people', index], message }]
+      : [];
+  });
+  return [...unheld, ...unlinked];
+};
+
+/** Names the powers of attorney that a person keeps when a change revokes another. */
+export const remainingGrants = (before: Company, after: Company, now: number): Warning[] => {
+  const { people = [] } = after;
+  const earlierOf = (entry: Representative): Representative[] =>
+    (before.people ?? []).filter((old) => isSameGrant(old, entry) && old.instrument === entry.instrument);
+  const revoked = people.filter(
+    (entry) =>
+      grantTermOf(after, entry).revokedAt &&
+      earlierOf(entry).some((old) => !grantTermOf(before, old).revokedAt),
+  );
+
+  return people.flatMap((entry, index): Warning[] => {
+    const outlasts = (other: Representative): boolean =>
+      documentOf(other) === documentOf(entry) &&
+      mayOverlap(after, entry, other) &&
+      endOf(grantTermOf(after, entry)) > Math.max(now, endOf(grantTermOf(after, other)));
+    if (earlierOf(entry).length === 0 || !revoked.some(outlasts)) return [];
+
+    const message = `${entry.name} still holds the procuração "${entry.instrument}"; revoke it too if all their powers should end`;
+    return [{ code: 'grant_remains', path: ['people', index, 'instrument'], message }];
+  });
+};

@@ -1,0 +1,152 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../../../test/services/document-numbers.ts';
+import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../../../test/services/mandates.ts';
+import { eraseFromMandates } from '../../erasure.ts';
+import { findWarnings } from '../../view/warnings.ts';
+import { analyseCompanies } from '../../worklist/analyse-companies.ts';
+import { operator, withWorkList } from '../../worklist/work-list.ts';
+
+let desk: MandatesDesk;
+beforeAll(async () => {
+  desk = await openMandatesDesk();
+  await desk.parts.jobs.unschedule('mandate-work-list', '');
+  await desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico', notify: false }] });
+});
+afterAll(() => desk.close());
+
+const person = (n: number, name: string, role: string, more = {}) => ({
+  cpf: cpfNumber(n),
+  name,
+  role,
+  ...more,
+});
+const anyAdministrator = { power: '*', signers: [{ administrador: 1 }] };
+const cariri = {
+  cnpj: cnpjNumber(1),
+  name: 'Cariri',
+  instruments: [
+    { id: 'conta-rita', kind: 'procuracao', grantedBy: [cpfNumber(9)] },
+    { id: 'credito', kind: 'procuracao' },
+  ],
+  people: [
+    person(1, 'Antônio', 'administrador'),
+    person(2, 'Rita', 'procurador', { instrument: 'conta-rita' }),
+    person(3, 'Tiago', 'procurador', { instrument: 'credito' }),
+  ],
+  rules: [
+    anyAdministrator,
+    { power: 'open_account', signers: [{ procurador: 1 }], instrument: 'conta-rita' },
+    { power: 'sign_credit_contract', signers: [{ procurador: 1 }], instrument: 'credito' },
+  ],
+};
+const bakery = {
+  cnpj: cnpjNumber(2),
+  name: 'Pão & Cia',
+  people: [person(4, 'Helena', 'administrador'), person(5, 'Otávio', 'administrador')],
+  rules: [anyAdministrator, { power: 'sign_guarantee', signers: [{ administrador: 'all' }] }],
+};
+const aracati = {
+  cnpj: cnpjNumber(3),
+  name: 'Aracati',
+  people: [
+    person(6, 'Marcos', 'diretor', { title: 'Diretor-Presidente' }),
+    person(7, 'Lúcia', 'diretor'),
+    person(8, 'Caio', 'diretor'),
+  ],
+  rules: [{ power: '*', signers: [{ diretor: 2 }] }],
+};
+const signers = async ({ cnpj }: { cnpj: string }, power: string) =>
+  combinationsOf(await desk.orderFor(cnpj, { power }));
+
+const waiting = async (now = new Date()): Promise<string[]> => {
+  await analyseCompanies({
+    db: desk.db,
+    clock: () => now,
+    onFailure: (_, error) => expect.unreachable(String(error)),
+  });
+  const { items } = await withWorkList(desk.db, { now, days: 30, reader: operator }, (list) =>
+    list.page('waiting', undefined, 10),
+  );
+  return items.map(
+    ({ company, kind, what }) => `${company?.name}: ${kind === 'clause' ? what.slice(0, 7) : kind}`,
+  );
+};
+
+it('everyday papers draw no warning, and orders get the signers that they name', async () => {
+  expect((await desk.apply({ companies: [cariri, bakery, aracati] })).stderr).toBe('');
+
+  expect(await signers(cariri, 'open_account')).toEqual(['Antônio', 'Rita']);
+  expect(await signers(cariri, 'sign_credit_contract')).toEqual(['Antônio', 'Tiago']);
+  expect(await signers(bakery, 'sign_guarantee')).toEqual(['Helena + Otávio']);
+  expect(await signers(aracati, 'sign_guarantee')).toEqual([
+    'Caio + Lúcia',
+    'Caio + Marcos',
+    'Lúcia + Marcos',
+  ]);
+  expect((await desk.db.query("SELECT FROM partes WHERE entrada LIKE '%conta-rita%'")).rowCount).toBe(0);
+});
+
+it('after an upgrade, the work list and doctor name the companies that are read differently, for 30 days', async () => {
+  await desk.apply({ companies: [cariri, bakery, aracati] });
+  expect(await waiting()).toEqual([]);
+  await desk.db.query('UPDATE lastro_migrations SET applied_at = now() WHERE number = 56');
+
+  expect(await waiting()).toEqual(['Cariri: reading', 'Pão & Cia: reading']);
+  expect((await findWarnings(desk.db, new Date())).companies).toMatchObject(
+    [cariri, bakery].map(({ name }) => ({ name, codes: ['new_reading'] })),
+  );
+  expect(await waiting(new Date(Date.now() + 31 * 86_400_000))).toEqual([]);
+});
+
+it.each([
+  [{ signers: [{ administrador: 2 }], needs: ['conselho'] }, { prevails: false }],
+  [{ review: true, text: 'Ou por procurador.' }, { addsSigners: false }],
+])('the work list asks about %j until the record has the answer', async (clause, answer) => {
+  const store = (more: object) =>
+    desk.apply({
+      companies: [
+        {
+          ...bakery,
+          facts: { conselho: 'Conselho' },
+          rules: [
+            { ...anyAdministrator, upTo: '100.00' },
+            { power: '*', ...clause, ...more },
+          ],
+        },
+      ],
+    });
+
+  await store({});
+  expect(await waiting()).toEqual(['Pão & Cia: Regra 2']);
+  await store(answer);
+  expect(await waiting()).toEqual([]);
+});
+
+it('overlapping procurações share one monthly limit', async () => {
+  const limits = [{ per: 'month', upTo: '150000.00' }];
+  const people = cariri.instruments.map(({ id }) =>
+    person(2, 'Rita', 'procurador', { instrument: id, limits }),
+  );
+  const record = {
+    ...cariri,
+    cnpj: cnpjNumber(4),
+    people,
+    rules: [{ power: '*', signers: [{ procurador: 1 }] }],
+  };
+  await desk.apply({ companies: [record] });
+
+  const place = async () => (await desk.orderFor(record.cnpj, { amountCents: 7_500_000 })).verdict;
+  expect([await place(), await place(), await place()]).toEqual(['quorum', 'quorum', 'no_quorum']);
+});
+
+it('erasing the person who granted a procuração leaves it in force', async () => {
+  await desk.apply({ companies: [cariri] });
+  const request = { by: 'dpo', reference: 'LGPD-1', at: new Date(), isHeld: false, dryRun: false };
+
+  expect((await eraseFromMandates(desk.db, cpfNumber(9), request)).kept).toEqual([]);
+  expect(
+    (await desk.db.query('SELECT FROM versoes_mandato WHERE strpos(conteudo, $1) > 0', [cpfNumber(9)]))
+      .rowCount,
+  ).toBe(0);
+  expect(await signers(cariri, 'open_account')).toEqual(['Antônio', 'Rita']);
+});
