@@ -2346,7 +2346,9 @@ export type WorkItem = {
     | 'holding'
     | 'change'
     | 'document'
-    | 'unconfirmed';
+    | 'unconfirmed'
+    | 'clause'
+    | 'reading';
   day: string;
   company: { cnpj: string; name: string | null } | null;
   ref: string;

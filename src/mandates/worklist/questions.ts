@@ -16,7 +16,7 @@ export const questionsOf = (company: Company, now: Date): string[] => {
   if (!company.rules || company.rules.length < 2) return [];
 
   const open = companyWarnings(company, now).filter(({ code }) => code in questions);
-  return [...new Map(open.map(({ code, path: [, index] }) => [index, `${index}-${code}`])).values()];
+  return [...new Map(open.map(({ code, path: [, index] }) => [index, `${String(index)}-${code}`])).values()];
 };
 
 export const questionWords = (ref: string): string => {

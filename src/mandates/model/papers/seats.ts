@@ -52,27 +52,36 @@ const headsOf = (
     new Set(peopleIn(roster, pool).filter((one) => mandatoryCounts || !mandatory.includes(one))).size,
   );
 
-/** Yields every way to take `count` people from the groups. */
-function* shares(roster: Roster, groups: readonly string[], count: number): Generator<Requirement[]> {
+/** Yields every way to take `count` people from the groups, at least one of them from the `leading` first. */
+function* shares(
+  roster: Roster,
+  groups: readonly string[],
+  count: number,
+  leading = Infinity,
+): Generator<Requirement[]> {
   const [group, ...rest] = groups;
   if (count === 0) yield [];
-  if (count === 0 || group === undefined) return;
+  if (count === 0 || group === undefined || leading === 0) return;
 
   const least = Math.max(0, count - rest.reduce((sum, one) => sum + roster.sizeOf(one), 0));
   for (let min = Math.min(count, roster.sizeOf(group)); min >= least; min -= 1)
-    for (const others of shares(roster, rest, count - min))
+    for (const others of shares(roster, rest, count - min, min > 0 ? Infinity : leading - 1))
       yield min > 0 ? [{ group, min }, ...others] : others;
 }
 
-/** Returns the alternatives that fill each requirement from the groups in its pool. */
+/** Returns the alternatives that fill each requirement from the groups in its pool. It may omit those without any of the `wanted` groups. */
 export const spread = (
   roster: Roster,
   alternative: Alternative,
   poolOf: (required: Requirement) => string[],
+  wanted: readonly string[] = [],
 ): Alternative[] => {
   const { counting: _, ...distinct } = alternative;
   let ways: Requirement[][] = [[]];
   let hasOverlap = false;
+  const isWanted = (group: string): boolean => wanted.includes(group);
+  const hasOneSource =
+    !alternative.mandatory && alternative.requires?.filter((one) => poolOf(one).some(isWanted)).length === 1;
 
   for (const required of alternative.requires ?? []) {
     const listed = poolOf(required).filter((group) => roster.sizeOf(group) > 0);
@@ -83,12 +92,16 @@ export const spread = (
     const pool = people.length >= count ? current : listed;
     hasOverlap ||= new Set(people).size < people.length;
 
+    const leading = hasOneSource ? pool.filter(isWanted) : [];
+    const ordered = [...new Set([...leading, ...pool])];
     const own =
       listed.length <= 1
         ? [[{ ...required, group: listed[0] ?? required.group }]]
         : required.by === 'weight'
           ? weightShares(roster, required, listed)
-          : shares(roster, pool, count).take(maxAlternatives).toArray();
+          : shares(roster, ordered, count, leading.length || Infinity)
+              .take(maxAlternatives)
+              .toArray();
     ways = ways
       .values()
       .flatMap((way) => own.map((more) => [...way, ...more]))

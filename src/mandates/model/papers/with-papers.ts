@@ -56,9 +56,10 @@ const withSubgroups = (context: Context, rule: Rule): Rule => {
     return holders.length > 0 ? holders : pool;
   };
 
+  const held = subgroups.filter(({ papers }) => papers.some(isOwn)).map(({ id }) => id);
   const alternatives = rule.alternatives
     ?.flatMap((one) =>
-      spread(roster, clause?.isGrant ? withDelegatesApart(roster, one, poolOf) : one, poolOf),
+      spread(roster, clause?.isGrant ? withDelegatesApart(roster, one, poolOf) : one, poolOf, held),
     )
     .filter((one) => !clause?.isGrant || papersUsed(context, one).flat().some(isOwn));
   return alternatives ? { ...rule, alternatives } : rule;
@@ -137,10 +138,13 @@ const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string,
       }
 
       // If the signers already meet one of the paper's rules, its other rules could only add people.
-      const ways = allOf(roster, [alternative], granted.get(next.id) ?? []);
+      const own = granted.get(next.id) ?? [];
+      const isSeated = ({ group }: Requirement) => alternative.requires?.some((one) => one.group === group);
+      const likely = own.filter(({ requires = [] }) => requires.every(isSeated));
       const unchanged = seatsKey(both(roster, alternative, alternative));
-      const same = ways.find((way) => seatsKey(way) === unchanged);
-      for (const way of same ? [same] : ways) yield* bounded(way, [...met, next.id]);
+      const same = allOf(roster, [alternative], likely).find((way) => seatsKey(way) === unchanged);
+      for (const way of same ? [same] : allOf(roster, [alternative], own))
+        yield* bounded(way, [...met, next.id]);
     }
   }
 

@@ -164,6 +164,11 @@ const kinds: Readonly<Record<string, { name: string; members: Item; effect?: str
     members: { review: true },
     effect: 'Toda ordem deste ato vai para revisão, mesmo que outra regra a permita.',
   },
+  restricts: {
+    name: 'Em palavras: restringe as outras regras',
+    members: { review: true, addsSigners: false },
+    effect: 'Confirma que toda ordem deste ato vai para revisão, e tira a pergunta das pendências.',
+  },
   mayForbid: {
     name: 'Em palavras: pode proibir o ato',
     members: { review: true, forbid: true },
@@ -180,6 +185,7 @@ const kindOf = ({ template, forbid, review, addsSigners }: Item): unknown => {
   if (template) return template;
   if (forbid) return review ? 'mayForbid' : 'forbid';
   if (addsSigners) return 'addsSigners';
+  if (review && addsSigners === false) return 'restricts';
   return review ? 'review' : 'signers';
 };
 

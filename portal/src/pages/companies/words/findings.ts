@@ -22,6 +22,16 @@ const findings: Names = {
   clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
   needs_binds:
     'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
+  rule_without_effect:
+    'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece; para isso, as duas devem citar o mesmo instrumento.',
+  rule_bypassed:
+    'Uma regra mais geral deixa menos pessoas assinarem parte destes atos. Diga se esta prevalece.',
+  attorney_bypasses:
+    'Por esta procuração, uma só pessoa assina um ato para o qual uma cláusula especial exige várias. Confira se ela dá esse poder.',
+  holder_missing: 'Nenhum representante cita a procuração desta regra, e ninguém assina por ela.',
+  attorney_unlinked: 'Esta pessoa não cita uma procuração. Nenhuma lhe dá poderes nem a limita.',
+  title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
+  grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',
   delegation_unlinked:
