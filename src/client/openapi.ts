@@ -2142,6 +2142,9 @@ export type MandateInstrument = {
   registry?: string;
   document?: string;
   delegatedFrom?: string;
+  grantedBy?: string[];
+  powers?: string[];
+  upTo?: string;
   revokedAt?: string;
 };
 
@@ -2152,6 +2155,7 @@ export type MandateRepresentative = {
   email?: string;
   phone?: string;
   role: string;
+  title?: string;
   from?: string;
   until?: string;
   afterTerm?: 'stays' | 'unconfirmed';
@@ -2200,6 +2204,7 @@ export type MandateRule = {
     | Record<string, number | 'all' | 'majority' | { weight: number | 'all' | 'majority' }>
   )[];
   needs?: string[];
+  prevails?: boolean;
   template?: string;
   with?: Record<string, string | number | string[]>;
   forbid?: boolean;
@@ -2374,7 +2379,9 @@ export type WorkItem = {
     | 'change'
     | 'order'
     | 'document'
-    | 'unconfirmed';
+    | 'unconfirmed'
+    | 'clause'
+    | 'reading';
   day: string;
   company: { cnpj: string; name: string | null } | null;
   ref: string;
@@ -3622,6 +3629,7 @@ export type Api = {
         record: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean };
         builtIn: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean } | null;
       }[];
+      disabledPowers?: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean }[];
       platforms: {
         version: number;
         record: { key: string; name: string; kind?: string; requiresAccess?: boolean };
@@ -3818,7 +3826,12 @@ export type Api = {
         dayFirstColumns: string[];
         texts: string[];
       } | null;
-      notices: { line: number; code: 'renamed' | 'cleared' | 'revoked'; field: string; message: string }[];
+      notices: {
+        line: number;
+        code: 'renamed' | 'cleared' | 'revoked' | 'title' | 'bounded';
+        field: string;
+        message: string;
+      }[];
     };
   };
   'POST /v1/orders/{orderKey}/review/documents': {

@@ -16,6 +16,7 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
+import { NewGrantButton } from './editor/grant.tsx';
 import { AfterLapse, EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -67,6 +68,7 @@ export const CompanyPage = () => {
       actions={
         <>
           <StatementButton view={data} />
+          {mayEdit && <NewGrantButton view={data} />}
           {mayEdit && (
             <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }}>
               Propor alteração
@@ -82,7 +84,7 @@ export const CompanyPage = () => {
         {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
       </Section>
       <Lapses lapses={data.lapses} isWhole={data.isWhole} />
-      <Instruments view={data} />
+      <Instruments view={data} names={names} />
       <Representatives view={data} names={names} />
       <Section title="Regras">
         <ol className="lines mandate-lines">
