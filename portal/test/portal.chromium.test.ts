@@ -4,15 +4,7 @@ import { avoidMidnight } from '../../test/services/midnight.ts';
 import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
-import { firstRunTests } from './chromium/first-run.ts';
-import {
-  closeFixture,
-  closePage,
-  openEmptyFixture,
-  openEnglishPage,
-  openFixture,
-  openPage,
-} from './chromium/fixture.ts';
+import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
 import { formatTests } from './chromium/formats.ts';
 import { grantTests } from './chromium/grants.ts';
 import { groundTests } from './chromium/grounds.ts';
@@ -24,7 +16,6 @@ import { newOrderTests } from './chromium/new-order.ts';
 import { orderSheetTests } from './chromium/order-sheet.ts';
 import { orderTests } from './chromium/orders.ts';
 import { pageTests } from './chromium/pages.ts';
-import { recordTests } from './chromium/records.ts';
 import { reportTests } from './chromium/reports.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
@@ -67,17 +58,5 @@ describe.skipIf(missing !== undefined)(
     grantTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
-  },
-);
-
-describe.skipIf(missing !== undefined)(
-  `a new installation in Chromium${missing ? `: left out, ${missing}` : ''}`,
-  () => {
-    beforeAll(openEmptyFixture);
-    afterAll(closeFixture);
-    beforeEach(openEnglishPage);
-    afterEach(closePage);
-    firstRunTests();
-    recordTests();
   },
 );

@@ -1,0 +1,19 @@
+import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
+import { chromiumMissing } from '../../test/services/chromium.ts';
+import { firstRunTests } from './chromium/first-run.ts';
+import { closeFixture, closePage, openEmptyFixture, openEnglishPage } from './chromium/fixture.ts';
+import { recordTests } from './chromium/records.ts';
+
+const missing = chromiumMissing();
+
+describe.skipIf(missing !== undefined)(
+  `a new installation in Chromium${missing ? `: left out, ${missing}` : ''}`,
+  () => {
+    beforeAll(openEmptyFixture);
+    afterAll(closeFixture);
+    beforeEach(openEnglishPage);
+    afterEach(closePage);
+    firstRunTests();
+    recordTests();
+  },
+);
