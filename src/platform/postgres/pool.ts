@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import pg from 'pg';
 import { type ConnectionLimits, connectionOptions, isReadOnlyError } from './connection.ts';
 
@@ -29,6 +30,7 @@ export const prepared =
 export const unnestBatch = (...arrays: string[]): string =>
   `unnest(${arrays.map((array) => `(SELECT ${array})`).join(', ')})`;
 
+/** A name is a hash of its text, so that it means the same statement in every process behind a connection pooler. */
 const statementNames = new Map<string, string>();
 
 /** A connection keeps each prepared statement until it closes, so further texts run unprepared. */
@@ -44,7 +46,7 @@ export const preparing = <Client extends Db>(db: Client): Client extends Tx ? Tx
     if (!values?.length) return db.query(text);
 
     if (!statementNames.has(text) && statementNames.size < maxStatementNames)
-      statementNames.set(text, `statement.${statementNames.size}`);
+      statementNames.set(text, `statement.${hash('sha256', text, 'base64url')}`);
 
     const name = statementNames.get(text);
     return name ? db.query({ name, text, values }) : db.query(text, values);
