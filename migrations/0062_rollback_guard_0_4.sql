@@ -32,3 +32,5 @@ CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF assinada
   FOR EACH ROW WHEN (NEW.assinada_no_dia IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before(62);
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF reescrito, aceites ON documentos_assinados INITIALLY DEFERRED
   FOR EACH ROW WHEN (NEW.reescrito OR NEW.aceites <> '[]') EXECUTE FUNCTION forbid_rollback_before(62);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes INITIALLY DEFERRED
+  FOR EACH ROW WHEN (NEW.suspensao ? 'isFromUpgrade') EXECUTE FUNCTION forbid_rollback_before(62);

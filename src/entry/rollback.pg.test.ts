@@ -79,6 +79,24 @@ describe('data that blocks a rollback to release 0.4.0', () => {
     expect(await releaseStarts('0.3.0')).toBe(false);
   });
 
+  it.each([
+    ['the acts of a procuração', citing({ powers: ['sign_credit_contract'] })],
+    ['the ceiling of a procuração', citing({ upTo: '1000.00' })],
+    ['a title', { companies: [company(1, { title: 'Diretora-Presidente' })] }],
+    [
+      'a prevailing rule',
+      { companies: [company(1, {}, { rules: [{ power: '*', signers: [{ diretor: 2 }], prevails: true }] })] },
+    ],
+  ])('release 0.4.0 refuses to start while a mandate has %s', async (_, records) => {
+    await desk.apply(records);
+    expect(await releaseStarts('0.4.0')).toBe(false);
+    await expect(prepareFourth()).rejects.toThrow('Mandates with a prevailing rule');
+
+    await desk.apply({ companies: [company(1)] });
+    await prepareFourth();
+    expect(await releaseStarts('0.4.0')).toBe(true);
+  });
+
   it('release 0.4.0 refuses to start while an open order has a signature dated by its day', async () => {
     await desk.apply({ companies: [company(1)] });
     const { orderKey } = await desk.orderFor(cnpjNumber(1));

@@ -74,6 +74,11 @@ const addedAfterFourthRelease: Restriction[] = [
       OR EXISTS (SELECT FROM documentos_assinados d
         WHERE d.envelope_id = e.envelope_id AND (reescrito OR aceites <> '[]')))`,
   },
+  {
+    what: 'Orders that the upgrade put on hold',
+    advice: 'Review or withdraw them',
+    sql: 'SELECT envelope_id AS name FROM orders_held_by_upgrade',
+  },
 ];
 
 /** The restrictions that each release is the last to ignore. */
