@@ -124,6 +124,7 @@ CREATE TABLE alteracoes_mandato (
 );
 CREATE INDEX alteracoes_mandato_por_situacao ON alteracoes_mandato USING btree (situacao, alteracao_id);
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.registros)) EXECUTE FUNCTION forbid_rollback_on_write();
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.registros)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao = 'rejected'::text) EXECUTE FUNCTION journal_rejected_change();
 
 CREATE TABLE archive_areas (
@@ -247,6 +248,7 @@ CREATE TABLE assinaturas (
   PRIMARY KEY (envelope_id, pessoa_id, assinada_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF assinada_no_dia ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.assinada_no_dia IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_signature();
 
 CREATE TABLE chaves_idempotencia (
@@ -442,6 +444,7 @@ CREATE TABLE documentos_assinados (
   FOREIGN KEY (envelope_id, hash_sha256) REFERENCES papeis_assinados(envelope_id, hash_sha256) ON DELETE CASCADE
 );
 CREATE INDEX documentos_assinados_assinaturas ON documentos_assinados USING gin ((verificacao -> 'signatures'::text) jsonb_path_ops);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF reescrito, aceites ON documentos_assinados DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.reescrito OR new.aceites <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('62');
 
 CREATE TABLE documentos_mandato (
   parte text NOT NULL,
@@ -584,6 +587,7 @@ CREATE TRIGGER envelopes_novos AFTER INSERT ON envelopes REFERENCING NEW TABLE A
 CREATE TRIGGER envelopes_released_files BEFORE DELETE ON envelopes FOR EACH ROW EXECUTE FUNCTION remember_released_files();
 CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW WHEN (new.desfecho_assinatura IS NOT NULL) EXECUTE FUNCTION encerrar_suspensao();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
 
 CREATE TABLE envelopes_a_exportar (
@@ -632,6 +636,7 @@ CREATE TABLE evidencias (
   hash_sha256 text NOT NULL,
   corpo text NOT NULL,
   endereco text,
+  repetida_em timestamp with time zone[],
   PRIMARY KEY (envelope_id, parceiro, consulta, recebida_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
@@ -1029,6 +1034,7 @@ CREATE TRIGGER model_versions_append_only BEFORE DELETE OR UPDATE OR TRUNCATE ON
 CREATE TABLE mudancas_a_propagar (
   sequencia bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
   documento text NOT NULL,
+  versao integer,
   PRIMARY KEY (sequencia)
 );
 
@@ -1633,6 +1639,7 @@ CREATE INDEX versoes_mandato_por_conjuge ON versoes_mandato USING btree ((conteu
 CREATE TRIGGER analyse_rewritten AFTER UPDATE ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE TRIGGER analyse_stored AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_on_write();
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 CREATE TRIGGER journal AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION journal_mandates();
 CREATE TRIGGER propagar AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS novas FOR EACH STATEMENT EXECUTE FUNCTION propagar_mandatos();
@@ -1652,6 +1659,17 @@ CREATE VIEW consolidated_objects AS
     consolidate_objects.run_id
    FROM consolidate_objects,
     LATERAL UNNEST(consolidate_objects.names, consolidate_objects.versions, consolidate_objects.hashes) o(name, version, hash);
+
+CREATE VIEW evidence_receipts AS
+ SELECT e.envelope_id,
+    e.parceiro,
+    e.consulta,
+    e.hash_sha256,
+    e.corpo,
+    e.endereco,
+    r.recebida_em
+   FROM evidencias e,
+    LATERAL unnest(e.recebida_em || e.repetida_em) r(recebida_em);
 
 CREATE VIEW order_states AS
  SELECT envelope_id,
@@ -1840,6 +1858,17 @@ CREATE VIEW order_states AS
                           WHERE r.envelope_id = e_1.envelope_id AND r.mudou) AS changed_at
                    FROM envelopes e_1) stored) e;
 
+CREATE VIEW orders_held_by_upgrade AS
+ SELECT envelope_id,
+    area_id,
+    (recorded_hold ->> 'since'::text)::timestamp with time zone AS since,
+    COALESCE(( SELECT p.value ->> 'document'::text
+           FROM json_array_elements(order_states.held_parties) p(value)
+          WHERE (p.value ->> 'type'::text) = 'company'::text AND (p.value ->> 'verdict'::text) <> 'quorum'::text
+         LIMIT 1), ''::text) AS cnpj
+   FROM order_states
+  WHERE recorded_hold IS NOT NULL AND recorded_hold ? 'isFromUpgrade'::text;
+
 CREATE VIEW todas_entregas AS
  SELECT entregas.mensagem_id,
     entregas.canal,
@@ -1982,6 +2011,28 @@ BEGIN
   WHERE number = 55 AND compatible;
 END $function$;
 
+CREATE OR REPLACE FUNCTION public.forbid_rollback(guard integer)
+ RETURNS void
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'public', 'pg_temp'
+AS $function$
+BEGIN
+  PERFORM pg_advisory_xact_lock_shared(hashtextextended('rollback guard', 0));
+  UPDATE lastro_migrations SET compatible = false,
+    name = name || ' (restrictions are stored that this version would ignore; run `lastro schema allow-rollback` with the newer one, and this version in --to)'
+  WHERE number = guard AND name LIKE '%rollback_guard%' AND compatible;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.forbid_rollback_before()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  PERFORM forbid_rollback(TG_ARGV[0]::integer);
+  RETURN NULL;
+END $function$;
+
 CREATE OR REPLACE FUNCTION public.forbid_rollback_on_write()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -2026,6 +2077,16 @@ CREATE OR REPLACE FUNCTION public.has_new_restriction(records text)
 AS $function$
   SELECT CASE WHEN records ~ '"(revokedAt|instruments|hasAmount)"' THEN jsonb_path_exists(records::jsonb,
     '$.** ? (exists(@.revokedAt) || exists(@.instruments.from) || exists(@.instruments.until) || @.hasAmount == true)')
+  ELSE false END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_restriction_after_0_4(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT CASE WHEN records ~ '"(prevails|title|instruments)"' THEN jsonb_path_exists(records::jsonb,
+    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo))')
   ELSE false END
 $function$;
 
@@ -2279,7 +2340,7 @@ CREATE OR REPLACE FUNCTION public.propagar_mandatos()
  LANGUAGE plpgsql
 AS $function$
 BEGIN
-  INSERT INTO mudancas_a_propagar (documento) SELECT chave FROM novas WHERE tipo IN ('companies', 'people');
+  INSERT INTO mudancas_a_propagar (documento, versao) SELECT chave, versao FROM novas WHERE tipo IN ('companies', 'people');
   RETURN NULL;
 END
 $function$;
