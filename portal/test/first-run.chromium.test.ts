@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { chromiumMissing } from '../../test/services/chromium.ts';
+import { avoidMidnight } from '../../test/services/midnight.ts';
 import { firstRunTests } from './chromium/first-run.ts';
 import { closeFixture, closePage, openEmptyFixture, openEnglishPage } from './chromium/fixture.ts';
 import { recordTests } from './chromium/records.ts';
@@ -11,6 +12,7 @@ describe.skipIf(missing !== undefined)(
   () => {
     beforeAll(openEmptyFixture);
     afterAll(closeFixture);
+    beforeEach(avoidMidnight);
     beforeEach(openEnglishPage);
     afterEach(closePage);
     firstRunTests();
