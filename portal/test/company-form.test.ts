@@ -313,6 +313,25 @@ describe('revoking and replacing representatives and instruments', () => {
     ]);
   });
 
+  it('the successor of one of several attorneys who must all sign does not sign alone', () => {
+    const before = {
+      ...record,
+      rules: [{ power: '*', signers: [{ procurador: 'all' as const }], instrument: 'p' }],
+    };
+    const { rules } = replaced(before, 1, {
+      successor: { cpf: caio, name: 'Caio', role: 'procurador' },
+      instrument: { id: 'n', kind: 'procuracao' },
+      now: new Date('2026-05-10'),
+    });
+    expect(rules?.[1]).toEqual({
+      power: '*',
+      instrument: 'n',
+      review: true,
+      addsSigners: true,
+      text: expect.any(String),
+    });
+  });
+
   it('replacing a representative never postpones a revocation that is already scheduled', () => {
     const revokedAt = '2026-05-20T15:00:00.000Z';
     const successor = { cpf: caio, name: 'Caio', role: 'procurador', from: '2026-06-01' };

@@ -17,6 +17,7 @@ const approveSeeing = async (...texts: RegExp[]): Promise<void> => {
   await button('Enviar para aprovação').click();
   await page.getByText('Outra pessoa precisa aprovar.').waitFor();
   for (const text of texts) await page.getByText(text).waitFor();
+  expect(await page.getByText('Confira antes de aprovar').count()).toBe(0);
 
   await approve(new URL(page.url()).pathname.replace('/portal', ''));
   await as('Ana Moreira', companyPage);
@@ -38,13 +39,13 @@ export const grantTests = (): void => {
 
     await button('Regra').click();
     await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
-    await box('Regra 2').getByLabel('Ato', { exact: true }).selectOption('sign_guarantee');
+    await box('Regra 2').getByLabel('Ato', { exact: true }).selectOption('Alienar ou onerar imóvel');
     await box('Regra 2').getByLabel('Diante das outras regras').selectOption('true');
     await page.getByLabel('Motivo').fill('Estatuto.');
     await approveSeeing(/presidente \(cargo: diretor\)/, /Prevalece sobre as outras regras/);
 
-    const guarantee = page.getByRole('row', { name: /^Prestar garantia/ });
-    expect(await guarantee.textContent()).toMatch(/Lúcia Reis e Marcos Teles|Marcos Teles e Lúcia Reis/);
+    const sale = page.getByRole('row', { name: /^Alienar ou onerar imóvel/ });
+    expect(await sale.textContent()).toMatch(/Lúcia Reis e Marcos Teles|Marcos Teles e Lúcia Reis/);
   });
 
   it('grants a power of attorney in one form, and renews it before it ends', async () => {

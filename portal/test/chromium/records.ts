@@ -94,4 +94,19 @@ export const recordTests = (): void => {
     await approve(await propose('Toda cédula tem valor.'));
     expect(await stored('issue_credit_note')).toMatchObject({ guarantee: 'aval', hasAmount: true });
   });
+
+  it("enables a usual act beside the installation's own", async () => {
+    await as('Renata Prado', '/cadastros/atos');
+    await field('Nome').fill('Vender imóvel');
+    await field('Código').fill('vender_imovel');
+    await approve(await propose('Ato do banco.'));
+
+    await as('Renata Prado', '/cadastros?aba=atos');
+    await page
+      .getByRole('row', { name: /Movimentar conta.*Desativado/ })
+      .getByRole('link')
+      .click();
+    await approve(await propose('Não temos outro igual.'));
+    expect(await stored('operate_account')).toMatchObject({ hasAmount: true });
+  });
 };

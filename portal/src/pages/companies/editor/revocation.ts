@@ -91,6 +91,15 @@ export const carriedRules = (
     .filter(({ instrument }) => instrument === from)
     .map(({ id: _id, document: _document, ...rule }) => ({ ...rule, instrument: to }));
 
+/** In a paper that names only the successor, "all" or "majority" of the attorneys would let them sign alone. */
+const forSuccessor = (rule: MandateRule): MandateRule => {
+  const { signers, template = '', with: _with, needs: _needs, prevails: _prevails, ...scope } = rule;
+  const isShare =
+    /:"(all|majority)"/.test(JSON.stringify(signers ?? [])) || /todos|maioria|exceto/.test(template);
+  const text = 'A procuração anterior pedia todos ou a maioria. Confira com quem esta pessoa assina.';
+  return isShare ? { ...scope, review: true, addsSigners: true, text } : rule;
+};
+
 /**
  * Adds a successor and revokes the predecessor's powers when the new term begins, or now if it begins today.
  * If the predecessor already has an earlier revocation time, that time is kept.
@@ -115,7 +124,7 @@ export const replaced = (
     instrument && isAttorney ? carriedRules(record, people[index]?.instrument, instrument.id) : [];
   return {
     ...record,
-    ...(carried.length > 0 && { rules: [...(record.rules ?? []), ...carried] }),
+    ...(carried.length > 0 && { rules: [...(record.rules ?? []), ...carried.map(forSuccessor)] }),
     people: [...people, { ...successor, from, ...(instrument && { instrument: instrument.id }) }],
     ...(instrument && { instruments: [...instruments, instrument] }),
   };
