@@ -1,6 +1,6 @@
 /** The reference model of "Powers of attorney" and "Special clauses" in docs/desk/decision-rules.md. */
 import { powers } from './dice.ts';
-import { type Act, applies, covers, type Option, optionsOf } from './model-rules.ts';
+import { type Act, applies, covers, type Option, optionsOf, plain } from './model-rules.ts';
 import { chainOf, instrumentsFrom, type Term } from './model-terms.ts';
 import type { Company, Instrument, Rule } from './story.ts';
 
@@ -24,6 +24,17 @@ export const mayBind =
   (record: Company) =>
   (rule: Rule, other: Rule): boolean =>
     rule.prevails !== false && (!isGranted(record, rule) || rule.instrument === other.instrument);
+
+/** Whether an option asks for all or most directors while a president is in office who may be one of them. */
+export const awaitsTitle = (people: Term[], { roles }: Option): boolean => {
+  const isDirector = ({ who, ends }: Term): boolean =>
+    people.some((one) => one.who === who && plain(one.role) === 'diretor' && one.ends >= ends);
+  return (
+    typeof roles['diretor'] === 'string' &&
+    !roles['presidente'] &&
+    people.some((one) => one.role === 'presidente' && one.isInOffice && !isDirector(one))
+  );
+};
 
 /** One amount in each range, and one act of each kind, that generated rules can tell apart. */
 const amounts = [50, 150, 250, 350];

@@ -5,6 +5,7 @@
  */
 import {
   allowsAct,
+  awaitsTitle,
   isGranted,
   mayBind,
   papersOf,
@@ -205,13 +206,15 @@ const read = (scope: Scope, stated: Rule[]) => {
     if (rule.forbid) scope.note(unless(rule.unless) === eligible ? 'lifted prohibition' : 'prohibition');
     return rule.forbid ? unless(rule.unless) : eligible;
   });
+  const remaining = remainingOptions(options, prevailing);
+  const doubtful = remaining.filter((one) => awaitsTitle(scope.record.people, one));
   const least = scope.isHopeful ? uncertain : eligible;
   return {
     scope,
     status: Math.min(unless(binding), ...restrictions),
     prevailing,
-    options: remainingOptions(options, prevailing).filter(({ needs }) => unless(needs) >= least),
-    isUnread: rules.some(({ review, forbid }) => review && !forbid),
+    options: remaining.filter((one) => !doubtful.includes(one) && unless(one.needs) >= least),
+    isUnread: doubtful.length > 0 || rules.some(({ review, forbid }) => review && !forbid),
   };
 };
 
