@@ -90,7 +90,7 @@ describe('lastro sql', () => {
       (await lastro(['sql', 'SELECT ordem_id FROM desk.ordens WHERE ordem_id = 5', '--output', file])).stderr,
     ).toMatch(/^1 rows, /);
     expect(await readFile(file, 'utf8')).toBe('ordem_id\n5\n');
-    await expect(lastro(['sql', 'SELECT 1', '--output', join(home, 'x.xlsx')])).rejects.toMatchObject({
+    await expect(lastro(['sql', 'SELECT 1', '--output', join(home, 'x.docx')])).rejects.toMatchObject({
       exitCode: 2,
     });
   });

@@ -19,7 +19,7 @@ import { mayCreateDatabase } from './existing.ts';
  * Commands that these tests skip, because they run indefinitely, create an installation on purpose, or need a
  * running sandbox.
  */
-const notRun = /^(up|api|worker|backup|database init|schema upgrade|token|sandbox .*)$/;
+const notRun = /^(up|demo|api|worker|backup|database init|schema upgrade|token|sandbox .*)$/;
 
 /** Commands whose output depends only on their input or the settings, not on stored data. */
 const standalone =

@@ -220,6 +220,8 @@ describe('the result message', () => {
     const party = order.parties[0];
     expect(await messageOf(order.orderKey)).toEqual({
       type: 'envelope.quorum_decided',
+      state: 'awaiting_signatures',
+      updatedAt: order.decidedAt,
       signingState: 'awaiting_signatures',
       id: expect.stringMatching(/^msg_[0-9A-Z]{26}$/),
       orderKey: order.orderKey,
