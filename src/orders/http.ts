@@ -99,13 +99,13 @@ export const orderRoutes =
           {
             body: newOrder,
             querystring: waitQuery,
-            response: { 200: orderSchema, 201: createdOrderSchema },
+            response: { 201: z.union([orderSchema, createdOrderSchema]) },
             operationId: 'createOrder',
             creates: true,
             problems: ['partner-unavailable'],
             summary: 'Create an order',
             description:
-              'Returns 201 with the draft; the decision follows asynchronously. With `wait`, returns 200 with the whole order if it is decided, or needs a review, in that time. A retry with the same `Idempotency-Key` and body within 24 hours returns the same order.',
+              'Returns the draft; the decision follows asynchronously. With `wait`, returns the whole order if it is decided, or needs a review, in that time. A retry with the same `Idempotency-Key` and body within 24 hours returns the same order.',
           },
           { parsesInThread: true },
         ),
@@ -124,7 +124,7 @@ export const orderRoutes =
         const { wait } = request.query;
         const decided =
           wait > 0 && (await waitForDecision(deps, readerOf(deps, request, reply), request.orderKey, wait));
-        if (decided) return decided;
+        if (decided) return reply.code(201).send(decided);
 
         return reply
           .code(placed.status as 201)

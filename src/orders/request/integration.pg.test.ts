@@ -19,12 +19,12 @@ describe('waiting for the decision', () => {
     const retry = await place('?wait=30', orderOf('alone'), key);
 
     expect([first.status, first.body.verdict, first.body.presentation.signable]).toEqual([
-      200,
+      201,
       'quorum',
       true,
     ]);
     expect(first.headers.get('location')).toBe(`/v1/orders/${first.body.orderKey}`);
-    expect([retry.status, retry.body.orderKey]).toEqual([200, first.body.orderKey]);
+    expect([retry.status, retry.body.orderKey]).toEqual([201, first.body.orderKey]);
   });
 
   it('returns the draft if the time runs out, and refuses a wait that is no number', async () => {
