@@ -17,6 +17,8 @@ const paste = (text: string): Promise<void> =>
 const openSheet = async (): Promise<void> => {
   await as('Ana Moreira', '/ordens/nova');
   await link('Trazer de planilha').click();
+  // The page for a single order has the same fields.
+  await page.getByRole('heading', { name: 'Ordens de uma planilha' }).waitFor();
   await page.getByLabel('O que será assinado').selectOption('sign_credit_contract');
   await page.getByRole('radiogroup', { name: 'Plataforma' }).getByText('Bankline Empresas').click();
   await page
