@@ -24,7 +24,7 @@ import { addContactsRoute } from './signer-contacts/routes.ts';
 import { signingRoutes } from './signing/routes.ts';
 import { holdReasonSchema, orderStateSchema, signingStateSchema } from './signing/schema.ts';
 import { simulateOrder } from './simulation.ts';
-import { newOrderExample } from './view/examples.ts';
+import { draftExample, newOrderExample } from './view/examples.ts';
 import { findOrders, getOrder, isOrderKey } from './view/find-orders.ts';
 import {
   areasSchema,
@@ -99,7 +99,7 @@ export const orderRoutes =
           {
             body: newOrder,
             querystring: waitQuery,
-            response: { 201: z.union([orderSchema, createdOrderSchema]) },
+            response: { 201: z.union([orderSchema, createdOrderSchema]).meta({ examples: [draftExample] }) },
             operationId: 'createOrder',
             creates: true,
             problems: ['partner-unavailable'],
