@@ -1,25 +1,10 @@
-import { readFile, stat } from 'node:fs/promises';
 import type { Authority } from '../../orders/orders.ts';
-import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, type RegisterCommands, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { codeOf } from '../../shared/errors.ts';
-import {
-  type CheckedSignature,
-  openPdfChecker,
-  type PdfCheck,
-  pdfLimits,
-} from '../../signed-pdf/signed-pdf.ts';
+import { type CheckedSignature, openPdfChecker, type PdfCheck } from '../../signed-pdf/signed-pdf.ts';
+import { filesAt, isFolder, readPdf } from './files.ts';
 
 type Options = { company?: string; power?: string; amount?: string; json?: boolean };
-
-const readPdf = async (path: string): Promise<Buffer> => {
-  const unreadable = (error: unknown): never => {
-    throw new ExpectedError(`cannot read ${path} (${codeOf(error)})`);
-  };
-  if ((await stat(path).catch(unreadable)).size > pdfLimits.bytes)
-    throw new ExpectedError(`${path}: expected a PDF of at most ${pdfLimits.bytes / 1_048_576} MiB`);
-  return readFile(path).catch(unreadable);
-};
 
 /**
  * Validates `--company`, `--power` and `--amount`, and returns a function that checks the signers' authority.
@@ -102,6 +87,48 @@ const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
     .map(printable)
     .join('\n');
 
+const passes = ({ status }: PdfCheck, authority: Authority | undefined): boolean =>
+  status === 'valid' && (!authority || authority.authority === 'sufficient');
+
+const checkOne = async (context: CliContext, file: string, options: Options): Promise<void> => {
+  const bytes = await readPdf(file);
+  const authorityOf = await openAuthority(context, options);
+  const check = await openPdfChecker(context.config())(bytes);
+  const authority = await authorityOf?.(check);
+
+  await writeOutput(context, options.json, { ...check, ...authority }, textOf(check, authority));
+  if (!passes(check, authority)) process.exitCode = 1;
+};
+
+/** Prints each file's verdict under its name. A path that cannot be read is reported, and the rest are checked. */
+const checkMany = async (context: CliContext, paths: string[], options: Options): Promise<void> => {
+  const authorityOf = await openAuthority(context, options);
+  const checkPdf = openPdfChecker(context.config());
+  const counts = { passed: 0, failed: 0, unread: 0 };
+  const reportUnread = async ({ message }: Error): Promise<undefined> => {
+    counts.unread++;
+    await write(context.stderr, `${printable(message)}\n`);
+  };
+
+  const found = await Promise.all(paths.map((path) => filesAt(path).catch(reportUnread)));
+  for (const file of new Set(found.flatMap((files) => files ?? []))) {
+    context.signal.throwIfAborted();
+    const bytes = await readPdf(file).catch(reportUnread);
+    if (!bytes) continue;
+
+    const check = await checkPdf(bytes);
+    const authority = await authorityOf?.(check);
+    const text = `${printable(file)}\n${textOf(check, authority)}\n`;
+    await writeOutput(context, options.json, { file, ...check, ...authority }, text);
+    counts[passes(check, authority) ? 'passed' : 'failed']++;
+  }
+
+  const { passed, failed, unread } = counts;
+  if (!options.json)
+    await write(context.stdout, `${passed} passed, ${failed} did not pass, ${unread} not read\n`);
+  if (failed + unread > 0) process.exitCode = unread > 0 ? 2 : 1;
+};
+
 /** Adds `lastro signatures`. */
 export const register: RegisterCommands = (program, context) => {
   program
@@ -109,24 +136,22 @@ export const register: RegisterCommands = (program, context) => {
     .description('check who signed a PDF, and whether they could bind a company')
     .command('check')
     .description(
-      'check a signed PDF; exits with 0 only if it is valid and, if asked, the authority is sufficient',
+      'check signed PDFs; exits with 0 only if each is valid and, if asked, the authority is sufficient',
     )
-    .argument('<file>', 'the signed PDF, or a .p7s with the PDF inside')
+    .argument('<file...>', 'signed PDFs, .p7s files with the PDF inside, or folders of them')
     .option('--company <cnpj>', "also check the signers' authority under this company's stored mandate")
     .option('--power <key>', 'the act, such as sign_credit_contract')
     .option('--amount <reais>', 'the amount of the act, such as 50000.00')
-    .option('--json', 'print the result as the API returns it')
+    .option(
+      '--json',
+      'print the result as the API returns it; for several files or a folder, one line per file',
+    )
     .addHelpText(
       'after',
       '\nExample:\n  lastro signatures check contrato.pdf --company 11222333000181 --power sign_credit_contract --amount 50000.00',
     )
-    .action(async (file: string, options: Options) => {
-      const bytes = await readPdf(file);
-      const authorityOf = await openAuthority(context, options);
-      const check = await openPdfChecker(context.config())(bytes);
-      const authority = await authorityOf?.(check);
-      await writeOutput(context, options.json, { ...check, ...authority }, textOf(check, authority));
-      if (check.status !== 'valid' || (authority && authority.authority !== 'sufficient'))
-        process.exitCode = 1;
+    .action(async (paths: [string, ...string[]], options: Options) => {
+      if (paths.length > 1 || (await isFolder(paths[0]))) await checkMany(context, paths, options);
+      else await checkOne(context, paths[0], options);
     });
 };

@@ -312,6 +312,42 @@ describe('a signature check without an order', () => {
     expect(await run(signPdf(contract, ana), flags)).toEqual([1, expect.stringContaining('Missing: ')]);
     expect(await run(contract, ['--json'])).toEqual([1, expect.stringContaining('"signatures":[]')]);
   });
+
+  it('`lastro signatures check` gives one verdict for each of several files, or of a folder', async () => {
+    const day = await mkdtemp(join(folder, 'day-'));
+    const [signed, unsigned] = [join(day, 'a.PDF'), join(await mkdtemp(join(day, 'later-')), 'b.pdf')];
+    const run = async (...args: string[]) => {
+      const options = { pool: desk.db, env: { SIGNATURE_TRUST: trust } };
+      const output = await runCommand(register, ['signatures', 'check', ...args], options);
+      const code = process.exitCode ?? 0;
+      process.exitCode = undefined;
+      return { ...output, code };
+    };
+    await writeFile(join(day, 'notes.txt'), '');
+    expect(await run(day)).toMatchObject({ code: 2, stderr: expect.stringContaining('found none') });
+
+    await writeFile(signed, signedByBoth(contract));
+    const stdout = expect.stringContaining(`${signed}\nvalid: `);
+    expect(await run(day)).toMatchObject({ code: 0, stdout });
+    expect(await run(unsigned, signed)).toEqual({
+      code: 2,
+      stdout,
+      stderr: `cannot read ${unsigned} (ENOENT)\n`,
+    });
+
+    await writeFile(unsigned, contract);
+    const both = await run(day, '--json');
+    expect(both.code).toBe(1);
+    expect(
+      both.stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line)),
+    ).toMatchObject([
+      { file: signed, code: 'valid' },
+      { file: unsigned, code: 'unsigned' },
+    ]);
+  });
 });
 
 describe('a change of the trust store', () => {
