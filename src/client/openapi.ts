@@ -3224,6 +3224,7 @@ export type SignedDocument = {
   receivedAt: string;
   match: 'matches' | 'confirmed' | 'unconfirmed';
   confirmedBy: string | null;
+  awaits: 'acceptance' | 'confirmation' | null;
   rewritten: boolean;
   reviewable: number[];
   acceptances: { by: string; at: string; reason: string; evidence: string | null; signatures: number[] }[];
@@ -3274,6 +3275,64 @@ export type SignedDocument = {
     | 'limit_not_reserved'
     | 'unconfirmed'
   )[];
+};
+
+export type OrderWithWaitingDocument = {
+  orderKey: string;
+  areaId: string;
+  contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  status: 'draft' | 'processing' | 'completed' | 'failed';
+  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
+  platform: string;
+  signatureMethod: string;
+  power: string;
+  amountCents: number | null;
+  requester:
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null };
+  guarantors: (
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null }
+  )[];
+  createdAt: string;
+  decideBy: string;
+  decidedAt: string | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  outdated: boolean;
+  hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
+  contradicted: boolean;
+  combinations: number | null;
+  createdBy: { id: string; name: string | null };
+  updatedAt: string;
+  awaits: 'acceptance' | 'confirmation';
 };
 
 export type DocumentComparison = {
@@ -3867,6 +3926,7 @@ export type Api = {
   'GET /v1/orders/{orderKey}/signed-documents': {
     answer: { contract: MandateDocument | null; items: SignedDocument[] };
   };
+  'GET /v1/reviews/documents': { answer: { items: OrderWithWaitingDocument[]; total: number } };
   'GET /v1/orders/{orderKey}/signed-documents/{sha256}/comparison': { answer: DocumentComparison };
   'GET /v1/orders/{orderKey}/signed-documents/{sha256}/pdf': { answer: Response };
   'POST /v1/orders/{orderKey}/signed-documents/{sha256}/confirm': { answer: OrderWithSignedDocument };

@@ -68,6 +68,7 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
       refetch('GET /v1/orders/{orderKey}', { orderKey });
       refetch('GET /v1/orders/counts');
       refetch('GET /v1/reviews');
+      refetch('GET /v1/reviews/documents');
     });
     source.addEventListener('report', () => {
       refetch('GET /v1/reports');

@@ -77,10 +77,19 @@ export const coverWords = ({ covers = [] }: PdfSignature): string[] =>
 export const standingWords = (
   standing: PdfStanding,
   signature: PdfSignature,
+  { hasEnded = false } = {},
 ): { tone: Tone; label: string; text: string } => {
   const { code, status, doubts } = signature;
   const sound = doubts ? 'Assinatura aceita em revisão' : 'Assinatura válida';
+  const isUnreviewed = standing === 'awaits_confirmation' || (standing === 'not_valid' && doubts);
 
+  if (hasEnded && isUnreviewed) {
+    const text = [
+      'Não conta: a ordem terminou sem a revisão deste arquivo.',
+      ...signatureDoubtWords(signature),
+    ];
+    return { tone: 'off', label: 'Não conta', text: text.join(' ') };
+  }
   if (standing === 'counts')
     return { tone: 'good', label: 'Conta', text: `${sound}, de quem tinha poderes.` };
   if (standing === 'awaits_confirmation')
@@ -101,6 +110,32 @@ export const standingWords = (
     label: 'Não conta',
     text: `Não conta: ${reasons[code]}.`,
   };
+};
+
+/** Whether no signature of a file is a person's. Some platforms seal with their own company certificate. */
+export const hasOnlySeals = ({ standings }: Pick<SignedDocument, 'standings'>): boolean =>
+  standings.length > 0 &&
+  standings.every((one) => one === 'seal' || one === 'no_cpf' || one === 'company_certificate');
+
+export const onlySealsWords =
+  'O arquivo não traz o certificado de nenhuma pessoa. Se veio de uma plataforma, veja no relatório dela quem assinou, e use “Registrar assinaturas” com este mesmo arquivo. Se não, peça que cada pessoa assine com o próprio certificado.';
+
+/** Says which of a file's signatures will not count even after a review. */
+export const reviewWarnings = ({
+  check,
+  standings,
+}: Pick<SignedDocument, 'check' | 'standings'>): string[] => {
+  if (hasOnlySeals({ standings }))
+    return [
+      'O arquivo não traz o certificado de nenhuma pessoa. Depois do aceite, faltará registrar quem assinou.',
+    ];
+
+  const warnings = standings.flatMap((standing, index) =>
+    standing === 'before_order' || standing === 'in_future' || standing === 'after_deadline'
+      ? `A assinatura de ${check.signatures[index]?.name ?? 'um signatário sem nome'} não contará, mesmo após a revisão: ${exclusions[standing]}.`
+      : [],
+  );
+  return [...new Set(warnings)];
 };
 
 /** Says why a signed PDF awaits a person's confirmation. */

@@ -21,6 +21,7 @@ const company = {
   people,
   rules: [{ power: '*', signers: [{ diretor: 2 }] }],
 };
+const authority = testAuthority();
 const contract = contractPdf();
 
 /**
@@ -28,7 +29,6 @@ const contract = contractPdf();
  * company's first `count` directors.
  */
 const prepare = async () => {
-  const authority = testAuthority();
   await writeFile(trustFile, authority.trustPem);
   const stdin = JSON.stringify({ companies: [company] });
   await runCommand(register, ['mandates', 'apply', '-'], { pool: desk.db, stdin });
@@ -128,6 +128,50 @@ export const signedPdfTests = (): void => {
       await page.getByLabel('Motivo', { exact: true }).fill('Mesmo valor; a plataforma numerou o envelope.');
       await button('Aceitar o documento').click();
       await page.getByText('Aceito por Bruno Tavares').waitFor();
+      expect(await stateOf(orderKey)).toBe('signed');
+    });
+
+    it('leads a reviewer from the review page to a file, says what will not count, and stops asking once the order ends', async () => {
+      const sign = await signing();
+      const { orderKey } = await desk.decide(
+        orderOf('joint', { requester: { type: 'company', document: cnpj } }),
+      );
+      const lines = ['CONTRATO ASSINADO EM PLATAFORMA'];
+      const [original, rewritten] = [contractPdf(lines), contractPdf(['Envelope 9B', ...lines])];
+      const platform = authority.company('PLATAFORMA SA', cnpjNumber(443), cpfNumber(443));
+      await as('Bruno Tavares', `/ordens/${orderKey}`);
+      await page.getByText('Indicar o contrato, antes das assinaturas').click();
+      await drop('Contrato sem assinaturas', 'contrato.pdf', original);
+      await link('contrato.pdf').waitFor();
+      await drop('PDF assinado', 'selado.pdf', signPdf(rewritten, platform));
+      await link('selado.pdf').waitFor();
+
+      await as('Bruno Tavares', '/revisao');
+      const entry = page.locator(`.waiting-documents a[href$="${orderKey}"]`);
+      expect(await entry.textContent()).toContain('Falta aceitar');
+      expect(await page.getByText('Nenhuma ordem espera revisão').count()).toBe(0);
+      expect(await inaccessible()).toEqual([]);
+      await entry.click();
+      await button('Revisar o documento').click();
+      await page.getByLabel('Motivo', { exact: true }).fill('Mesmo texto.');
+      await button('Aceitar o documento').click();
+      await page.getByText('Falta registrar quem assinou').waitFor();
+
+      const marta = authority.person('MARTA', cpfNumber(441));
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+      await drop(
+        'PDF assinado',
+        'antigo.pdf',
+        signPdf(rewritten, marta, { at: new Date(Date.now() - 3_600_000) }),
+      );
+      await button('Revisar o documento').click();
+      await page.getByText(/MARTA não contará.*anterior à criação da ordem/).waitFor();
+      await button('Voltar').click();
+
+      await button('Enviar PDF assinado').click({ trial: true });
+      await drop('PDF assinado', 'assinado.pdf', sign(original));
+      await link('assinado.pdf').waitFor();
+      await button('Revisar o documento').waitFor({ state: 'detached' });
       expect(await stateOf(orderKey)).toBe('signed');
     });
 

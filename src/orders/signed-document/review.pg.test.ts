@@ -9,7 +9,7 @@ import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { contractPdf, pageText, signPdf, updatePdf, withCrls } from '../../../test/services/signed-pdfs.ts';
 import { cmsOf, crlOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
 import type { OrderView } from '../view/view.ts';
-import type { SignedDocument } from './schema.ts';
+import type { SignedDocument, WaitingDocuments } from './schema.ts';
 
 type Answer = OrderView & { signedDocument: SignedDocument; reason?: string };
 
@@ -173,4 +173,41 @@ it('a .p7s with the contract inside counts, and its PDF can be downloaded', asyn
     standings: ['counts'],
   });
   expect(await get(stepOf(file, 'pdf'))).toEqual(contract);
+});
+
+const awaitedFor = async (orderKey: string, token = desk.own('orders:review')): Promise<string[]> => {
+  const { body } = await desk.call<WaitingDocuments>('GET', '/v1/reviews/documents', { as: await token });
+  return body.items.filter((item) => item.orderKey === orderKey).map(({ awaits }) => awaits);
+};
+
+it("an open order is listed for its area's reviewers until its file is accepted or confirmed", async () => {
+  const first = await newOrder();
+  const doubtful = signPdf(first.contract, ana, sha1);
+  await first.send(doubtful);
+  expect(await awaitedFor(first.orderKey)).toEqual(['acceptance']);
+  expect(await awaitedFor(first.orderKey, desk.token('CRD01', 'orders:review'))).toEqual([]);
+  await first.accept(doubtful);
+  expect(await awaitedFor(first.orderKey)).toEqual([]);
+
+  const second = await newOrder(first.lines);
+  const reused = signPdf(first.contract, bia);
+  await first.send(reused);
+  await second.send(reused);
+  expect(await awaitedFor(second.orderKey)).toEqual(['confirmation']);
+  await second.post(reused, 'confirm');
+  expect(await awaitedFor(second.orderKey)).toEqual([]);
+});
+
+it('a stray file no longer awaits a reviewer once its order has ended', async () => {
+  const { orderKey, lines, contract, send, get } = await newOrder();
+  const stray = signPdf(contractPdf(['Envelope 7F3A', ...lines]), platform);
+  expect((await send(stray)).signedDocument.awaits).toBe('acceptance');
+
+  await send(signPdf(signPdf(contract, ana), bia));
+
+  expect(JSON.parse(String(await get('signed-documents'))).items).toMatchObject([
+    { awaits: null },
+    { awaits: null },
+  ]);
+  expect(await awaitedFor(orderKey)).toEqual([]);
 });

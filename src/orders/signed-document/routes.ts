@@ -12,7 +12,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { extractPdf } from '../../signed-pdf/signed-pdf.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -30,8 +30,10 @@ import {
   orderWithDocumentSchema,
   type SignedDocument,
   signedDocumentsSchema,
+  waitingDocumentsSchema,
 } from './schema.ts';
 import { listSignedDocuments, receiveSignedDocument, type SignedDocumentDeps } from './signed-document.ts';
+import { waitingDocuments } from './waiting.ts';
 
 const operation = operationsOf('orders');
 const problems = ['conflict', 'order-archived', 'too-much-work', 'unavailable'] as const;
@@ -220,6 +222,20 @@ export const signedDocumentRoutes =
       }),
       async (request) =>
         listSignedDocuments(deps.db, (await open(deps, request, request.params.orderKey)).order),
+    );
+    app.get(
+      '/v1/reviews/documents',
+      operation('orders:review', {
+        response: { 200: waitingDocumentsSchema },
+        operationId: 'listWaitingDocuments',
+        summary: 'List open orders with a signed PDF that awaits a reviewer',
+        description: "The first 100 of the caller's areas, earliest signing deadline first.",
+      }),
+      async (request) => {
+        const principal = principalOf(request);
+        requireStaff(principal);
+        return waitingDocuments(deps.db, principal);
+      },
     );
     addEvidence(app, deps);
     addDecisions(app, deps);

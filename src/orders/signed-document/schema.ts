@@ -4,8 +4,8 @@ import { storableText } from '../../platform/http/text-schema.ts';
 import { pdfLimits } from '../../signed-pdf/signed-pdf.ts';
 import { pdfCheckExample, pdfCheckSchema } from '../authority/check-schema.ts';
 import { rejectionReasons } from '../signing/sufficiency.ts';
-import { orderExample } from '../view/examples.ts';
-import { orderSchema } from '../view/schema.ts';
+import { orderExample, summaryExample } from '../view/examples.ts';
+import { orderSchema, orderSummarySchema } from '../view/schema.ts';
 
 /** Why a signature in an uploaded PDF was not recorded as a signature of the order. */
 export const omissions = [
@@ -21,6 +21,8 @@ export type Omission = (typeof omissions)[number];
 
 const standings = new Set(['counts', 'awaits_confirmation', ...omissions, ...rejectionReasons] as const);
 
+const awaitedStep = z.enum(['acceptance', 'confirmation']);
+
 const signedDocumentSchema = z
   .object({
     ...documentSchema.shape,
@@ -31,6 +33,9 @@ const signedDocumentSchema = z
         "Whether the file is the order's contract: by its hash, by a person's word, or not known yet.",
       ),
     confirmedBy: z.string().nullable(),
+    awaits: awaitedStep
+      .nullable()
+      .describe('What the file needs from a reviewer. Null if nothing, or if the order has ended.'),
     rewritten: z
       .boolean()
       .describe('The file is not the contract plus signatures. It counts only once accepted.'),
@@ -65,6 +70,7 @@ const example: SignedDocument = {
   receivedAt: documentExample.uploadedAt,
   match: 'matches',
   confirmedBy: null,
+  awaits: null,
   rewritten: false,
   reviewable: [],
   acceptances: [],
@@ -83,6 +89,19 @@ export const signedDocumentsSchema = z
     items: z.array(signedDocumentSchema).describe('Oldest first.'),
   })
   .meta({ examples: [{ contract: null, items: [example] }] });
+
+export const waitingDocumentsSchema = z
+  .object({
+    items: z.array(
+      orderSummarySchema
+        .extend({ awaits: awaitedStep.describe("What the order's oldest waiting file needs.") })
+        .meta({ title: 'OrderWithWaitingDocument' }),
+    ),
+    total: z.int(),
+  })
+  .meta({ examples: [{ items: [{ ...summaryExample, awaits: 'acceptance' }], total: 1 }] });
+
+export type WaitingDocuments = z.output<typeof waitingDocumentsSchema>;
 
 const statement = storableText(2_000).trim().min(3);
 

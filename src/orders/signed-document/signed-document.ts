@@ -19,6 +19,7 @@ import { mayBeReused, usesElsewhere } from './reuse.ts';
 import { dropRevoked, recheckStored, withKnownRevocations } from './revoked.ts';
 import type { SignedDocument } from './schema.ts';
 import {
+  awaitedStepOf,
   belongsToOrder,
   isReliable,
   isSound,
@@ -152,7 +153,7 @@ export const receiveSignedDocument = async (
 /** An order's contract file and signed PDFs. */
 export const listSignedDocuments = async (
   db: Db,
-  { orderKey, areaId, createdAt, contract, signing }: OrderView,
+  { orderKey, areaId, createdAt, contract, signing, signingState }: OrderView,
 ) => {
   const verdicts = await readVerdicts(db, orderKey);
   const files = new Map(
@@ -180,6 +181,7 @@ export const listSignedDocuments = async (
       receivedAt: receivedAt.toISOString(),
       match: matches ? 'matches' : confirmedBy === null ? 'unconfirmed' : 'confirmed',
       confirmedBy,
+      awaits: signingState === 'awaiting_signatures' ? awaitedStepOf(verdict, period) : null,
       rewritten: verdict.isRewritten,
       reviewable,
       acceptances: verdict.acceptances.map((one) => ({

@@ -92,6 +92,14 @@ export const reportableOf = (verdict: Received, period: SigningPeriod) =>
 export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean =>
   matches || confirmedBy !== null;
 
+/** Returns what a file of an open order needs from a reviewer, if anything. */
+export const awaitedStepOf = (verdict: StoredVerdict, period: SigningPeriod): SignedDocument['awaits'] => {
+  if (reviewableOf(verdict).length > 0) return 'acceptance';
+  if (belongsToOrder(verdict)) return null;
+  if (verdict.isRewritten) return 'acceptance';
+  return reportableOf(verdict, period).length > 0 ? 'confirmation' : null;
+};
+
 /** Returns, for each signature of a PDF, whether it currently counts for the order or why it does not. */
 export const standingsOf = (
   verdict: StoredVerdict,

@@ -36,22 +36,37 @@ export type StoredVerdict = {
   accepted: AcceptedSignature[];
 };
 
-/** Returns the verification results of an order's signed PDFs, oldest first. */
-export const readVerdicts = async (db: Db, orderKey: string): Promise<StoredVerdict[]> => {
-  const { rows } = await db.query<Omit<StoredVerdict, 'accepted'>>(
-    `SELECT hash_sha256 AS sha256, recebido_em AS "receivedAt", verificacao AS check, confere AS matches,
+/** Returns the verification results of each order's signed PDFs, oldest first. */
+export const readVerdictsByOrder = async (
+  db: Db,
+  orderKeys: readonly string[],
+): Promise<Map<string, StoredVerdict[]>> => {
+  const { rows } = await db.query<Omit<StoredVerdict, 'accepted'> & { orderKey: string }>(
+    `SELECT envelope_id AS "orderKey",
+       hash_sha256 AS sha256, recebido_em AS "receivedAt", verificacao AS check, confere AS matches,
        coalesce(u.nome, confirmado_por) AS "confirmedBy", reescrito AS "isRewritten",
        to_json(ARRAY(SELECT a || jsonb_build_object('by', coalesce(r.nome, a->>'by'))
          FROM jsonb_array_elements(aceites) a LEFT JOIN usuarios_portal r ON r.usuario_id = a->>'by'
          ORDER BY a->>'at')) AS acceptances
      FROM documentos_assinados d LEFT JOIN usuarios_portal u ON u.usuario_id = d.confirmado_por
-     WHERE envelope_id = $1 ORDER BY recebido_em, hash_sha256`,
-    [orderKey],
+     WHERE envelope_id = ANY ($1) ORDER BY recebido_em, hash_sha256`,
+    [orderKeys],
   );
 
-  const accepted = rows.flatMap(({ acceptances }) => acceptances.flatMap(({ signatures }) => signatures));
-  return rows.map((row) => ({ ...row, accepted }));
+  const verdicts = new Map<string, StoredVerdict[]>();
+  for (const [orderKey, files] of Map.groupBy(rows, (row) => row.orderKey)) {
+    const accepted = files.flatMap(({ acceptances }) => acceptances.flatMap(({ signatures }) => signatures));
+    verdicts.set(
+      orderKey,
+      files.map((file) => ({ ...file, accepted })),
+    );
+  }
+  return verdicts;
 };
+
+/** Returns the verification results of an order's signed PDFs, oldest first. */
+export const readVerdicts = async (db: Db, orderKey: string): Promise<StoredVerdict[]> =>
+  (await readVerdictsByOrder(db, [orderKey])).get(orderKey) ?? [];
 
 /** @throws Problem `not-found` */
 export const readVerdict = async (db: Db, orderKey: string, sha256: string): Promise<StoredVerdict> => {

@@ -11,7 +11,7 @@ import { FormErrors } from '../../parts/form-errors.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { TextDifferences } from '../../parts/signed-pdf/text-differences.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { coverWords, doubtWords, signatureDoubtWords } from '../../words/signed-pdf.ts';
+import { coverWords, doubtWords, reviewWarnings, signatureDoubtWords } from '../../words/signed-pdf.ts';
 
 type Props = { order: Order; item: SignedDocument; hasContract: boolean };
 type Review = { signatures: number[]; reason: string; evidence: string };
@@ -44,6 +44,10 @@ export const DocumentReview = (props: Props) => {
     </Notice>
   );
 };
+
+/** Says, before a reviewer decides, what will still not count afterwards. */
+export const ReviewWarnings = ({ item }: Pick<Props, 'item'>) =>
+  reviewWarnings(item).map((text) => <Notice key={text} tone="warn" title={text} />);
 
 const violationsOf = ({ reason, evidence }: Review, needsEvidence: boolean): Violation[] => [
   ...(needsEvidence && evidence.trim().length < 3
@@ -102,6 +106,7 @@ const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
       <Violations value={refused}>
         <Form id={formId} send={submit} className="stack">
           {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={accept.problem} />}
+          <ReviewWarnings item={item} />
           <Documents {...props} />
           <Doubts item={item} chosen={review.signatures} choose={(signatures) => change({ signatures })} />
           {needsEvidence && (

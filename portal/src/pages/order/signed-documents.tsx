@@ -12,8 +12,8 @@ import { Section } from '../../parts/section.tsx';
 import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
 import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { doubtWords } from '../../words/signed-pdf.ts';
-import { DocumentReview } from './document-review.tsx';
+import { doubtWords, hasOnlySeals, onlySealsWords } from '../../words/signed-pdf.ts';
+import { DocumentReview, ReviewWarnings } from './document-review.tsx';
 
 const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${orderKey}/papers/${sha256}`;
 
@@ -140,9 +140,7 @@ const Received = ({
   item: SignedDocument;
   hasContract: boolean;
 }) => {
-  const needsReview = item.reviewable.length > 0 || (item.rewritten && item.match === 'unconfirmed');
-  const hasOnlySeals =
-    item.standings.length > 0 && item.standings.every((one) => one === 'seal' || one === 'no_cpf');
+  const isOpen = order.signingState === 'awaiting_signatures';
   const match = {
     matches: 'confere com o contrato',
     confirmed: `conferido por ${item.confirmedBy}`,
@@ -164,7 +162,7 @@ const Received = ({
           </>
         )}
         <small>{[item.uploadedBy, shortInstant(item.receivedAt), match].filter(Boolean).join(' · ')}</small>
-        <PdfSigners check={item.check} standings={item.standings} />
+        <PdfSigners check={item.check} standings={item.standings} hasEnded={!isOpen} />
       </div>
       {item.acceptances.map(({ by, at, reason, evidence }) => (
         <div key={at}>
@@ -173,18 +171,13 @@ const Received = ({
           {evidence && <p className="soft">Prova da identidade: {evidence}</p>}
         </div>
       ))}
-      {hasOnlySeals && order.signingState === 'awaiting_signatures' && (
-        <p className="soft">
-          O arquivo não traz o certificado de nenhuma pessoa. Veja no relatório da plataforma quem assinou, e
-          use “Registrar assinaturas” com este mesmo arquivo.
-        </p>
+      {isOpen && !item.awaits && hasOnlySeals(item) && (
+        <Notice tone="warn" title="Falta registrar quem assinou">
+          <p>{onlySealsWords}</p>
+        </Notice>
       )}
-      {needsReview && isSignable(order) && (
-        <DocumentReview order={order} item={item} hasContract={hasContract} />
-      )}
-      {!needsReview && item.standings.includes('awaits_confirmation') && isSignable(order) && (
-        <Confirmation order={order} item={item} />
-      )}
+      {item.awaits === 'acceptance' && <DocumentReview order={order} item={item} hasContract={hasContract} />}
+      {item.awaits === 'confirmation' && <Confirmation order={order} item={item} />}
     </div>
   );
 };
@@ -227,6 +220,7 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
           }
         >
           <p>{doubtWords(item)}</p>
+          <ReviewWarnings item={item} />
           <p>
             Confira no arquivo as partes, o ato, o valor e o que os carimbos das assinaturas mostram. As
             assinaturas válidas passam a contar, e a confirmação fica registrada em seu nome. Não é possível

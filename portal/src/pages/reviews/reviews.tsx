@@ -10,8 +10,10 @@ import { StateWord } from '../../parts/state.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { deadline } from '../../words/deadline.ts';
 import { partyName, upperFirst } from '../../words/words.ts';
+import { useIsClient } from '../companies/links.tsx';
 import { Ceilings } from './ceilings.tsx';
 import { Review } from './review.tsx';
+import { WaitingDocuments } from './waiting-documents.tsx';
 import './reviews.css';
 
 type Item = ResponseOf<'GET /v1/reviews'>['items'][number];
@@ -21,6 +23,8 @@ export const ReviewsPage = () => {
   const { orderKey } = useParams({ strict: false });
   const navigate = useNavigate();
   const { data, error, isLoading, refetch } = useApiQuery('GET /v1/reviews');
+  const isClient = useIsClient();
+  const documents = useApiQuery('GET /v1/reviews/documents', { when: !isClient });
   const items = data?.items ?? [];
   const current = orderKey ?? items[0]?.orderKey;
   const next = (): void => {
@@ -30,19 +34,28 @@ export const ReviewsPage = () => {
       ? navigate({ to: '/revisao/$orderKey', params: { orderKey: following.orderKey } })
       : navigate({ to: '/revisao' }));
   };
+
+  const otherReviews = (
+    <>
+      {documents.error && <ProblemNotice problem={documents.error} retry={documents.refetch} />}
+      {documents.data && <WaitingDocuments {...documents.data} />}
+      <Ceilings />
+    </>
+  );
+
   if (!current)
     return (
       <Page title="Revisão">
-        <Waiting for="Carregando ordens em revisão" while={isLoading} />
+        <Waiting for="Carregando ordens em revisão" while={isLoading || documents.isLoading} />
         {error && <ProblemNotice problem={error} retry={refetch} />}
-        {data && (
+        {data && (isClient || documents.data?.total === 0) && (
           <EmptyState
             icon={<IconChecklist size={24} stroke={1.5} />}
             title="Nenhuma ordem espera revisão"
-            description="Quando o sistema não souber ler uma ressalva ou uma regra, a ordem aparece aqui."
+            description="Quando o sistema não souber ler uma ressalva ou uma regra, ou um documento assinado precisar de revisão, a ordem aparece aqui."
           />
         )}
-        <Ceilings />
+        {otherReviews}
       </Page>
     );
   return (
@@ -60,7 +73,7 @@ export const ReviewsPage = () => {
               </li>
             ))}
           </ul>
-          <Ceilings />
+          {otherReviews}
         </>
       }
     >

@@ -20,11 +20,20 @@ const whenWords = ({ signedAt, claimedAt, timeSource }: Check['signatures'][numb
 };
 
 /** Lists the signatures of a PDF and whether each counts, followed by the verification's caveats. */
-export const PdfSigners = ({ check, standings }: { check: Check; standings: readonly PdfStanding[] }) => {
+export const PdfSigners = ({
+  check,
+  standings,
+  hasEnded,
+}: {
+  check: Check;
+  standings: readonly PdfStanding[];
+  /** Whether the file's order has ended. */
+  hasEnded?: boolean;
+}) => {
   const rows = check.signatures.map((signature, place) => ({
     signature,
     place,
-    ...standingWords(standings[place] ?? 'unconfirmed', signature),
+    ...standingWords(standings[place] ?? 'unconfirmed', signature, { hasEnded }),
   }));
   return (
     <div>
