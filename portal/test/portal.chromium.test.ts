@@ -53,9 +53,10 @@ describe.skipIf(missing !== undefined)(
     dataTests();
     companyTests();
     workListTests();
+    // Before `groundTests`, whose sample file has acts of its own, which disable the usual ones.
+    grantTests();
     groundTests();
     instrumentTests();
-    grantTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },
