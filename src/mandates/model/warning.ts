@@ -15,6 +15,7 @@ export type Warning = Issue & {
     | 'attorney_bypasses'
     | 'holder_missing'
     | 'attorney_unlinked'
+    | 'prohibition_binds_all'
     | 'title_unconfirmed'
     | 'grant_remains';
 };

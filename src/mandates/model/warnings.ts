@@ -7,7 +7,7 @@ import { chainOf, termOf } from './instruments.ts';
 import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
 import { clauseWarnings, isPlainCondition, wordedRules } from './papers/clause-warnings.ts';
-import { holderWarnings, remainingGrants } from './papers/holder-warnings.ts';
+import { holderWarnings, prohibitionWarnings, remainingGrants } from './papers/holder-warnings.ts';
 import { proposedRole } from './papers/titles.ts';
 import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
@@ -160,6 +160,7 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...undatedDelegations(company),
   ...unlinkedDelegations(company),
   ...holderWarnings(company, now.getTime()),
+  ...prohibitionWarnings(company, now.getTime()),
   ...ruleWarnings(company, now.getTime()),
 ];
 

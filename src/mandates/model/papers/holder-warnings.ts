@@ -30,6 +30,16 @@ export const holderWarnings = (company: Company, now: number): Warning[] => {
   return [...unheld, ...unlinked];
 };
 
+/** Warns about each prohibition in a power of attorney, which its reader expects to bind the attorney alone. */
+export const prohibitionWarnings = (company: Company, now: number): Warning[] =>
+  (company.rules ?? []).flatMap((rule, index): Warning[] => {
+    if (!rule.forbid || !citesPowerOfAttorney(company, rule) || endOf(termOf(company, rule)) <= now)
+      return [];
+
+    const message = `this prohibition binds everyone in ${company.name}; to bar only the attorneys, remove it and list the acts that the procuração grants in its "powers"`;
+    return [{ code: 'prohibition_binds_all', path: ['rules', index, 'forbid'], message }];
+  });
+
 /** Names the powers of attorney that a person keeps when a change revokes another. */
 export const remainingGrants = (before: Company, after: Company, now: number): Warning[] => {
   const { people = [] } = after;

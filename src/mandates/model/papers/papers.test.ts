@@ -113,6 +113,14 @@ describe('a procuração', () => {
     expect(byAct(record)).toEqual(['no_quorum', 'R', 'no_quorum']);
   });
 
+  it('with a prohibition says that it binds the directors too', () => {
+    const prohibition = { power: guarantee, forbid: true, instrument: 'p' };
+    const record = company([A, attorney('R', 'p')], [anyDirector, alone(loan, 'p'), prohibition], paper('p'));
+
+    expect(signers(record, guarantee)).toBe('no_quorum');
+    expect(warnings(record)).toEqual(['prohibition_binds_all']);
+  });
+
   it('without a holder empowers nobody, and says what to link', () => {
     const record = company([director('R', { role: 'procurador' })], [alone('*', 'p')], paper('p'));
     expect(signers(record, loan)).toBe('no_quorum');

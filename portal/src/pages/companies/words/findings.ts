@@ -30,6 +30,8 @@ const findings: Names = {
     'Por esta procuração, uma só pessoa assina um ato para o qual uma cláusula especial exige várias. Confira se ela dá esse poder.',
   holder_missing: 'Nenhum representante cita a procuração desta regra, e ninguém assina por ela.',
   attorney_unlinked: 'Esta pessoa não cita uma procuração. Nenhuma lhe dá poderes nem a limita.',
+  prohibition_binds_all:
+    'Esta proibição vale para toda a empresa, inclusive os administradores. Para vedar o ato só ao procurador, retire-a e marque na procuração apenas os atos que ela concede.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
   grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
