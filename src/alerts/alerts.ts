@@ -22,8 +22,8 @@ const shipped = (name: string): string => fileURLToPath(new URL(`../../monitorin
 export const exampleRoutes = shipped('routes.yml');
 
 /**
- * Loads the rules in `ALERT_RULES`. @throws ExpectedError for an unreadable file, or a rule that could never
- * fire
+ * Loads the rules in `ALERT_RULES`.
+ * @throws ExpectedError for an unreadable file, or a rule that could never fire
  */
 export const configuredRules = async ({
   ALERT_RULES: file = shipped('rules.yml'),

@@ -219,8 +219,8 @@ export const versionsSchema = z
   });
 
 /**
- * Returns a model's versions if the caller may see them. @throws Problem `not-found` if the model does not
- * exist or belongs to another bank department (area)
+ * Returns a model's versions if the caller may see them.
+ * @throws Problem `not-found` if the model does not exist or belongs to another bank department (area)
  */
 export const visibleVersions = async (db: Db, principal: Principal, model: string): Promise<Version[]> => {
   const versions = await listVersions(db, model);

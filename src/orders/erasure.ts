@@ -76,8 +76,8 @@ const papersSql = `SELECT hash_sha256 AS sha256, hash_sha256 IS NOT DISTINCT FRO
   FROM papeis_assinados JOIN envelopes e USING (envelope_id) WHERE envelope_id = ANY ($1)`;
 
 /**
- * Counts the files that remain stored after a person's orders and mandate entries are deleted. @param orders
- * orders to treat as already deleted, for a dry run
+ * Counts the files that remain stored after a person's orders and mandate entries are deleted.
+ * @param orders orders to treat as already deleted, for a dry run
  */
 export const filesOfPerson = async (
   db: Pool,

@@ -96,8 +96,8 @@ export const codeOf = (json: unknown): unknown =>
 const neverAnswers = [401, 407, 408];
 
 /**
- * Classifies a response by its status and parses its body. @throws PartnerUnavailable unless it is a usable
- * response
+ * Classifies a response by its status and parses its body.
+ * @throws PartnerUnavailable unless it is a usable response
  */
 export const classify = (
   partner: PartnerName,

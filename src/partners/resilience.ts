@@ -42,7 +42,8 @@ type Attempt<T> = (signal: AbortSignal) => Promise<T>;
 
 export type Guard = {
   /**
-   * Runs an attempt, retrying transient failures. @throws PartnerUnavailable, or the abort reason of `caller`
+   * Runs an attempt, retrying transient failures.
+   * @throws PartnerUnavailable, or the abort reason of `caller`
    */
   run<T>(attempt: Attempt<T>, caller: AbortSignal | undefined): Promise<T>;
   state(): BreakerState;

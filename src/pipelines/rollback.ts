@@ -31,7 +31,8 @@ import type { PipelineDeps } from './types.ts';
  * If the Iceberg snapshots of that time have expired, silver is rebuilt from bronze without the undone runs.
  *
  * The missing windows are not reloaded automatically, since the source's data may still be wrong. Use `lastro
- * pipeline run --refill`. @throws ExpectedError if the run does not exist
+ * pipeline run --refill`.
+ * @throws ExpectedError if the run does not exist
  */
 export const rollbackPipeline = (
   deps: PipelineDeps,

@@ -4,8 +4,9 @@ import type { Pipeline } from './definition/declaration.ts';
 /**
  * Returns a function that gives the name of the URL setting that a pipeline lacks, or undefined if the
  * pipeline can run. The CLI defaults unset public API URLs to the sandbox, so without that setting the
- * pipeline would call a sandbox that is not running. @param env the process's own environment, without those
- * defaults @param hasSandbox by default, true if `OIDC_ISSUER` or `PARTNERS_URL` points to the sandbox
+ * pipeline would call a sandbox that is not running.
+ * @param env the process's own environment, without those defaults
+ * @param hasSandbox by default, true if `OIDC_ISSUER` or `PARTNERS_URL` points to the sandbox
  */
 export const missingAddressOf = (
   config: Config,

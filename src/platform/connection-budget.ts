@@ -25,8 +25,8 @@ export const commandJobConnections = 1;
 
 /**
  * Divides a process's database connections among its pools. `lastro up` runs the API and a worker, and counts
- * as two processes. @param parts whether the process runs the API and a worker; both are false for a CLI
- * command
+ * as two processes.
+ * @param parts whether the process runs the API and a worker; both are false for a CLI command
  */
 export const connectionBudget = (
   { DATABASE_POOL, CONSORCIO_URL, REGION_LEASE }: Settings,

@@ -132,7 +132,8 @@ type TakeBackup = {
 
 /**
  * Copies a running server's files to the backup store, with the WAL that makes them consistent. `backup.json`
- * is written last, and marks the backup as complete. @throws ExpectedError for a server with tablespaces
+ * is written last, and marks the backup as complete.
+ * @throws ExpectedError for a server with tablespaces
  */
 export const takeBaseBackup = async (
   { url, store, db, homeFiles }: TakeBackup,

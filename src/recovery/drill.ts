@@ -40,7 +40,8 @@ const drillAction = 'recovery.drill';
 /**
  * Restores the database twice into a temporary folder, to the present and to an earlier time, and reads every
  * database and lakehouse table of each copy. A copy has no WAL receiver and no workers, so it sends nothing
- * to backups, partners or clients. @throws ExpectedError if anything is missing or damaged
+ * to backups, partners or clients.
+ * @throws ExpectedError if anything is missing or damaged
  */
 export const drill = async (deps: DrillDeps) => {
   const { pool, store, jwks, run } = deps;

@@ -36,8 +36,8 @@ export type BackupChain = {
 };
 
 /**
- * Finds the base backups and WAL for a restore target. @throws ExpectedError if there is no backup, or the
- * database or the timeline is ambiguous
+ * Finds the base backups and WAL for a restore target.
+ * @throws ExpectedError if there is no backup, or the database or the timeline is ambiguous
  */
 export const findChain = async (target: RestoreTarget): Promise<BackupChain> => {
   const { store } = target;

@@ -41,8 +41,8 @@ export type Channel = {
    */
   readonly takes: (alert: Pick<Alert, 'severity'>, reason: Message['reason']) => boolean;
   /**
-   * Sends a notification. @throws Error if the provider did not accept it; it is then retried with the same
-   * id
+   * Sends a notification.
+   * @throws Error if the provider did not accept it; it is then retried with the same id
    */
   readonly send: (deps: ChannelDeps, target: string, notice: Notice) => Promise<void>;
 };

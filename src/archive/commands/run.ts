@@ -97,8 +97,8 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
 };
 
 /**
- * Checks that the ledger shows no failed or missing month for any area. @throws ExpectedError naming each
- * such area and month
+ * Checks that the ledger shows no failed or missing month for any area.
+ * @throws ExpectedError naming each such area and month
  */
 const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive): Promise<void> => {
   const { holes } = await archiveStatus({ db: pool, lake }, table);

@@ -26,8 +26,8 @@ export type Receipts = {
 };
 
 /**
- * Loads all receipts of a batch. @throws Error if positions are missing, which means that rows were deleted
- * externally
+ * Loads all receipts of a batch.
+ * @throws Error if positions are missing, which means that rows were deleted externally
  */
 export const receiptsOf = async (db: Db, batchId: string): Promise<Receipts> => {
   const { rows } = await db.query<Receipts & { last: number }>(

@@ -59,7 +59,8 @@ export const formatOf = (name: string, head: Buffer, among = formats): FileForma
 const gridOrRefused = formats.filter((format) => format !== json && format !== ndjson);
 
 /**
- * Opens a file in its `format`. If none is given, the content must be CSV or a workbook. @throws FileError
+ * Opens a file in its `format`. If none is given, the content must be CSV or a workbook.
+ * @throws FileError
  */
 export const openRecords = async (
   source: Source & { readonly format?: FileFormat },

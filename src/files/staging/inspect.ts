@@ -33,7 +33,8 @@ const defaultBulkBytes = 4 * 1024 * 1024;
 
 /**
  * Opens an input file as a table, and reports progress to `onRows` after each batch. The table has `scan`
- * only if the fast CSV path applies. @throws FileError
+ * only if the fast CSV path applies.
+ * @throws FileError
  */
 export const openInput = async (input: DataFile, options: InspectOptions): Promise<Table> => {
   const { size = 0 } = (await stat(input.path).catch(() => undefined)) ?? {};

@@ -70,8 +70,8 @@ async function* gunzip(file: LocalFile, limit: number): AsyncGenerator<Buffer> {
 }
 
 /**
- * Returns the file itself, or its data files if it is a gzip or zip archive (detected by content). @throws
- * FileError
+ * Returns the file itself, or its data files if it is a gzip or zip archive (detected by content).
+ * @throws FileError
  */
 export const unpack = async (
   scratch: Scratch,

@@ -127,7 +127,8 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
 
 /**
  * Infers the table's columns from a sample of its rows. Returns undefined if the result could differ from
- * that of profiling every row. @throws FileError
+ * that of profiling every row.
+ * @throws FileError
  */
 export const scanProfile = async (
   name: string,

@@ -33,7 +33,8 @@ const mayHaveRanges = async ({ part }: Sheet): Promise<boolean> => {
 
 /**
  * Reads a sheet's merged ranges, sorted from the top. They follow the cells in the file, so this needs a
- * separate pass. @throws FileError
+ * separate pass.
+ * @throws FileError
  */
 export const readMergedRanges = async (name: string, sheet: Sheet): Promise<MergedRange[]> => {
   const ranges: MergedRange[] = [];

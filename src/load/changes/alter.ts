@@ -54,7 +54,8 @@ export type Altered = {
 
 /**
  * Rejects changes to columns that access rules name, because masks, erasure and row filters find their
- * columns by name. @throws ExpectedError
+ * columns by name.
+ * @throws ExpectedError
  */
 const requireUnprotected = async (
   deps: LoadDeps,

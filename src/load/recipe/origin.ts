@@ -32,7 +32,8 @@ const partColumn = ({ columns }: Recipe, title: string): string =>
 
 /**
  * Returns the recipe plus the extra columns that the load request asks for: each row's file, line and run,
- * parts of the file name, and constants. @throws ExpectedError
+ * parts of the file name, and constants.
+ * @throws ExpectedError
  */
 export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }: LoadRequest): Recipe => {
   const fileName = fromName ?? recipe.fileName;
@@ -86,7 +87,8 @@ const partsOfName = (recipe: Recipe, pattern: string, file: string): Map<string,
 
 /**
  * Returns one file's values for the columns that the load adds: its name, line and run, parts of its name,
- * and constants. @throws ExpectedError if a value cannot be determined
+ * and constants.
+ * @throws ExpectedError if a value cannot be determined
  */
 export const originOf = (
   recipe: Recipe,

@@ -45,7 +45,8 @@ const withOriginColumns = (
 
 /**
  * Detects a file's columns and their types. A column whose type the options give keeps that type, or gets a
- * wider one. @throws FileError
+ * wider one.
+ * @throws FileError
  */
 export const describeInput = async (
   session: DuckSession,

@@ -126,7 +126,8 @@ const withWritten = async (
 
 /**
  * Returns the column types that the table needs for a file that declares its own types, and the file with its
- * text values converted to those types. @throws FileError
+ * text values converted to those types.
+ * @throws FileError
  */
 export const typedColumns = async (
   session: DuckSession,

@@ -22,9 +22,9 @@ export type WrittenColumn = {
 /**
  * Parses the distinct text values of a relation's column through a temporary CSV file, so that `1.250,50` and
  * `05/03/2026` are read as in any CSV load. `separator` is the temporary file's delimiter: a comma suggests a
- * decimal point, and a tab suggests no decimal mark. @returns how the column was read, and a relation with
- * the `text` and `value` of each value that fits @throws FileError if the values are ambiguous, or with
- * `strict` if a value does not fit
+ * decimal point, and a tab suggests no decimal mark.
+ * @returns how the column was read, and a relation with the `text` and `value` of each value that fits
+ * @throws FileError if the values are ambiguous, or with `strict` if a value does not fit
  */
 export const writtenValues = async (
   { connection, folder }: DuckSession,

@@ -48,7 +48,8 @@ const changeReaders = async (
 
 /**
  * Before a load's commit: revokes read access to the table from anyone whom the request's `readers` does not
- * include. @throws FenceLostError
+ * include.
+ * @throws FenceLostError
  */
 export const narrowReaders = async (
   deps: LoadDeps,
@@ -60,7 +61,8 @@ export const narrowReaders = async (
 
 /**
  * Once a load has succeeded: sets who may read the table to the request's `readers`, and returns whether that
- * changed anything. @throws FenceLostError
+ * changed anything.
+ * @throws FenceLostError
  */
 export const applyReaders = async (
   deps: LoadDeps,

@@ -49,8 +49,8 @@ export const matchColumns = (
 };
 
 /**
- * Returns the time zone in which to read a column's timestamps that have no UTC offset. @throws ExpectedError
- * if neither the options nor the recipe give one
+ * Returns the time zone in which to read a column's timestamps that have no UTC offset.
+ * @throws ExpectedError if neither the options nor the recipe give one
  */
 export const zoneIn = (recipe: Recipe, { timeZone }: InspectOptions, name: string): string => {
   const zone = optionFor(timeZone, name) ?? columnIn(recipe, name)?.timeZone ?? recipe.timeZone;
@@ -71,8 +71,8 @@ const statedType = ({ reader }: LoadRequest, { recipe }: Target, name: string): 
 };
 
 /**
- * Returns the table's existing columns, with any types that the options or the recipe set. @throws
- * ExpectedError if such a type is not an allowed widening of the current type
+ * Returns the table's existing columns, with any types that the options or the recipe set.
+ * @throws ExpectedError if such a type is not an allowed widening of the current type
  */
 const existingColumns = (request: LoadRequest, target: Target): Planned[] =>
   target.columns.map(({ name, type }) => {

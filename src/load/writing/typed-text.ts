@@ -5,8 +5,8 @@ import { FileError } from '../../platform/files/file-error.ts';
 import { problemOf, writtenValues } from '../sources/written-values.ts';
 
 /**
- * Returns the rows of `relation` with one text column parsed into `type`, as a load would parse it. @throws
- * ExpectedError for a value that is ambiguous or does not fit
+ * Returns the rows of `relation` with one text column parsed into `type`, as a load would parse it.
+ * @throws ExpectedError for a value that is ambiguous or does not fit
  */
 export const typedText = async (
   session: DuckSession,

@@ -64,8 +64,8 @@ const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolea
 };
 
 /**
- * Compares who can sign each kind of act before and after a mandate change. @param powers every power that an
- * order can request; give it if `before` covers only these powers
+ * Compares who can sign each kind of act before and after a mandate change.
+ * @param powers every power that an order can request; give it if `before` covers only these powers
  */
 export const impactOf = (
   before: QuorumInput,

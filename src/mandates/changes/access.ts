@@ -15,7 +15,8 @@ export const requireStaff = (principal: Principal): void => {
 
 /**
  * Staff may access every company, because a mandate applies in every bank department (area). A client may
- * access only its own company. @throws Problem `not-found`
+ * access only its own company.
+ * @throws Problem `not-found`
  */
 export const requireCompany = (principal: Principal, cnpj: string): void => {
   if (!isStaff(principal) && !principal.clients.has(cnpj)) throw noCompany();
@@ -49,7 +50,8 @@ export const mayApproveFromOutside = (principal: Principal): boolean =>
 
 /**
  * Only an administrator may approve a change that loosens the restrictions of their own bank department
- * (area). @throws Problem `second-person-required`
+ * (area).
+ * @throws Problem `second-person-required`
  */
 export const requireOutsider = (principal: Principal, loosened: readonly string[]): void => {
   const own = principal.scopes.has('admin') ? undefined : loosened.find((area) => belongsTo(principal, area));

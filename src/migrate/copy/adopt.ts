@@ -107,8 +107,8 @@ const loadFiles = async (
 };
 
 /**
- * Records the plan's relations in the target as owned by the migration. @throws ExpectedError if a table is
- * missing
+ * Records the plan's relations in the target as owned by the migration.
+ * @throws ExpectedError if a table is missing
  */
 const takeOwnership = (target: Target, plan: Plan): Promise<void> =>
   changeTarget(target, async (tx) => {

@@ -39,8 +39,8 @@ export type CopyDeps = {
 };
 
 /**
- * Checks that the plan accepts every data loss (truncated or unstorable value) counted in a table. @throws
- * ExpectedError for a loss that has not been accepted
+ * Checks that the plan accepts every data loss (truncated or unstorable value) counted in a table.
+ * @throws ExpectedError for a loss that has not been accepted
  */
 export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: LossesByColumn): void => {
   for (const { source, unstorable } of table.columns.filter(

@@ -41,8 +41,9 @@ import {
 import { updateTable } from './update-table.ts';
 
 /**
- * Reads the source database's structure from its catalog. @throws ExpectedError if the login cannot see every
- * object in the plan, or the structure does not match the plan
+ * Reads the source database's structure from its catalog.
+ * @throws ExpectedError if the login cannot see every object in the plan, or the structure does not match the
+ * plan
  */
 export const readPlannedModel = async (server: SqlServer, plan: Plan): Promise<SourceModel> => {
   const model = await readModel(server);
@@ -253,7 +254,9 @@ const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise
 /**
  * Brings the target up to date with the source. The first run copies everything, a run after an interruption
  * resumes, and later runs copy only changes.
- * @throws LeaseHeldError @throws FenceLostError @throws SourceUnavailableError
+ * @throws LeaseHeldError
+ * @throws FenceLostError
+ * @throws SourceUnavailableError
  * @throws ExpectedError if the source's structure has changed, a loss was not accepted, or the target rejects
  * the SQL
  */

@@ -241,8 +241,8 @@ export const trimTarget = async (
 };
 
 /**
- * Runs a SQL file of the plan, unless it has already run. @throws ExpectedError if it fails or was edited
- * after it ran
+ * Runs a SQL file of the plan, unless it has already run.
+ * @throws ExpectedError if it fails or was edited after it ran
  */
 export const applyFile = async (target: Target, path: string, sql: string): Promise<void> =>
   changeTarget(target, async (tx) => {

@@ -31,8 +31,8 @@ type Facts = {
 };
 
 /**
- * Returns the data losses to list in the certificate. @throws ExpectedError for a loss that the plan has not
- * accepted
+ * Returns the data losses to list in the certificate.
+ * @throws ExpectedError for a loss that the plan has not accepted
  */
 export const acceptedLosses = (plan: Plan, { tables }: Evidence): Certificate['losses'] =>
   countLosses(plan, (source) => tables.find(({ table }) => table.source === source)?.losses ?? {}).map(
@@ -85,8 +85,8 @@ const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
 };
 
 /**
- * Issues and signs a certificate for a comparison that found no differences. @throws ExpectedError for a data
- * loss that the plan has not accepted
+ * Issues and signs a certificate for a comparison that found no differences.
+ * @throws ExpectedError for a data loss that the plan has not accepted
  */
 export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promise<Proven> => {
   const { plan, model, evidence, freeze } = facts;

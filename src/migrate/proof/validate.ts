@@ -49,7 +49,8 @@ export const examine = async (
 /**
  * Returns normally if source and target are equal. Otherwise marks the migration as no longer proven, and
  * makes the next run copy the differing key ranges again, even if neither change tracking nor the target's
- * range records show a change. @throws UnequalError
+ * range records show a change.
+ * @throws UnequalError
  */
 export const requireEqual = async (
   held: LeasedMigration,

@@ -256,7 +256,8 @@ const readerOf = (type: number, place: Place, rules: ColumnRules): ReadValue | u
  * Parses a COLMETADATA token ([MS-TDS] 2.2.7.4), starting after its type byte. Returns a value reader per
  * column and the token's end offset. `rulesOf` gives, by column index, the handling of values that PostgreSQL
  * cannot store.
- * @throws `incomplete` @throws ExpectedError for a type that must be converted in the query
+ * @throws `incomplete`
+ * @throws ExpectedError for a type that must be converted in the query
  */
 export const readColumns = (
   from: Buffer,

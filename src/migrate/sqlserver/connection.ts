@@ -101,7 +101,8 @@ async function* packetsOf(response: Readable, signal: AbortSignal): AsyncGenerat
  * rounds decimals and money, drops time zone offsets and uses five times the CPU. `messageIo` is
  * undocumented, so the tedious version is pinned and every test reads through it. The 46 MB of dependencies
  * that tedious needs only for Microsoft Entra ID are excluded by `overrides` in package.json.
- * @throws ExpectedError for an invalid address @throws SourceUnavailableError
+ * @throws ExpectedError for an invalid address
+ * @throws SourceUnavailableError
  */
 export const openSqlServer = async (address: string, signal?: AbortSignal): Promise<SqlServer> => {
   signal?.throwIfAborted();

@@ -92,8 +92,9 @@ const rowWithBitmap = 0xd2;
 const error = 0xaa;
 
 /**
- * Parses the token at `at` ([MS-TDS] 2.2.7) and returns its end offset. @throws `incomplete` @throws
- * ExpectedError
+ * Parses the token at `at` ([MS-TDS] 2.2.7) and returns its end offset.
+ * @throws `incomplete`
+ * @throws ExpectedError
  */
 const parseToken = (parser: Parser, from: Buffer, at: number): number => {
   const type = from[at] ?? 0;
@@ -136,7 +137,8 @@ const parseTokens = (parser: Parser, from: Buffer): number => {
 /**
  * Converts a TDS response to COPY text, in blocks of complete rows. `message` yields packets of any size;
  * memory use is bounded by a packet, a row and a block. `reading` is updated with the progress.
- * @throws SqlServerError @throws ExpectedError for a column that must be converted in the query
+ * @throws SqlServerError
+ * @throws ExpectedError for a column that must be converted in the query
  */
 export async function* copyTextOf(
   message: AsyncIterable<Buffer>,

@@ -101,8 +101,8 @@ const currentRecord = async (
 
 /**
  * Checks that the given plan is the one recorded in the target. A plan also counts as the same if it was
- * edited in its original folder, or extended in another folder. @throws ExpectedError for a different plan
- * with the same name
+ * edited in its original folder, or extended in another folder.
+ * @throws ExpectedError for a different plan with the same name
  */
 const requireSamePlan = async (
   { target, targetName }: MigrateDeps,
@@ -132,7 +132,8 @@ const requireSamePlan = async (
 
 /**
  * Runs `work` under the installation's lease and the target's lock.
- * @throws LeaseHeldError @throws ExpectedError if the target is busy, or has another plan of this name
+ * @throws LeaseHeldError
+ * @throws ExpectedError if the target is busy, or has another plan of this name
  */
 export const withLockedMigration = <Result>(
   deps: MigrateDeps,
@@ -294,7 +295,8 @@ export const withMigrationLease = <Result>(
 
 /**
  * Applies a state machine transition (`step`) to the phase in the target's migration record, and returns the
- * new phase. @throws FenceLostError
+ * new phase.
+ * @throws FenceLostError
  */
 export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proof) => {
   const { rows } = await tx.query<Pick<MigrationRecord, 'phase'>>(
@@ -313,7 +315,8 @@ export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proo
 
 /**
  * Moves the migration to its next phase in the target, and copies that phase to the installation's database.
- * The `also` callback runs in the transaction that writes the copy. @throws FenceLostError
+ * The `also` callback runs in the transaction that writes the copy.
+ * @throws FenceLostError
  */
 export const advance = async (
   { journal, target, targetName, record }: LeasedMigration,

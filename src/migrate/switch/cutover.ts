@@ -242,7 +242,8 @@ type AlreadySwitched = { readonly jws: string; readonly isRepeated: boolean };
  * Moves the applications from the source to the target: copies and verifies while the source is in use,
  * freezes it, copies and verifies the last changes, and switches. If that fails or times out, the source is
  * thawed. For a target that was already switched, see `repeatSwitch`.
- * @throws UnequalError @throws ExpectedError
+ * @throws UnequalError
+ * @throws ExpectedError
  */
 export const cutOver = (deps: ValidateDeps, request: CutoverRequest): Promise<Proven | AlreadySwitched> =>
   withLockedMigration(deps, request, 'cutover', async (locked) => {

@@ -45,8 +45,8 @@ const changedInTarget = async ({ target }: MigrateDeps, record: MigrationRecord)
 
 /**
  * Checks that the source still matches the cutover's equality proof. `since` is the change tracking version
- * of an earlier check, so that tracked tables need not be read in full again. @throws ExpectedError if the
- * source has changed
+ * of an earlier check, so that tracked tables need not be read in full again.
+ * @throws ExpectedError if the source has changed
  */
 const requireSameSource = (
   deps: MigrateDeps,

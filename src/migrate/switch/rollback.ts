@@ -94,8 +94,8 @@ const dropIfEmpty = async (tx: Tx, { identity }: TargetObject): Promise<void> =>
 
 /**
  * Drops the relations and collations of the given plans, the objects created by their `ddl/` and `views/`
- * files, and the migration's schemas that are then empty. Returns the dropped tables. @throws ExpectedError
- * if the migration does not own one of these objects, or other objects depend on one
+ * files, and the migration's schemas that are then empty. Returns the dropped tables.
+ * @throws ExpectedError if the migration does not own one of these objects, or other objects depend on one
  */
 const removeObjects = async (
   tx: Tx,

@@ -266,8 +266,8 @@ const gatherRows = async (
 /**
  * Scores a query's rows and replaces a lake table with the result in one commit, so running it twice is
  * harmless. The scores equal those of the API, but no applicant below the cut-off is approved for
- * exploration, and no decision or review is stored. @throws ExpectedError if a column is missing, the key is
- * not unique, or the table belongs to another writer
+ * exploration, and no decision or review is stored.
+ * @throws ExpectedError if a column is missing, the key is not unique, or the table belongs to another writer
  */
 export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<BatchResult> => {
   const { pool, clock, session } = deps;

@@ -103,8 +103,8 @@ const shadowScore = async (
 };
 
 /**
- * Loads a model's champion. @throws Problem `not-found` if the model has no champion or belongs to another
- * bank department (area)
+ * Loads a model's champion.
+ * @throws Problem `not-found` if the model has no champion or belongs to another bank department (area)
  */
 const championOf = async (db: Db, principal: Principal, model: string) => {
   const roles = await currentRoles(db, model);
@@ -194,15 +194,15 @@ const viewOf = async (db: Db, kept: StoredDecision): Promise<DecisionView> => {
 type Areas = Pick<Principal, 'areas'>;
 
 /**
- * Returns a decision with its reasons. @throws Problem `not-found` if it does not exist or belongs to another
- * bank department (area)
+ * Returns a decision with its reasons.
+ * @throws Problem `not-found` if it does not exist or belongs to another bank department (area)
  */
 export const findDecision = async (db: Db, principal: Areas, decisionId: string): Promise<DecisionView> =>
   viewOf(db, await requireDecision(db, principal, decisionId));
 
 /**
- * Returns a stored decision. @throws Problem `not-found` if it does not exist or belongs to another bank
- * department (area)
+ * Returns a stored decision.
+ * @throws Problem `not-found` if it does not exist or belongs to another bank department (area)
  */
 export const requireDecision = async (
   db: Db,

@@ -40,7 +40,8 @@ export const readMonitoringResult = async (db: Db, model: string): Promise<Monit
 
 /**
  * Measures the champion as of today and stores the result. The model's bank department (area) is notified of
- * new critical alerts. @returns undefined if the model has no champion, and so nothing to monitor
+ * new critical alerts.
+ * @returns undefined if the model has no champion, and so nothing to monitor
  */
 export const monitorModel = async (
   deps: TrainDeps,

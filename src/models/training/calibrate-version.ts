@@ -58,8 +58,8 @@ const withCurrentLevel = (bands: readonly MonthBand[], calibration: Calibration)
 
 /**
  * Fits the mapping from score to probability of default, on the newest six months of applicants who are
- * neither in the training data nor in the back-test. @throws ExpectedError if the score does not separate
- * good from bad applicants
+ * neither in the training data nor in the back-test.
+ * @throws ExpectedError if the score does not separate good from bad applicants
  */
 export const calibrateVersion = async (
   { session }: PeopleDeps,

@@ -77,7 +77,8 @@ const documentsPerBatch = 500;
 
 /**
  * Marks for a recheck the orders affected by the oldest queued mandate and partner changes, and removes those
- * changes from the queue in the same transaction. @returns whether more changes may be waiting
+ * changes from the queue in the same transaction.
+ * @returns whether more changes may be waiting
  */
 export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
   if ((await db.query('SELECT FROM mudancas_a_propagar LIMIT 1')).rowCount === 0) return false;

@@ -90,8 +90,8 @@ const findDecision = async (db: Pool, orderKey: string, code: string) => {
 };
 
 /**
- * Verifies a document's code for the public endpoint. @throws Problem `not-found`, whether the order or the
- * code is wrong
+ * Verifies a document's code for the public endpoint.
+ * @throws Problem `not-found`, whether the order or the code is wrong
  */
 export const confirm = async (
   { db, jwks, clock }: { db: Pool; jwks: () => Promise<PublicJwks>; clock: () => Date },

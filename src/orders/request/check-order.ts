@@ -50,8 +50,8 @@ const readInThread = openFairThreads<Uint8Array, ThreadResult>(new URL('./read-o
 
 /**
  * Parses and validates a large request body in a worker thread, for `checkOrder`. Only routes with
- * `parsesInThread` leave a body unparsed; any other body is returned unchanged. @throws Problem as
- * `readJsonBody` does
+ * `parsesInThread` leave a body unparsed; any other body is returned unchanged.
+ * @throws Problem as `readJsonBody` does
  */
 export const readLargeBody = async ({ principal }: Caller, body: unknown): Promise<unknown> => {
   if (!Buffer.isBuffer(body)) return body;

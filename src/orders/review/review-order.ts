@@ -20,7 +20,8 @@ import { type BoundResolution, checkResolutions } from './resolution.ts';
 import type { Review } from './review.ts';
 
 /**
- * Loads an order that is waiting for a review. @throws Problem `not-found`; `conflict` if it is not waiting
+ * Loads an order that is waiting for a review.
+ * @throws Problem `not-found`; `conflict` if it is not waiting
  */
 export const getOrderAwaitingReview = async (
   deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
@@ -33,8 +34,9 @@ export const getOrderAwaitingReview = async (
 };
 
 /**
- * Attaches to each review answer the hash of the item that it answers. @throws Problem `conflict` if the
- * order's questions no longer match `digest`; `validation-failed` if an answer matches no open question
+ * Attaches to each review answer the hash of the item that it answers.
+ * @throws Problem `conflict` if the order's questions no longer match `digest`; `validation-failed` if an
+ * answer matches no open question
  */
 export const bindResolutions = async (
   { db }: Pick<OrdersDeps, 'db'>,

@@ -184,8 +184,9 @@ const commit = async (
 /**
  * Checks a decided order against the current signing powers, and stores the result: which signatures count, a
  * new decision, the start or end of a hold, or the contradiction flag of a signed order. An order past its
- * deadline expires instead. Safe to interrupt, retry and run concurrently. @throws Problem
- * `partner-unavailable`, unless `cause` is `change` or `signatures`, in which case the check is retried later
+ * deadline expires instead. Safe to interrupt, retry and run concurrently.
+ * @throws Problem `partner-unavailable`, unless `cause` is `change` or `signatures`, in which case the check
+ * is retried later
  */
 export const revalidate = async (
   deps: RevalidationDeps,

@@ -157,8 +157,9 @@ function assertAcceptsSignatures(order: SigningRow | undefined): asserts order i
 /**
  * Records who signed and when, and checks whether they had the signing power at that time. A signature that
  * was reported before is ignored, so a report can be repeated. A signed order still accepts further
- * signatures. @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is
- * withdrawn or has expired
+ * signatures.
+ * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or
+ * has expired
  */
 export const reportSignatures = async (
   deps: CertifyingDeps,

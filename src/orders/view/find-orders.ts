@@ -33,8 +33,8 @@ export const missingOrder = async (
 };
 
 /**
- * Loads an order for a reader. @throws Problem `not-found`, also for another area's order, so that its
- * existence is not disclosed
+ * Loads an order for a reader.
+ * @throws Problem `not-found`, also for another area's order, so that its existence is not disclosed
  */
 export const getOrder = async (
   deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
@@ -62,8 +62,8 @@ export const requireOrder = async (
 };
 
 /**
- * Lists the orders that the caller may see. @throws Problem `forbidden` if `areaId` is not one of the token's
- * areas
+ * Lists the orders that the caller may see.
+ * @throws Problem `forbidden` if `areaId` is not one of the token's areas
  */
 export const findOrders = async (
   { db }: Pick<OrdersDeps, 'db'>,
@@ -72,8 +72,8 @@ export const findOrders = async (
 ) => listOrders(db, { ...filter, areas: requestedAreas(principal, areaId, 'orders') });
 
 /**
- * Counts waiting orders and those created today in São Paulo. @throws Problem `forbidden` as `findOrders`
- * does
+ * Counts waiting orders and those created today in São Paulo.
+ * @throws Problem `forbidden` as `findOrders` does
  */
 export const countViews = async (
   { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>,

@@ -182,8 +182,8 @@ const profilesOf = async ({ header, batches }: Table, signal?: AbortSignal): Pro
 };
 
 /**
- * Matches the file's headers to silver's fields and detects each column's format, in one pass. @throws
- * FileError
+ * Matches the file's headers to silver's fields and detects each column's format, in one pass.
+ * @throws FileError
  */
 export const readColumns = async (
   file: Source,

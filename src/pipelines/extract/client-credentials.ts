@@ -4,7 +4,8 @@ import type { ClientCredentials } from '../definition/declaration.ts';
 import { asRefusal, type Transport } from './http.ts';
 
 /**
- * Returns a bearer token. Pass a rejected token to get a new one. @throws Refusal if no token can be obtained
+ * Returns a bearer token. Pass a rejected token to get a new one.
+ * @throws Refusal if no token can be obtained
  */
 export type Tokens = (signal: AbortSignal, refused?: string) => Promise<string>;
 

@@ -33,7 +33,8 @@ export const endNotice = (
 };
 
 /**
- * Checks that the response to an unpaginated request announces no further pages. @throws PaginationLostError
+ * Checks that the response to an unpaginated request announces no further pages.
+ * @throws PaginationLostError
  */
 export const requireOnlyPage = (page: Page, isFullList = false): void => {
   if (flagsMore(page)) throw new PaginationLostError('the API says that it has more: declare its pagination');

@@ -69,8 +69,8 @@ const queryEvents = async (
 const tries = 60;
 
 /**
- * Waits until the stream has committed past the window's end. @throws PipelineError if it is stalled or has
- * no consumer
+ * Waits until the stream has committed past the window's end.
+ * @throws PipelineError if it is stalled or has no consumer
  */
 const untilCommitted = async (
   { pool, sleep: pause }: Pick<PipelineDeps, 'pool' | 'sleep'>,
@@ -105,7 +105,9 @@ export type EventWindow = {
 
 /**
  * Registers the stream's commits within a time window as a set of captured responses, ready to merge into
- * silver. @throws PipelineError @throws FenceLostError
+ * silver.
+ * @throws PipelineError
+ * @throws FenceLostError
  */
 export const captureEvents = async (
   deps: ReadDeps & Pick<PipelineDeps, 'pool' | 'clock' | 'sleep'>,

@@ -45,8 +45,8 @@ export const eventTable = (stream: string): string => `bronze.${stream}`;
 export const quarantineTable = (stream: string): string => `bronze.${stream}_quarentena`;
 
 /**
- * Finds or creates an event table. @throws Error if a table with other columns, such as a pipeline's, has
- * that name
+ * Finds or creates an event table.
+ * @throws Error if a table with other columns, such as a pipeline's, has that name
  */
 const ensure = async (lake: Lake, name: string, columns: Columns): Promise<Table> => {
   const found = await findTable(lake, name);

@@ -6,8 +6,8 @@ import { messageOf } from '../../shared/errors.ts';
 import type { ResultColumn } from './silver-tables.ts';
 
 /**
- * Returns a SELECT's columns with their Iceberg types. @throws ExpectedError if the SQL is invalid or a type
- * is unsupported
+ * Returns a SELECT's columns with their Iceberg types.
+ * @throws ExpectedError if the SQL is invalid or a type is unsupported
  */
 export const resultColumns = async (
   connection: DuckDBConnection,

@@ -92,7 +92,8 @@ type Changes = { readonly now: SchemaChange[]; readonly withRows: SchemaChange[]
 
 /**
  * Returns the schema changes that give a table at least these columns or, with `reshape`, exactly these.
- * Columns keep their order. @throws ContractError if the contract or the stored rows do not allow the changes
+ * Columns keep their order.
+ * @throws ContractError if the contract or the stored rows do not allow the changes
  */
 const changesFor = (
   pipeline: Pipeline,
@@ -162,7 +163,8 @@ const partitioningOf = ({ silver: { partition } }: Pipeline): PartitionBy[] =>
 
 /**
  * Returns the table with these columns and the declared partitioning, and the schema changes that its commit
- * must make. @throws ContractError as `changesFor`
+ * must make.
+ * @throws ContractError as `changesFor`
  */
 const prepareTable = async (
   lake: Lake,
@@ -211,8 +213,8 @@ const sourceLayoutOf = ({ source, silver }: Pipeline): SourceLayout => {
 };
 
 /**
- * Declares silver's personal columns. The history, quarantine, change and bronze tables inherit them. @throws
- * ContractError
+ * Declares silver's personal columns. The history, quarantine, change and bronze tables inherit them.
+ * @throws ContractError
  */
 const withPersonal = async (
   lake: Lake,

@@ -51,10 +51,10 @@ export type MergeSilverResult = {
  * watermark, the ledger's windows, the quarantine and the invalidation of gold.
  *
  * If a waiting response or a row version in it is older than what silver has, or the code has changed, silver
- * is rebuilt from all responses, so the result does not depend on their order. @throws PipelineError if
- * `silver.expects`, the contract, the limit on quarantined rows, the size guard of a full list or a check
- * stops the merge. The capture sets are then abandoned so that they are fetched again, and silver is
- * unchanged.
+ * is rebuilt from all responses, so the result does not depend on their order.
+ * @throws PipelineError if `silver.expects`, the contract, the limit on quarantined rows, the size guard of a
+ * full list or a check stops the merge. The capture sets are then abandoned so that they are fetched again,
+ * and silver is unchanged.
  */
 export const mergeSilver = async (
   deps: PipelineDeps,
@@ -220,7 +220,8 @@ export type Proposal = {
 /**
  * Computes the merged silver without committing it, and applies the contract, the size guard of full lists,
  * the limit on quarantined rows and the checks. Plans (dry runs) and runs both use it, so they agree. The
- * caller enforces blocking checks (`requireQuality`). @throws PipelineError
+ * caller enforces blocking checks (`requireQuality`).
+ * @throws PipelineError
  */
 export const withProposal = async <T>(
   deps: SilverDeps & Pick<PipelineDeps, 'clock' | 'failpoint'>,

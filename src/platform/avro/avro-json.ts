@@ -60,7 +60,8 @@ export const forEachItem = (cursor: Cursor, item: () => void): void => {
 };
 
 /**
- * Subtracts `length` characters from the cursor's output budget. @throws AvroError if the budget is exceeded
+ * Subtracts `length` characters from the cursor's output budget.
+ * @throws AvroError if the budget is exceeded
  */
 export const spend = (cursor: Cursor, length: number): void => {
   cursor.budget -= length;
@@ -221,7 +222,8 @@ export const avroReader = (schema: string, references: readonly string[] = []): 
 };
 
 /**
- * Decodes bytes that hold exactly one value to JSON text of at most `maxLength` characters. @throws AvroError
+ * Decodes bytes that hold exactly one value to JSON text of at most `maxLength` characters.
+ * @throws AvroError
  */
 export const avroToJson = (read: AvroReader, bytes: Buffer, maxLength: number): string => {
   const cursor = { bytes, at: 0, budget: maxLength };

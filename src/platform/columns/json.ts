@@ -44,7 +44,8 @@ const unlessTooDeep = <T>(work: () => T, other: () => T): T => {
 /**
  * Parses JSON without loss: numbers keep their digits, and a repeated member keeps all its values. Values
  * that are nested too deeply are replaced with a placeholder. `valueText` reports repeated members and
- * placeholders. @throws SyntaxError if the text is not JSON
+ * placeholders.
+ * @throws SyntaxError if the text is not JSON
  */
 export const parseExact = (text: string): unknown => (parseNatively(text) ?? [parseLosslessly(text)])[0];
 

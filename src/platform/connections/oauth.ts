@@ -11,8 +11,8 @@ export type PostForm = (request: {
 }) => Promise<{ readonly status: number; readonly body: Uint8Array }>;
 
 /**
- * Returns a valid access token. Pass a token that a server rejected to force a renewal. @throws
- * ConnectionError
+ * Returns a valid access token. Pass a token that a server rejected to force a renewal.
+ * @throws ConnectionError
  */
 export type TokenSource = (refused?: string) => Promise<string>;
 

@@ -41,7 +41,8 @@ export const headOf = async (source: Source): Promise<Buffer> => {
 
 /**
  * The chunks of `chunksOf` in one shared buffer, for a reader that keeps none of them. A new buffer for each chunk
- * makes the garbage collector cost more than the reading. @throws FileError
+ * makes the garbage collector cost more than the reading.
+ * @throws FileError
  */
 export async function* blocksOf(source: Source, signal?: AbortSignal): AsyncGenerator<Buffer> {
   if ('bytes' in source) return yield* chunksOf(source);

@@ -348,8 +348,8 @@ export const mayUseArea = ({ areas }: Pick<Principal, 'areas'>, areaId: string):
   areas.has(areaId) || areas.has('*');
 
 /**
- * Requires access to all bank departments (areas), for resources that belong to no single department. @throws
- * Problem `forbidden`
+ * Requires access to all bank departments (areas), for resources that belong to no single department.
+ * @throws Problem `forbidden`
  */
 export const requireEveryArea = (principal: Pick<Principal, 'areas'>, what: string): void => {
   if (!isForEveryArea(principal))

@@ -101,7 +101,8 @@ const storeOneResponseSql = `
   ) ${storeResponsesSql('resposta')}`;
 
 /**
- * Stores one response. @throws Problem `request-in-progress` if the key is in use; the transaction must be rolled back
+ * Stores one response.
+ * @throws Problem `request-in-progress` if the key is in use; the transaction must be rolled back
  */
 export const storeResponse = async (
   db: Db,

@@ -78,7 +78,8 @@ export class Problem extends Error {
 }
 
 /**
- * Validates a pagination cursor. @throws Problem `invalid-cursor` if no previous page could have returned it
+ * Validates a pagination cursor.
+ * @throws Problem `invalid-cursor` if no previous page could have returned it
  */
 export const checkedCursor = (
   cursor: string | undefined,

@@ -122,8 +122,8 @@ export const isBehind = async (stores: Stores, depth: 'head' | 'all' = 'head'): 
 };
 
 /**
- * Checks that the database is not older than the store. Call it before deleting anything. @throws
- * DatabaseBehindError
+ * Checks that the database is not older than the store. Call it before deleting anything.
+ * @throws DatabaseBehindError
  */
 export const requireCurrentDatabase = async (
   stores: Stores,

@@ -14,8 +14,9 @@ export type RegisteredSchema =
 
 export type SchemaRegistry = {
   /**
-   * Returns the schema with this id. @throws Error if the registry is unavailable or rejects the request; the
-   * event may be valid, so it must be retried
+   * Returns the schema with this id.
+   * @throws Error if the registry is unavailable or rejects the request; the event may be valid, so it must
+   * be retried
    */
   readonly schema: (id: number) => Promise<RegisteredSchema>;
   /** Checks that the registry is reachable. @throws Error with the cause */

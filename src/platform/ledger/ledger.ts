@@ -211,7 +211,8 @@ const started = `attempts = i.attempts + 1, run_id = $3, lease_name = $4, fence 
 /**
  * Starts a pipeline run on an interval that is planned, failed, or running under a lease that is no longer
  * held. Counts an attempt.
- * @throws FenceLostError @throws ExpectedError
+ * @throws FenceLostError
+ * @throws ExpectedError
  */
 export const start = async (
   tx: Tx,
@@ -231,7 +232,8 @@ export const start = async (
  * Hands a running interval over to another pipeline run. If the caller holds the lease that started the
  * interval, no new attempt is counted. Otherwise this calls `start`, which requires that the earlier lease is
  * no longer held.
- * @throws FenceLostError @throws ExpectedError
+ * @throws FenceLostError
+ * @throws ExpectedError
  */
 export const takeOver = async (tx: Tx, run: Run): Promise<void> => {
   const { id, fence, runId } = run;
@@ -290,7 +292,8 @@ export const markDone = async (
 /**
  * Records a failed pipeline run: the interval becomes `failed` if attempts are left, otherwise `hole`
  * (abandoned). Call it in a new transaction, after the failed run's transaction has been rolled back.
- * @throws FenceLostError @throws ExpectedError if this run is not the one processing the interval
+ * @throws FenceLostError
+ * @throws ExpectedError if this run is not the one processing the interval
  */
 export const markFailed = async (
   tx: Tx,
@@ -313,7 +316,8 @@ export const markFailed = async (
 /**
  * Reopens a done interval, in the transaction that changes its data: as `planned` if its source has changed,
  * or as `hole` if its data was rolled back. Its output stays in the history.
- * @throws FenceLostError @throws ExpectedError
+ * @throws FenceLostError
+ * @throws ExpectedError
  */
 export const reopen = async (
   tx: Tx,

@@ -14,8 +14,8 @@ export type LinkKeys = {
 };
 
 /**
- * Validates a link's lifetime. @throws RangeError unless it is a whole number of seconds, from 1 to seven
- * days
+ * Validates a link's lifetime.
+ * @throws RangeError unless it is a whole number of seconds, from 1 to seven days
  */
 export const checkExpiry = (seconds: number): number => {
   if (!Number.isInteger(seconds) || seconds < 1 || seconds > maxLinkSeconds) {

@@ -39,13 +39,13 @@ type Wanted = {
 
 export type S3Get = {
   /**
-   * Gets an object. @throws ObjectNotFoundError; RangeError; Error if S3 rejects the request or all attempts
-   * fail
+   * Gets an object.
+   * @throws ObjectNotFoundError; RangeError; Error if S3 rejects the request or all attempts fail
    */
   readonly get: (key: string, options?: GetOptions) => Promise<ObjectBody>;
   /**
-   * Gets one page of a listing. Its prefix, folders and keys are relative to the store's prefix. @throws
-   * Error as `get`
+   * Gets one page of a listing. Its prefix, folders and keys are relative to the store's prefix.
+   * @throws Error as `get`
    */
   readonly list: (request: ListRequest, signal?: AbortSignal) => Promise<ListPage>;
   readonly close: () => Promise<void>;

@@ -16,7 +16,8 @@ export type S3Location = {
 };
 
 /**
- * Parses an S3 store URL. @throws Error unless it is `s3://bucket/prefix`; BadKeyError for an invalid prefix
+ * Parses an S3 store URL.
+ * @throws Error unless it is `s3://bucket/prefix`; BadKeyError for an invalid prefix
  */
 export const s3Location = (
   url: string,

@@ -44,12 +44,13 @@ export type Store = {
   /** Earlier URLs of the same objects, if the store was copied or is a replica. */
   readonly formerUrls?: readonly string[];
   /**
-   * Writes an object atomically. @throws ObjectExistsError with `ifNoneMatch`; StoreFullError; BadKeyError
+   * Writes an object atomically.
+   * @throws ObjectExistsError with `ifNoneMatch`; StoreFullError; BadKeyError
    */
   readonly put: (key: string, body: PutBody, options?: PutOptions) => Promise<{ readonly size: number }>;
   /**
-   * Reads an object. @throws ObjectNotFoundError; BadKeyError; RangeError for a range that starts beyond the
-   * end
+   * Reads an object.
+   * @throws ObjectNotFoundError; BadKeyError; RangeError for a range that starts beyond the end
    */
   readonly get: (key: string, options?: GetOptions) => Promise<ObjectBody>;
   /** Every object whose key begins with `prefix` (plain text, not a folder), in no promised order. */

@@ -18,8 +18,8 @@ export const nameOf = (file: string | undefined): string =>
   file === undefined || file === '-' ? 'standard input' : file;
 
 /**
- * Rethrows an error from reading a file. @throws ExpectedError for a file system error; any other error
- * unchanged.
+ * Rethrows an error from reading a file.
+ * @throws ExpectedError for a file system error; any other error unchanged.
  */
 export const refuseUnreadable = (error: unknown, file: string | undefined): never => {
   if (error instanceof ExpectedError || !(error instanceof Error && 'code' in error)) throw error;

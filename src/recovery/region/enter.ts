@@ -31,7 +31,9 @@ export type EnterRegion = Pick<RegionLeaseOptions, 'signal' | 'notice' | 'onStan
 /**
  * Waits until this region is the active one. If another region was active last, the embedded database is
  * restored from the backups, and the old database folder is kept under another name. An external database
- * (`DATABASE_URL`) must fail over by itself. @throws AbortError @throws ExpectedError if `restoreHome` does
+ * (`DATABASE_URL`) must fail over by itself.
+ * @throws AbortError
+ * @throws ExpectedError if `restoreHome` does
  */
 export const enterRegion = async (
   config: Config,

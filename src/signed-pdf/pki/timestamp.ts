@@ -35,7 +35,8 @@ export const verifyTimestamp = (
 
 /**
  * Checks the requirements of a timestamp that do not depend on the trust store: algorithm, key usage and
- * time. @throws Refusal
+ * time.
+ * @throws Refusal
  */
 export const checkTimestamp = ({ info: { genTime }, authority, weakness }: Timestamp, now: Date): void => {
   if (weakness) throw new Refusal('weak_algorithm', `It uses ${weakness}.`);

@@ -113,8 +113,9 @@ const revived = ({ first, captures }: Batch): Batch => ({
 
 /**
  * Converts batches to typed files for another process's run until none is left, and returns how many it
- * converted. @throws ExpectedError if this process has another version of the pipeline @throws ContractError
- * on a contract violation, which the other process then encounters too
+ * converted.
+ * @throws ExpectedError if this process has another version of the pipeline
+ * @throws ContractError on a contract violation, which the other process then encounters too
  */
 export const assistTyping = (
   deps: PipelineDeps & ReadDeps,

@@ -147,8 +147,8 @@ const typedRows = (
 };
 
 /**
- * Converts a batch of responses to a typed Parquet data file in one pass. @throws ContractError if the
- * contract says to stop
+ * Converts a batch of responses to a typed Parquet data file in one pass.
+ * @throws ContractError if the contract says to stop
  */
 export const typeBatch = async (
   deps: ReadDeps,

@@ -37,7 +37,8 @@ export type TypingDeps = Omit<SharingDeps, 'assistance' | 'run'> & {
 /**
  * Step 1: converts responses to typed Parquet files, a batch at a time, so that memory use stays bounded.
  * Nothing outside the DuckDB session changes. `prefix` is prepended to the names of the relations that it
- * creates. @throws ContractError if the contract says to stop
+ * creates.
+ * @throws ContractError if the contract says to stop
  */
 export const typeRecords = async (
   deps: TypingDeps,

@@ -38,7 +38,8 @@ export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipe
 /**
  * Converts the capture sets' responses to typed records, and selects silver's rows from them (step 2). With
  * `reshape`, the columns come only from the pipeline's definition and the responses, not from the existing
- * table. @throws ContractError
+ * table.
+ * @throws ContractError
  */
 export const readLines = async (
   deps: SilverDeps,

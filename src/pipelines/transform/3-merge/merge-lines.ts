@@ -44,7 +44,8 @@ export type MergedSilver = Omit<Merge, 'counts'> &
 
 /**
  * Step 3: computes the row versions from all captured responses (`rebuild`), or from the new responses on top
- * of silver. Call it after the quality checks have quarantined their failing rows. @throws PipelineError
+ * of silver. Call it after the quality checks have quarantined their failing rows.
+ * @throws PipelineError
  * @throws LateVersionError
  */
 export const mergeLines = async (

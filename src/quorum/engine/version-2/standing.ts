@@ -76,8 +76,8 @@ export const NO_REPAIR = -1;
 export type Repaired = { readonly has: (repair: number) => boolean };
 
 /**
- * Computes the status of every person, membership, fact and rule of a case. @throws TypeError for an input
- * that did not pass `parseInput`.
+ * Computes the status of every person, membership, fact and rule of a case.
+ * @throws TypeError for an input that did not pass `parseInput`.
  */
 export const assess = (input: QuorumInput): Standing => {
   const at = instantOf(input.at);

@@ -39,7 +39,8 @@ type Job = {
 
 /**
  * Sorts the incoming rows into the source's order (see `orderSql`). In an incremental merge, it also drops
- * rows that repeat an older version. @throws LateVersionError
+ * rows that repeat an older version.
+ * @throws LateVersionError
  */
 export const orderLines = async (
   deps: SilverDeps,
@@ -134,7 +135,8 @@ const findStored = async (
 
 /**
  * Checks that no silver row is newer than an incoming truncate record, which would wrongly delete that row
- * too. @throws LateVersionError
+ * too.
+ * @throws LateVersionError
  */
 const requireNothingNewer = async (
   { deps, pipeline, order: { newest } }: Job,
