@@ -53,7 +53,7 @@ describe.skipIf(missing !== undefined)(
     dataTests();
     companyTests();
     workListTests();
-    // Before `groundTests`, whose sample file has acts of its own, which disable the usual ones.
+    // Before `groundTests`, whose sample file renames the act of selling real estate.
     grantTests();
     groundTests();
     instrumentTests();
