@@ -6,6 +6,7 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { upgradeCorrectedMandates } from './corrected-mandates.ts';
 import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
@@ -94,6 +95,7 @@ const forEachRelease = (prefix: string, run: Scenario['run']): Record<string, Sc
 const scenarios: Record<string, Scenario> = {
   ...forEachRelease('', upgradeHome),
   'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
+  'corrected-0.4.0': { version: '0.4.0', run: upgradeCorrectedMandates },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
 };
 

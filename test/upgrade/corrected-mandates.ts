@@ -1,0 +1,69 @@
+// An open order that had a quorum only by an old release's reading must go on hold, and never end by the upgrade.
+import assert from 'node:assert/strict';
+import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
+import { checkout, installRelease, type Version } from './releases.ts';
+
+const cnpj = cnpjNumber(1);
+const [rita, tiago] = [cpfNumber(1), cpfNumber(2)];
+
+/** Rita may open accounts and Tiago may borrow. Releases up to 0.4.0 give both powers to both. */
+const company = {
+  cnpj,
+  name: 'Aurora',
+  instruments: ['contas', 'credito'].map((id) => ({ id, kind: 'procuracao' })),
+  people: [
+    { cpf: rita, name: 'Rita', role: 'procurador', instrument: 'contas' },
+    { cpf: tiago, name: 'Tiago', role: 'procurador', instrument: 'credito' },
+  ],
+  rules: [
+    { power: 'open_account', signers: [{ procurador: 1 }], instrument: 'contas' },
+    { power: 'sign_credit_contract', signers: [{ procurador: 1 }], instrument: 'credito' },
+  ],
+};
+
+const placeLoan = async (lastro: Lastro, signers: string[]): Promise<string> => {
+  const body = {
+    areaId: 'CRD01',
+    platform: 'bankline',
+    signatureMethod: 'digital',
+    power: 'sign_credit_contract',
+    amountCents: 100_000,
+    requester: { type: 'company', document: cnpj },
+    signers,
+  };
+  const { orderKey } = (await lastro.http('POST', '/v1/orders', { body })).body;
+
+  assert.equal((await lastro.decided(orderKey)).verdict, 'quorum');
+  return orderKey;
+};
+
+const sign = async (lastro: Lastro, orderKey: string, document: string): Promise<string> => {
+  const body = { signatures: [{ document, signedAt: new Date().toISOString() }] };
+  return (await lastro.http('POST', `/v1/orders/${orderKey}/signatures`, { body })).body.state;
+};
+
+export const upgradeCorrectedMandates = async (version: Version, folder: string): Promise<void> => {
+  const site = await newSite(folder);
+  await using old = openLastro(installRelease(version), site);
+  const stop = await old.serve(['up', '--json']);
+  put(site, 'mandates.json', { companies: [company] });
+  await old.text('mandates', 'apply', 'mandates.json');
+  const [byRita, byEither] = [await placeLoan(old, [rita]), await placeLoan(old, [rita, tiago])];
+  await stop();
+
+  await using current = openLastro(checkout, site);
+  await current.serve(['up', '--json']);
+  assert.equal(await sign(current, byEither, rita), 'awaiting_signatures');
+  assert.equal(await sign(current, byEither, tiago), 'signed');
+
+  const isHeld = async () => (await current.http('GET', `/v1/orders/${byRita}`)).body.state === 'on_hold';
+  await until('the hold', isHeld);
+  await current.http('POST', `/v1/orders/${byRita}/revalidate`);
+  assert.ok(await isHeld(), 'revalidate must not end the order');
+  assert.equal(await sign(current, byRita, rita), 'on_hold');
+
+  assert.match((await current.run('doctor')).stdout, new RegExp(byRita));
+  assert.match((await old.run('mandates', 'show', cnpj)).stderr, /restrictions are stored/);
+  console.log(`corrected mandates of ${version}: the order with a false quorum is on hold`);
+};
