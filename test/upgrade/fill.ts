@@ -24,13 +24,17 @@ const runPipelines = async (lastro: Lastro): Promise<void> => {
  * error.
  */
 const placeOrders = async (lastro: Lastro) => {
+  // Releases before 0.3.0 accepted a guarantor whom the people partner does not know, as in one of their examples.
+  const checksGuarantors = await lastro.has('mandates');
+
   const orders = [];
   for (const [index, { name, request, expect }] of (await lastro.json('sandbox', 'cases')).entries()) {
     if (expect.status || index % 3 !== 0) continue;
     const headers = { 'idempotency-key': `kept-${index}` };
     const { status, body } = await lastro.http('POST', '/v1/orders', { body: request, headers });
     assert.equal(status, 201, `${name}: ${JSON.stringify(body)}`);
-    orders.push({ name, key: body.orderKey, request, headers });
+    const isCorrected = !checksGuarantors && name === 'company and person as guarantors';
+    orders.push({ name, key: body.orderKey, request, headers, isCorrected });
   }
   for (const { key } of orders) await lastro.decided(key);
   return orders;

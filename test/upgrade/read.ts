@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto';
 import { messageOf } from '../../src/shared/errors.ts';
-import type { Lastro } from './driver.ts';
+import { type Lastro, until } from './driver.ts';
 import { type Filled, reportScopes } from './fill.ts';
+import { checkout } from './releases.ts';
 import { serveSources } from './sources.ts';
 
 /**
@@ -108,12 +109,34 @@ const continueWork = async (lastro: Lastro, read: Read): Promise<void> => {
 const readApi = async (lastro: Lastro, read: Read, { orders, cursor, reportId }: Filled): Promise<void> => {
   await read('lastro up', async () => Boolean(await lastro.serve(['up', '--json'])));
   const get = (path: string, scope?: string) => lastro.http('GET', path, { scope });
-  for (const { name, key } of orders) await read(`order: ${name}`, () => get(`/v1/orders/${key}`));
-  await read('list of orders', () => get('/v1/orders?areaId=CRD01'));
-  await read('messages', () => get('/v1/messages'));
+
+  // The upgrade must put an order on hold if it corrects its verdict. Everything else must stay the same.
+  const corrected = orders.find(({ isCorrected }) => isCorrected)?.key;
+  if (corrected && lastro.root === checkout)
+    await until('the hold', async () => (await get(`/v1/orders/${corrected}`)).body.state === 'on_hold');
+  const lasting = (order: Reads) =>
+    corrected && order.orderKey === corrected
+      ? pick(order, 'orderKey', 'status', 'power', 'amountCents', 'requester', 'createdAt')
+      : order;
+  const messagesBeforeHold = async (query: string) =>
+    (await get(`/v1/messages${query}`)).body.messages.filter(
+      ({ type, orderKey }) => !(type === 'envelope.held' && orderKey === corrected),
+    );
+
+  for (const { name, key } of orders)
+    await read(`order: ${name}`, async () => {
+      const { status, body } = await get(`/v1/orders/${key}`);
+      return { status, body: lasting(body) };
+    });
+  await read('list of orders', async () => {
+    const { status, body } = await get('/v1/orders?areaId=CRD01');
+    return { status, body: { ...body, items: body.items.map(lasting) } };
+  });
+  await read('messages', async () => get(`/v1/messages?limit=${(await messagesBeforeHold('')).length}`));
   await read('messages after a saved cursor', async () =>
-    (await get(`/v1/messages?after=${cursor}`)).body.messages.map(({ id }) => id),
+    (await messagesBeforeHold(`?after=${cursor}`)).map(({ id }) => id),
   );
+
   await read('report', () => get(`/v1/reports/${reportId}`, reportScopes));
   await read('file of the report', () => get(`/v1/reports/${reportId}/download`, reportScopes));
   const [{ request: body, headers }] = orders;
