@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -41,7 +41,12 @@ export const register: RegisterCommands = (program, context) => {
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
     .option('--source-table <name>', 'the table to read from postgres://…')
     .option('--query <sql>', 'the query to read from postgres://…')
-    .option('--list', 'list the files, zip members and sheets of the sources, and load nothing')
+    .addOption(
+      new Option(
+        '--list',
+        'list the files, zip members and sheets of the sources, and load nothing',
+      ).conflicts('json'),
+    )
     .option(
       '--recipe <file>',
       "how to read the files, in place of the table's recipe; see lastro table recipe",

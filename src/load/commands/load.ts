@@ -108,7 +108,7 @@ export const loadCommand = async (
   flags: LoadFlags,
 ): Promise<void> => {
   const from = sourceOf(sources, flags);
-  if (flags.list) return listCommand(context, sources, flags.json);
+  if (flags.list) return listCommand(context, sources);
 
   const { table, replace, key, evolve, force, maxQuarantined, readers } = flags;
   if (table === undefined)
