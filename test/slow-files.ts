@@ -102,6 +102,7 @@ export const slowFiles: readonly string[] = [
   'src/quorum/explain/presentation.test.ts',
   'src/quorum/threads/decision-threads.test.ts',
   'src/recovery/recovery.pg.test.ts',
+  'src/reports/desk-orders.pg.test.ts',
   'src/reports/fairness.pg.test.ts',
   'src/reports/rendering/engines.s3.test.ts',
   'src/reports/rendering/render.pg.test.ts',

@@ -13,6 +13,7 @@ export {
   orderLookupTable,
   refreshOrderLookup,
 } from './table/lookup-index.ts';
+export type { OrderRow } from './table/row-codec.ts';
 export { archivedOrdersDefinition, archivedOrdersTable, folderPrefixOf } from './table/schema.ts';
 
 /**

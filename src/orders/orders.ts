@@ -46,6 +46,8 @@ export {
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';
+export { isRowField, readOrderRows } from './rows/read-rows.ts';
+export type { OrderOutcome } from './rows/row.ts';
 export { signedDocumentRoutes } from './signed-document/routes.ts';
 export { paperRoutes } from './signing/papers.ts';
 export { countViews, findOrders } from './view/find-orders.ts';

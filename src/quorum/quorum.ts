@@ -12,7 +12,7 @@ export { quorumInputSchema, quorumOutputSchema } from './contract.ts';
 export { decide, decideUnhashed } from './engine/engine.ts';
 export { isInside, ruleApplies } from './engine/rule-scope.ts';
 export { toVersion2 } from './engine/version-2/upgrade.ts';
-export { type Explained, type Language, present } from './explain/explain.ts';
+export { describeRules, type Explained, type Language, present } from './explain/explain.ts';
 export { namesIn } from './explain/named-ids.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';
 export { forecast } from './forecast/forecast.ts';

@@ -11,12 +11,7 @@ import { comparable, type ExpectedRow } from './report-oracle.ts';
 
 type Columns = readonly Pick<ReportColumnDescription, 'name' | 'type'>[];
 
-/**
- * Converts JSON text to the canonical form in which expected and actual report rows are compared. An empty
- * string stays empty.
- */
-export const comparableDocument = (text: string): string => (text === '' ? '' : document(text));
-
+/** Converts JSON text to the canonical form in which expected and actual report rows are compared. */
 const document = (text: string): string =>
   comparable(parseJson(text, undefined, (digits) => new LosslessNumber(digits)));
 

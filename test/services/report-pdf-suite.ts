@@ -2,11 +2,12 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ReportColumnDescription } from '../../src/reports/contract.ts';
+import { jsonInWords } from '../../src/reports/formats/pdf/json-words.ts';
 import { statusWords } from '../../src/reports/formats/pdf/pdf.ts';
 import { produceReport, reportKinds } from '../../src/reports/reports.ts';
 import { maskText } from '../../src/shared/mask.ts';
 import { columnsOf, reportCases } from './report-cases.ts';
-import { comparableDocument, pdfText } from './report-files.ts';
+import { pdfText } from './report-files.ts';
 import { type ExpectedRow, expectedRows, type SourceRow } from './report-oracle.ts';
 import type { ReportSuiteFixture } from './report-suite.ts';
 
@@ -127,14 +128,13 @@ export const reportPdfSuite = (
         for (const [at, row] of inOrder(expected).entries()) {
           const drawn = asText(found[at]?.replace(/Total:\d+orde.*/, '') ?? '');
           const wanted = onPaper(row, columns, nameOf);
-          const document = json === undefined ? '' : (row[json] ?? '').replaceAll(/\s/g, '');
-          if (isRightToLeft(wanted) || isRightToLeft(document))
-            expect(characters(drawn)).toBe(characters(wanted + document.replaceAll('#', '')));
-          else {
-            // The JSON document is always the last column.
-            expect(drawn.slice(0, wanted.length)).toBe(wanted);
-            expect(comparableDocument(drawn.slice(wanted.length))).toBe(document);
-          }
+          const stored = json === undefined ? '' : (row[json] ?? '');
+          // The oracle sorts a document's members, so its words are compared without their order and case.
+          const words =
+            stored && jsonInWords(stored.replaceAll(/#(?=-?\d)/g, ''), true).replaceAll(/\s/g, '');
+          expect(characters(drawn.toLowerCase())).toBe(characters((wanted + words).toLowerCase()));
+          // The JSON document is always the last column.
+          if (!isRightToLeft(wanted + words)) expect(drawn.slice(0, wanted.length)).toBe(wanted);
         }
       },
     );

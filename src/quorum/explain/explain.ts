@@ -25,6 +25,7 @@ import { presentationPtBr } from './presentation-pt-br.ts';
 import type { Presentation } from './presentation-schema.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf, stepsOf } from './remedies.ts';
 import { rowWordings } from './row-wording.ts';
+import { ruleText } from './rule-sentence.ts';
 import { type PartyContext, type Scene, sceneOf } from './scene.ts';
 import { presentPeople } from './standing.ts';
 import type { RuleName } from './wording.ts';
@@ -71,12 +72,11 @@ const entryOf = (names: unknown, id: string): string => {
 /** Turns an id into words: `conselho_fiscal` becomes "Conselho fiscal". */
 const asWords = (id: string): string => sentence(printable(id).replace(/(?<=\p{L})[_-](?=\p{L}{2})/gu, ' '));
 
-/**
- * Prepares a decision for presentation, with display names in place of ids. Group names come from the input's
- * `context.groupNames`.
- */
-const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): Scene => {
-  const { input } = facts;
+/** Display names in place of ids. Group names come from the input's `context.groupNames`. */
+const displayNames = (
+  input: QuorumInput,
+  { language, names, party }: ExplainOptions,
+): Pick<Scene, 'say' | 'person' | 'group' | 'fact'> => {
   const say = language === 'pt-BR' ? presentationPtBr : presentationEnglish;
   // In an order, person ids mean nothing to a reader, so they are hidden. In a manually written case, the ids
   // are the author's labels and are shown.
@@ -84,13 +84,26 @@ const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): S
     if (!party) return printable(id);
     return input.people.some((one) => one.id === id && one.company) ? say.unnamedCompany : say.unnamed;
   };
-  const named: Facts = {
-    ...facts,
+  return {
+    say,
     person: (id) => entryOf(names, id) || unnamed(id),
     group: (id) => entryOf(input.context?.groupNames, id) || asWords(id),
     fact: (id) => printable(input.facts?.find((fact) => fact.id === id)?.text ?? '') || asWords(id),
   };
-  return sceneOf(named, { say, rows: rowWordings[language] }, party ?? {});
+};
+
+/** Prepares a decision for presentation. */
+const namedScene = (facts: Facts, options: ExplainOptions): Scene => {
+  const { say, ...named } = displayNames(facts.input, options);
+  return sceneOf({ ...facts, ...named }, { say, rows: rowWordings[options.language] }, options.party ?? {});
+};
+
+/** Returns a sentence for each of the input's rules, in their order. Pure. */
+export const describeRules = (input: QuorumInput, options: ExplainOptions): string[] => {
+  const named = displayNames(input, options);
+  const words = options.language === 'pt-BR' ? ptBr : english;
+  const names = (ids: readonly string[]): string[] => ids.map(named.person);
+  return input.rules.map((rule) => ruleText({ ...named, input, words, names }, rule));
 };
 
 /**

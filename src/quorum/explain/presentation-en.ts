@@ -52,6 +52,11 @@ export const presentationEnglish: PresentationWording = {
       `for amounts ${[min && `from ${min}`, max && `up to ${max}`].filter(Boolean).join(' ')}`,
     needs: (facts) => `subject to ${all(facts)}`,
     excludesRequester: 'excluding the requester',
+    prohibition: 'The rule forbids the act',
+    unless: (facts) => `except subject to ${all(facts)}`,
+    unread: (text) => withFullStop(`The rule was not interpreted${text ? `: ${text}` : ''}`),
+    nobody: 'The rule authorises nobody.',
+    otherAct: 'It does not apply to this act, amount or date.',
   },
 
   forbidden: 'The company forbids this act',

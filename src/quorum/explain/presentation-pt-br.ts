@@ -65,6 +65,11 @@ export const presentationPtBr = {
       `na alçada ${[min && `a partir de ${min}`, max && `até ${max}`].filter(Boolean).join(' e ')}`,
     needs: (facts: readonly string[]) => `mediante ${all(facts)}`,
     excludesRequester: 'exceto quem pediu o ato',
+    prohibition: 'A regra proíbe o ato',
+    unless: (facts: readonly string[]) => `salvo mediante ${all(facts)}`,
+    unread: (text: string | undefined) => withFullStop(`Regra não interpretada${text ? `: ${text}` : ''}`),
+    nobody: 'A regra não autoriza ninguém.',
+    otherAct: 'Não se aplica a este ato, valor ou data.',
   },
 
   forbidden: 'A empresa proíbe este ato',

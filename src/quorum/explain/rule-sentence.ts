@@ -1,5 +1,10 @@
+import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Alternative, Rule } from '../contract.ts';
+import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
+
+/** What is needed to put a rule into words, which does not depend on a decision. */
+type Naming = Pick<Scene, 'input' | 'say' | 'words' | 'names' | 'person' | 'group' | 'fact'>;
 
 /** Maximum number of alternatives to describe; further ones are only counted. */
 const maxAlternatives = 4;
@@ -18,14 +23,14 @@ const isJoint = ({ requires = [], mandatory = [], counting, mandatoryCounts }: A
   return (mandatoryCounts ? Math.max(mandatory.length, total) : mandatory.length + total) > 1;
 };
 
-const bandText = ({ say, words }: Scene, { band }: Rule): string[] => {
+const bandText = ({ say, words }: Naming, { band }: Rule): string[] => {
   const min = band?.minCents ? words.money(band.minCents) : null;
   // The upper bound of a rule's amount range (band) is exclusive, but readers expect an inclusive limit.
   const max = band?.maxCents == null ? null : words.money(band.maxCents - 1);
   return min === null && max === null ? [] : [say.rule.band(min, max)];
 };
 
-const alternativeText = (scene: Scene, rule: Rule, alternative: Alternative): string => {
+const alternativeText = (scene: Naming, rule: Rule, alternative: Alternative): string => {
   const { say, names, group, fact } = scene;
   const { requires = [], mandatory = [], needs = [], excludesRequester } = alternative;
   return [
@@ -62,3 +67,23 @@ export const ruleSentence = (scene: Scene): string | null => {
     ' ',
   );
 };
+
+const demandOf = (naming: Naming, rule: Rule): string => {
+  const { say, person, fact } = naming;
+  if (rule.coverage === 'unknown') return say.rule.unread(rule.text);
+
+  if (rule.effect === 'forbid') {
+    const unless = rule.unless?.length ? [say.rule.unless(rule.unless.map(fact))] : [];
+    return withFullStop([say.rule.prohibition, ...bandText(naming, rule), ...unless].join(', '));
+  }
+
+  const alternatives = (rule.alternatives ?? []).map((one) => alternativeText(naming, rule, one));
+  if (alternatives.length === 0) return say.rule.nobody;
+  return rule.for === undefined
+    ? say.rule.sentence(alternatives, 0)
+    : say.rule.ofCompany(person(rule.for), alternatives);
+};
+
+/** What one rule says, and whether it applies to the input's act. */
+export const ruleText = (naming: Naming, rule: Rule): string =>
+  [demandOf(naming, rule), ...(ruleApplies(rule, naming.input) ? [] : [naming.say.rule.otherAct])].join(' ');

@@ -171,9 +171,7 @@ const kinds: readonly ReportKind[] = [
     columns: [
       { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
       area,
-      // PDFs of totals group by the stored status, without splitting failed orders by reason as other reports
-      // do.
-      { ...status, onPaper: status.sql },
+      { ...status, sql: 'o.status_comum', onPaper: 'o.status_comum' },
       { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
       {
         name: 'requisitantes',
@@ -185,7 +183,7 @@ const kinds: readonly ReportKind[] = [
         name: 'variacao',
         title: 'Variação',
         type: 'integer',
-        sql: `count(*) - lag(count(*)) OVER (PARTITION BY o.area_id, o.status_ordem ORDER BY ${month})`,
+        sql: `count(*) - lag(count(*)) OVER (PARTITION BY o.area_id, o.status_comum ORDER BY ${month})`,
       },
     ],
   },

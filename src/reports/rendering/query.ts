@@ -6,7 +6,7 @@ import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts'
 import type { OutputColumn } from '../../platform/files/writers/report-file.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import type { Each, KindColumn, ReportKind } from '../kinds/kind.ts';
-import { derivedFields } from '../kinds/outcome.ts';
+import { derivedFields, statusFields } from '../kinds/outcome.ts';
 import { clientSql } from '../kinds/parameters.ts';
 import type { OrderConditions } from './conditions.ts';
 import { preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './exact-json.ts';
@@ -93,8 +93,9 @@ const namedFields = (
 ): string[] => {
   const each = eachOf(kind, request);
   const sql = [each?.list, each?.count, ...kind.columns.map((column) => column.sql)].join(' ');
+  const filtered = request.status === undefined ? [] : statusFields;
   return [...orderSchema.fields.map(({ name }) => name), ...Object.keys(derivedFields)].filter(
-    (name) => always.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql),
+    (name) => always.includes(name) || filtered.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql),
   );
 };
 
@@ -143,7 +144,7 @@ const chooseOrders = async (
     addVersions: () => Promise<void>;
   },
 ): Promise<{ chosen: string; expectedRows: number }> => {
-  const wanted = status === undefined ? 'true' : `status_ordem = ${quoteText(status)}`;
+  const wanted = status === undefined ? 'true' : `${quoteText(status)} IN (${statusFields.join(', ')})`;
   const [counted] = await allRows(
     connection,
     `SELECT count(*) AS versions, count(DISTINCT hash(ordem_id)) AS orders, ${rowsWhere(wanted)} AS rows FROM orders o`,

@@ -12,11 +12,11 @@ import {
   stagedColumns,
   stageJson,
 } from '../../lake/lake.ts';
+import { isRowField, readOrderRows } from '../../orders/orders.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { Coverage, ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';
 import { derivedFields, derivedFromArchive } from '../kinds/outcome.ts';
 import type { OrderConditions } from './conditions.ts';
-import { readDeskOrders } from './desk-orders.ts';
 import { stageEngineOrders } from './engine-orders.ts';
 
 let lastId = 0;
@@ -33,6 +33,15 @@ const names = Object.keys(columns).join(', ');
 const derivedTypes = Object.fromEntries(
   Object.entries(derivedFields).map(([name, { type }]) => [name, type]),
 );
+
+/** Fields that are always read, because DuckDB applies the report's filters to them again. */
+const filterFields = [
+  'area_id',
+  'contrato_id',
+  'cliente_requisitante_id',
+  'cliente_participante_id',
+  'data_criacao',
+];
 
 /** The candidate orders of a report, as a FROM item. Rows are not filtered yet. */
 export type OrderSource = {
@@ -67,7 +76,8 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
   const { session, desk, currentOrders } = deps;
   const until = new Date().toISOString();
   const withDesk = !input.withoutDesk && input.request.options.deskOrders !== false;
-  const ofDesk = desk && withDesk && readDeskOrders(desk, input.conditions, input);
+  const fields = [...filterFields, ...input.fields].filter(isRowField);
+  const ofDesk = desk && withDesk && readOrderRows(desk, input.conditions, { fields, signal: input.signal });
   const { areaId, orderId } = input.request.parameters;
   const areas = areaId === undefined ? input.viewer.areas : [areaId];
   const current = currentOrders?.({ areas, orderId }, input);

@@ -6,6 +6,7 @@ import { timeInBrazil } from '../../../shared/brazil-time.ts';
 import type { Coverage, DocumentNumber, Letterhead } from '../../contract.ts';
 import { area, requester } from '../../kinds/columns.ts';
 import type { OutputColumn } from '../../rendering/query.ts';
+import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
 
 /**
@@ -65,7 +66,7 @@ export const writePdf = async (file: OutputFile, head: ReportHead): Promise<numb
   // Imported lazily: the font and shaping code is large, and only PDF needs it.
   const { openPages } = await import('./pages.ts');
   const pages = openPages(file.columns, pdfHead(head));
-  const words = file.columns.map(({ name }) => wordsOf(name, head));
+  const words = file.columns.map((column) => wordsOf(column, head));
   const handle = await open(file.path, 'w');
   let rows = 0;
   try {
@@ -90,15 +91,16 @@ export const writePdf = async (file: OutputFile, head: ReportHead): Promise<numb
 };
 
 /**
- * Returns a function that maps a column's values (area ids, requester ids or statuses) to display names, or
+ * Returns a function that puts a column's values (area ids, requester ids, statuses or JSON) into words, or
  * undefined for any other column.
  */
 const wordsOf = (
-  column: string,
+  { name, type }: OutputColumn,
   { names }: Pick<ReportHead, 'names'>,
 ): ((key: string | null) => string | undefined) | undefined => {
-  if (column === area.name || column === requester.name) return (key) => names.get(key ?? '');
-  if (column === 'status_ordem') return (key) => statusWords[key ?? ''];
+  if (name === area.name || name === requester.name) return (key) => names.get(key ?? '');
+  if (name === 'status_ordem') return (key) => statusWords[key ?? ''];
+  if (type === 'json') return (json) => (json === null ? undefined : jsonInWords(json, name !== 'metadados'));
   return undefined;
 };
 
