@@ -61,6 +61,8 @@ try {
       '00041235000191',
       'CT-77',
       'CT-777123',
+      '77123',
+      'helena',
       key,
     ].map((text): [string, (who: Principal) => Promise<unknown>] => [
       `Search: ${text}`,

@@ -580,6 +580,7 @@ CREATE INDEX envelopes_a_vencer ON envelopes USING btree (vence_em) WHERE vence_
 CREATE INDEX envelopes_por_atualizacao ON envelopes USING btree (data_atualizacao);
 CREATE INDEX envelopes_suspensos ON envelopes USING btree (envelope_id) WHERE suspensao IS NOT NULL;
 CREATE INDEX envelopes_contraditos ON envelopes USING btree (envelope_id) WHERE contradita_em IS NOT NULL;
+CREATE INDEX envelopes_por_trecho_do_contrato ON envelopes USING gin (contract_trigrams(contrato_id) COLLATE "C") WHERE contrato_id IS NOT NULL;
 CREATE TRIGGER envelopes_alterados AFTER UPDATE ON envelopes REFERENCING OLD TABLE AS antes NEW TABLE AS depois FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes_alterados();
 CREATE TRIGGER envelopes_com_desfecho AFTER UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW EXECUTE FUNCTION anotar_desfecho();
 CREATE TRIGGER envelopes_excluidos AFTER DELETE ON envelopes REFERENCING OLD TABLE AS mudados FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes();
@@ -1156,6 +1157,7 @@ CREATE TABLE participantes (
   FOREIGN KEY (envelope_id, parte) REFERENCES partes(envelope_id, parte) ON DELETE CASCADE
 );
 CREATE INDEX participantes_por_documento ON participantes USING btree (documento) WHERE habilitado;
+CREATE INDEX participantes_por_nome ON participantes USING gin (name_words(nome));
 
 CREATE TABLE pessoas_mandato (
   documento text NOT NULL,
@@ -1980,6 +1982,12 @@ BEGIN
 END
 $function$;
 
+CREATE OR REPLACE FUNCTION public.contract_trigrams(contract text)
+ RETURNS text[]
+ LANGUAGE sql
+ IMMUTABLE PARALLEL SAFE STRICT COST 10000
+RETURN ARRAY(SELECT substr(plain.plain, at.at, 3) AS substr FROM plain_contract(contract_trigrams.contract) plain(plain), LATERAL generate_series(1, (length(plain.plain) - 2)) at(at));
+
 CREATE OR REPLACE FUNCTION public.domain_table(events text, domain text)
  RETURNS text
  LANGUAGE sql
@@ -2324,6 +2332,18 @@ AS $function$
   FROM sql_models, unnest(coalesce(groups, '{NULL}')) AS g WHERE table_name = model ORDER BY 2
   ON CONFLICT (table_name, group_key) DO UPDATE SET version = excluded.version
 $function$;
+
+CREATE OR REPLACE FUNCTION public.name_words(name text)
+ RETURNS tsvector
+ LANGUAGE sql
+ IMMUTABLE PARALLEL SAFE STRICT
+RETURN to_tsvector('simple'::regconfig, regexp_replace(NORMALIZE(name, NFD), '[\u0300-\u036f./]'::text, ''::text, 'g'::text));
+
+CREATE OR REPLACE FUNCTION public.plain_contract(contract text)
+ RETURNS text
+ LANGUAGE sql
+ IMMUTABLE PARALLEL SAFE STRICT
+RETURN upper(regexp_replace((contract COLLATE "C"), '[^0-9A-Za-z]+'::text, ''::text, 'g'::text));
 
 CREATE OR REPLACE FUNCTION public.propagar_documento()
  RETURNS trigger

@@ -1,5 +1,12 @@
 // Generated from the OpenAPI document by `npm run api --workspace portal`. Do not edit.
 
+export type SigningProgress = {
+  signed: { id: string; name: string | null }[];
+  needed: number | null;
+  missing: { id: string; name: string | null }[][];
+  missingText: string | null;
+};
+
 export type OrderSummary = {
   orderKey: string;
   areaId: string;
@@ -53,6 +60,7 @@ export type OrderSummary = {
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
   combinations: number | null;
+  progress: SigningProgress | null;
   createdBy: { id: string; name: string | null };
   updatedAt: string;
 };
@@ -329,6 +337,7 @@ export type Order = {
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
   combinations: number | null;
+  progress: SigningProgress | null;
   createdBy: { id: string; name: string | null };
   updatedAt: string;
   presentation: OrderPresentation;
@@ -819,6 +828,7 @@ export type OrderCounts = {
 
 export type Found = {
   companies: { document: string; name: string | null; orders: number }[];
+  people: { id: string; name: string }[];
   orders: OrderSummary[];
 };
 
@@ -1031,6 +1041,7 @@ export type WaitingReview = {
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
   combinations: number | null;
+  progress: SigningProgress | null;
   createdBy: { id: string; name: string | null };
   updatedAt: string;
   doubts: { reservations: number; rules: number };
@@ -3330,6 +3341,7 @@ export type OrderWithWaitingDocument = {
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
   combinations: number | null;
+  progress: SigningProgress | null;
   createdBy: { id: string; name: string | null };
   updatedAt: string;
   awaits: 'acceptance' | 'confirmation';
@@ -3401,6 +3413,7 @@ export type OrderWithSignedDocument = {
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
   combinations: number | null;
+  progress: SigningProgress | null;
   createdBy: { id: string; name: string | null };
   updatedAt: string;
   presentation: OrderPresentation;

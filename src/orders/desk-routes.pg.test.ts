@@ -131,7 +131,7 @@ describe('search', () => {
 
   it('hides the companies and orders of other areas', async () => {
     const other = await desk.token('CRD02', 'orders:read');
-    expect(await get('/v1/search?q=aurora', other)).toEqual({ companies: [], orders: [] });
+    expect(await get('/v1/search?q=aurora', other)).toEqual({ companies: [], people: [], orders: [] });
     const company = await get<CompanyView & { last: unknown }>(`/v1/companies/${cnpj}`, other);
     expect(company).toEqual({ document: cnpj, name: 'Aurora Alimentos S.A.', orders: 0, last: null });
   });

@@ -84,7 +84,7 @@ export const deskRoutes =
         querystring: z.strictObject({ q: storableText(200).trim().min(2) }),
         response: { 200: searchSchema },
         operationId: 'search',
-        summary: 'Search companies and orders by name, CNPJ, contract or order key',
+        summary: 'Search companies, people and orders by name, CNPJ, CPF, contract or order key',
       }),
       async (request) => search(deps, principalOf(request), request.query.q),
     );

@@ -65,7 +65,7 @@ const listQuery = z.strictObject({
     .min(2)
     .optional()
     .describe(
-      'Word prefixes of a company name, a CNPJ or its first 8 characters, a contract id prefix, or an order key.',
+      "Word prefixes of a company's or a person's name, a CNPJ or its first 8 characters, a CPF, a contract id's prefix or a part of it with a digit, or an order key.",
     ),
   from: instant.optional().describe('Created at or after.'),
   to: instant.optional().describe('Created before.'),

@@ -2,12 +2,13 @@ import type { z } from 'zod';
 import { nullIfUnavailable } from '../../partners/partners.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import { visibleAreas } from '../../platform/http/auth.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
 import type { Caller } from '../callers.ts';
 import { upsertCompanies } from '../companies.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import type { companySchema, searchSchema } from './desk-schema.ts';
 import { listOrders } from './list.ts';
-import { findCompanies, newestOfCompanySql, readSearchTerms } from './search.ts';
+import { findCompanies, newestOfCompanySql, readSearchTerms, type SearchTerms } from './search.ts';
 
 type Found = z.output<typeof searchSchema>;
 export type CompanyView = Found['companies'][number];
@@ -42,8 +43,26 @@ export const readCompany = async (
 
 const maxResults = 5;
 
+/** Returns the people of these orders whom the search text names. */
+const peopleIn = async (
+  db: Db,
+  orders: Found['orders'],
+  { person, cpf }: SearchTerms,
+): Promise<Found['people']> => {
+  if (orders.length === 0 || !(person ?? cpf)) return [];
+
+  // `|| ''` keeps the planner from using the index of all names.
+  const { rows } = await db.query<Found['people'][number]>(
+    `SELECT DISTINCT pessoa_id AS id, nome AS name FROM participantes
+     WHERE envelope_id = ANY ($1) AND nome IS NOT NULL AND (name_words(nome || '') @@ $2::tsquery OR documento = $3)
+     ORDER BY nome LIMIT ${maxResults}`,
+    [orders.map(({ orderKey }) => orderKey), person, cpf],
+  );
+  return rows;
+};
+
 /**
- * Type-ahead search for companies (most recent order first) and orders. Returns only companies that have an
+ * Type-ahead search for companies (most recent order first), people and orders. Returns only companies that have an
  * order visible to the caller, so that other areas' clients are not disclosed.
  */
 export const search = async (
@@ -52,7 +71,8 @@ export const search = async (
   text: string,
 ): Promise<Found> => {
   const areas = visibleAreas(principal);
-  const found = await findCompanies(db, readSearchTerms(text));
+  const terms = readSearchTerms(text);
+  const found = await findCompanies(db, terms);
   const [{ rows: companies }, { orders }] = await Promise.all([
     db.query<CompanyView>(
       `SELECT c.cnpj AS document, e.nome AS name, ${ordersOf} AS orders
@@ -66,5 +86,5 @@ export const search = async (
     ),
     listOrders(db, { areas, text, limit: maxResults }),
   ]);
-  return { companies, orders };
+  return { companies, people: await peopleIn(db, orders, terms), orders };
 };

@@ -68,8 +68,17 @@ export const companyRulesSchema = z
   });
 
 export const searchSchema = z
-  .object({ companies: z.array(company), orders: z.array(orderSummarySchema) })
-  .meta({ title: 'Found', examples: [{ companies: [companyExample], orders: [summaryExample] }] });
+  .object({
+    companies: z.array(company),
+    people: z
+      .array(z.object({ id: z.string(), name: z.string() }))
+      .describe('The matching people of `orders`.'),
+    orders: z.array(orderSummarySchema),
+  })
+  .meta({
+    title: 'Found',
+    examples: [{ companies: [companyExample], people: [], orders: [summaryExample] }],
+  });
 
 const named = z.array(z.object({ key: z.string(), name: z.string() }));
 

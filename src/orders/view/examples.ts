@@ -7,6 +7,7 @@ import { decisionExample, inputExample } from '../../quorum/quorum.ts';
 const orderKey = 'ord_01M81PDKKEBBWBKYMFH9KZJZRH';
 const requester = { type: 'company' as const, document: '12ABC34501DE35' };
 const signers = decisionExample.indispensable;
+const names = ['Ana Souza', 'Bruno Lima'];
 const certificate = 'eyJhbGciOiJFZERTQSIsImtpZCI6IjEifQ.eyJvcmRlcktleSI6Im9yZF8xIn0.c2lnbmF0dXJl';
 
 export const newOrderExample = {
@@ -40,6 +41,12 @@ export const summaryExample = {
   hold: null,
   contradicted: false,
   combinations: 1,
+  progress: {
+    signed: [],
+    needed: 2,
+    missing: [signers.map((id, index) => ({ id, name: names[index] ?? null }))],
+    missingText: 'Ana Souza e Bruno Lima',
+  },
   createdBy: { id: 'ana', name: 'Ana Moreira' },
   state: 'awaiting_signatures' as const,
   updatedAt: '2026-11-22T12:00:00.080Z',
@@ -49,7 +56,6 @@ export const summaryExample = {
   decidedAt: '2026-11-22T12:00:00.080Z',
 };
 
-const names = ['Ana Souza', 'Bruno Lima'];
 const headline = 'Ana Souza e Bruno Lima assinam em conjunto';
 const rule = 'A regra pede 2 pessoas do grupo Diretoria, em conjunto.';
 

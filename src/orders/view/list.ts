@@ -3,7 +3,7 @@ import { byArea, type Db } from '../../platform/postgres/pool.ts';
 import { minIdAt } from '../../shared/ids.ts';
 import { type StateFilter, stateConditions } from '../lifecycle/filters.ts';
 import type { countsSchema } from './desk-schema.ts';
-import { findCompanies, matchesManyContracts, matchingOrdersSql, readSearchTerms } from './search.ts';
+import { findCommon, findCompanies, matchingOrdersSql, readSearchTerms } from './search.ts';
 import { type OrderSummary, type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
 export type OrderFilter = StateFilter & {
@@ -20,7 +20,7 @@ export type OrderFilter = StateFilter & {
   createdBy?: string | undefined;
   /** CNPJ or CPF of the requester. */
   requester?: string | undefined;
-  /** Free search text: a company name, CNPJ, contract id or order key. */
+  /** Free search text: a name, CNPJ or CPF, a part of a contract id, or an order key. */
   text?: string | undefined;
   from?: Date | undefined;
   to?: Date | undefined;
@@ -116,11 +116,8 @@ const searchIn = async (
 ): Promise<string> => {
   const terms = readSearchTerms(text);
   const narrowed = { conditions, areas: areas === null ? null : add(areas) };
-  const [companies, manyContracts] = await Promise.all([
-    findCompanies(db, terms),
-    matchesManyContracts(db, terms),
-  ]);
-  return matchingOrdersSql(terms, { companies, manyContracts }, narrowed, { most, add });
+  const [companies, common] = await Promise.all([findCompanies(db, terms), findCommon(db, terms)]);
+  return matchingOrdersSql(terms, { companies, common }, narrowed, { most, add });
 };
 
 /** Maximum value of an order count. A larger exact number would be of no use to a user. */

@@ -12,6 +12,7 @@ import {
   signingStateSchema,
 } from '../signing/schema.ts';
 import { draftExample, messagesExample, orderExample, summaryExample } from './examples.ts';
+import { progressSchema } from './progress.ts';
 
 /**
  * Response schemas of the order routes, as published in the OpenAPI document. The view types are inferred
@@ -78,6 +79,9 @@ const orderSummary = createdOrder.extend({
     .int()
     .nullable()
     .describe('How many combinations of people may sign for the requester; null without a quorum.'),
+  progress: progressSchema
+    .nullable()
+    .describe('Who has signed and who is missing; null without `signingState`.'),
   createdBy: author,
   updatedAt: instant,
 });

@@ -3,6 +3,7 @@ import type { OrderState } from '../lifecycle/states.ts';
 import { type FailureReason, fromStatusEnvelope, type WaitReason } from '../model.ts';
 import type { OrderRequest, Party } from '../request/request.ts';
 import type { SigningState, StoredHold } from '../signing/state.ts';
+import { type ProgressRow, progressOf, progressSql } from './progress.ts';
 import type { orderSummarySchema } from './schema.ts';
 
 /** An order in a list. */
@@ -33,6 +34,7 @@ export type SummaryRow = {
   nomes: Record<string, string | null>;
   autor: string | null;
   combinacoes: number | null;
+  progress: ProgressRow | null;
 };
 
 /**
@@ -48,7 +50,8 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.state, e.first_status
      (SELECT nome FROM empresas c WHERE c.cnpj = d.documento)))
    FROM (SELECT e.requisitante_id UNION SELECT g->>'document' FROM jsonb_array_elements(e.pedido->'guarantors') g) AS d (documento)) AS nomes,
   (SELECT nome FROM usuarios_portal u WHERE u.usuario_id = e.criado_por) AS autor,
-  (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes`;
+  (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes,
+  ${progressSql} AS progress`;
 
 export const summaryOf = (row: SummaryRow): OrderSummary => {
   const named = (party: Party): NamedParty => ({ ...party, name: row.nomes[party.document] ?? null });
@@ -74,6 +77,7 @@ export const summaryOf = (row: SummaryRow): OrderSummary => {
     requester: named(row.pedido.requester),
     guarantors: row.pedido.guarantors.map(named),
     combinations: hold && hold.verdict !== 'quorum' ? null : row.combinacoes,
+    progress: row.progress && progressOf(row.progress, row.state === 'signed'),
     createdBy: { id: row.criado_por, name: row.autor },
     createdAt: row.data_criacao.toISOString(),
     updatedAt: row.data_atualizacao.toISOString(),
