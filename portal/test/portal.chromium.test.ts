@@ -12,6 +12,7 @@ import { instrumentTests } from './chromium/instruments.ts';
 import { journeyTests, outageTests } from './chromium/journeys.ts';
 import { dutyByKeyboardTests, orderByKeyboardTests } from './chromium/keyboard.ts';
 import { laboratoryTests } from './chromium/laboratory.ts';
+import { layoutTests } from './chromium/layout.ts';
 import { newOrderTests } from './chromium/new-order.ts';
 import { orderSheetTests } from './chromium/order-sheet.ts';
 import { orderTests } from './chromium/orders.ts';
@@ -57,6 +58,8 @@ describe.skipIf(missing !== undefined)(
     grantTests();
     groundTests();
     instrumentTests();
+    // Late, so that the pages show what the other tests stored.
+    layoutTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },

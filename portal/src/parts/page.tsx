@@ -78,7 +78,9 @@ export const WithList = ({
   </div>
 );
 
-/** The side panel of a page. It never covers the main content; on a phone it is placed below it. */
+const reveal = (panel: HTMLElement | null): void => panel?.scrollIntoView({ block: 'nearest' });
+
+/** The side panel of a page. In a narrow window it is placed below the page, or over it if it can be closed. */
 export const Panel = ({
   label,
   title,
@@ -98,7 +100,11 @@ export const Panel = ({
   narrow?: boolean;
   children: ReactNode;
 }) => (
-  <aside className={narrow ? 'panel narrow' : 'panel'} aria-label={label}>
+  <aside
+    ref={close && reveal}
+    className={`panel${narrow ? ' narrow' : ''}${close ? ' closable' : ''}`}
+    aria-label={label}
+  >
     {title && (
       <div className="panel-bar">
         <span>{title}</span>

@@ -14,6 +14,7 @@ import { openChromium } from '../../../test/services/chromium.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
 import { isCrashSuite } from '../../../test/services/times.ts';
+import { cutAmounts, dividedWords } from './text-layout.ts';
 
 /** The file of trusted certificates, which the server reads when it first checks a PDF's signatures. */
 export const trustFile = join(tmpdir(), `lastro-portal-trust-${process.pid}.pem`);
@@ -236,31 +237,14 @@ export const overflowOnPhone = async (): Promise<number> => {
   return found;
 };
 
-/** Returns the words, dates, CNPJs and CPFs that a line break divides, and any native date input. */
-const badlyWritten = (): Promise<string[]> =>
-  page.evaluate(() => {
-    const { body } = window.document;
-    const whole =
-      /\w{2}\.\w{3}\.\w{3}\/\w{4}-\d{2}|[\d•]{3}\.\d{3}\.\d{3}-[\d•]{2}|\d{2}\/\d{2}\/\d{4}|(?<![^\s(])\p{L}{2,20}(?![^\s.,;:)])/gu;
-    const found = [...body.querySelectorAll('input')]
-      .filter(({ type }) => /date|time|month|week/.test(type))
-      .map(({ id }) => `native date input: ${id}`);
-    const texts = window.document.createTreeWalker(body, NodeFilter.SHOW_TEXT);
-    for (let node = texts.nextNode(); node; node = texts.nextNode()) {
-      const parent = node.parentElement;
-      if (!parent || parent.closest('code, pre, textarea, .hidden, .mantine-InputWrapper-label')) continue;
-      for (const { 0: word, index } of (node.textContent ?? '').matchAll(whole)) {
-        const range = new Range();
-        range.setStart(node, index);
-        range.setEnd(node, index + word.length);
-        const lines = new Set(
-          [...range.getClientRects()].filter(({ width }) => width > 0).map(({ top }) => top),
-        );
-        if (lines.size > 1) found.push(`"${word}" is divided in ${parent.outerHTML.slice(0, 80)}`);
-      }
-    }
-    return found;
-  });
+/** Returns the page's horizontal overflow, divided words and cut-off amounts at one window width. */
+export const badLayout = async (width: number): Promise<string[]> => {
+  await page.setViewportSize({ width, height: 800 });
+  const excess = await overhang();
+  const found = [...(await page.evaluate(dividedWords)), ...(await page.evaluate(cutAmounts))];
+  await page.setViewportSize({ width: wide, height: 800 });
+  return [...(excess > 0 ? [`${excess} too wide`] : []), ...found].map((text) => `${width}: ${text}`);
+};
 
 /** Returns the WCAG 2.2 AA violations that axe finds. */
 const violations = async (): Promise<string[]> => {
@@ -287,7 +271,7 @@ const wrong = async ({ width, colorScheme }: Look, withAxe: boolean): Promise<st
   const found = withAxe ? await violations() : [];
   const excess = await overhang();
   if (excess > 0) found.push(`${excess} too wide`);
-  found.push(...(await badlyWritten()));
+  found.push(...(await page.evaluate(dividedWords)));
   return found.map((text) => `${width} ${colorScheme}: ${text}`);
 };
 
