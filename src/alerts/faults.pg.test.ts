@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type AlertWatch, openAlertWatch } from '../../test/services/alert-watch.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, eventually, isDecided, openDesk, orderOf } from '../../test/services/desk.ts';
 import { transactionsOver } from '../../test/services/visibility.ts';
 import { sealAudit } from '../platform/security/audit.ts';
 import { checkAudit } from '../platform/security/audit-check.ts';
@@ -62,13 +62,14 @@ it.skipIf(!hasDisk)('alerts when the disk is nearly full', async () => {
 
 it('alerts when a partner is unavailable', async () => {
   desk.sandbox.faults.add({ partner: 'powers', kind: 'outage' });
-  for (const company of ['joint', 'alone']) await desk.place(orderOf(company));
+  const waiting = [await desk.place(orderOf('joint')), await desk.place(orderOf('alone'))];
   await eventually('the breaker to open', async () =>
     desk.parts.partners.states().powers === 'open' ? true : undefined,
   );
   expect(await watch.notifiedWithinAMinute()).toEqual(['bia [Aviso] O parceiro powers não responde']);
   desk.sandbox.faults.remove();
-  await desk.decide(orderOf('joint'));
+  // The alert lasts while any order waits for the partner.
+  for (const { orderKey } of waiting) await desk.until(orderKey, isDecided);
   expect(await watch.notifiedWithinAMinute()).toEqual(['bia [Resolvido] O parceiro powers não responde']);
 });
 

@@ -47,12 +47,11 @@ import type { LinkKeys } from '../platform/store/links.ts';
 import type { OpenedStore } from '../platform/store/store.ts';
 import { measuredStore } from '../platform/store/store-metrics.ts';
 import { startTelemetry } from '../platform/telemetry.ts';
-import { registerWalMetrics } from '../recovery/recovery.ts';
+import { keepJournal, registerWalMetrics } from '../recovery/recovery.ts';
 import type { ReportRoutesDeps } from '../reports/http.ts';
 import { openReportMaker, type ReportMaker, reportLimits } from '../reports/reports.ts';
 import { compatibilitySettings } from './compatibility.ts';
 import { allQueues } from './queues.ts';
-import { keepJournal } from './recovery/desk.ts';
 
 /** The inputs of a process: its settings and the URL of the configured or embedded database. */
 export type ProcessDeps = { config: Config; databaseUrl: string };

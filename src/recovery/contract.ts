@@ -32,8 +32,8 @@ export type Reconciled = {
 };
 
 /**
- * Reconciles a restored database with the object store. This involves several modules, so `src/entry`
- * supplies the implementation.
+ * Reconciles a restored database with the object store. It needs the job queues of all modules, so
+ * `src/entry` supplies it.
  */
 export type Reconcile = (
   request: ReconcileRequest,

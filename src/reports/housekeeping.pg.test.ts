@@ -2,12 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openReportFixture, type ReportFixture, reportLimits } from '../../test/crash/report-fixture.ts';
 import { eventsOf } from '../../test/services/reports.ts';
 import { ObjectNotFoundError } from '../platform/store/store.ts';
+import { issuedReports } from '../privacy/held-rows.ts';
 import { reportsThatMayContain } from './affected-reports.ts';
 import { maintainReports, pseudonymizeRequests, removeOrphans } from './housekeeping.ts';
 import { runReport } from './rendering/run.ts';
 import { scratchPrefix } from './report.ts';
 import { submitReport } from './requests/submit.ts';
-import { issuedReports } from './subject/rows.ts';
 
 let fixture: ReportFixture;
 beforeAll(async () => {

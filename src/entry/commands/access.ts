@@ -10,8 +10,8 @@ import {
   withdrawAsOperator,
 } from '../../platform/http/withdrawals-command.ts';
 import { everyClient } from '../../platform/identity/known-callers.ts';
+import { registerRecord } from '../../privacy/privacy.ts';
 import { registerExplain } from '../access/explain.ts';
-import { registerRecord } from '../erasure/record.ts';
 
 /** `lastro access`: explains a token's rights, and withdraws rights before tokens expire. */
 export const register: RegisterCommands = (program, context) => {

@@ -165,7 +165,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
     erase: {
       about: 'erase a person from the desk, the archive and reports',
-      load: () => import('./erase.ts'),
+      load: () => import('../../privacy/cli.ts'),
     },
   },
 };

@@ -1,4 +1,5 @@
 import { registerWith } from '../../recovery/cli.ts';
+import { reconcile } from './reconcile.ts';
 
-/** `lastro backup`, `restore`, `drill` and `region`. The reconciliation's code is loaded only when it runs. */
-export const register = registerWith(async (request) => (await import('./reconcile.ts')).reconcile(request));
+/** `lastro backup`, `restore`, `drill` and `region`. */
+export const register = registerWith(reconcile);

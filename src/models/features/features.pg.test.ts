@@ -29,9 +29,9 @@ import {
   trainingRows,
 } from '../../../test/models/feature-fixture.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
-import { register as eraseCommand } from '../../entry/commands/erase.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { register as eraseCommand } from '../../privacy/cli.ts';
 import { register } from '../cli.ts';
 import { defineModel } from '../definition/define.ts';
 import { readPairing } from '../gate/comparisons.ts';

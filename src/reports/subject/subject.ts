@@ -1,26 +1,22 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { searchMembers } from '../../consorcio/consorcio.ts';
-import { findInLake, openConfiguredLake, withLakeDeps } from '../../lake/lake.ts';
-import { mandatesOfPerson } from '../../mandates/mandates.ts';
-import { filesOfPerson } from '../../orders/orders.ts';
+import { openConfiguredLake } from '../../lake/lake.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { isLimitedToCustomers, type Principal } from '../../platform/http/auth.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
-import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
-import { identify, searchDatabase, searchStore } from '../../platform/privacy/search.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import type { ArchivedRows } from '../../privacy/contract.ts';
+import { findPerson } from '../../privacy/privacy.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ReportMaker, ReportRequest } from '../contract.ts';
 import { purposeSchema } from '../requests/body.ts';
 import type { Caller } from '../requests/submit.ts';
-import { creditDecisions, issuedReports, ordersOf } from './rows.ts';
 
 export type SubjectDeps = {
   readonly db: Pool;
@@ -60,30 +56,6 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
 };
 
 /**
- * Returns where the person's data is held (database, object store and lake), using the same search as an
- * erasure, and their credit decisions.
- */
-const placesOf = ({ config, db: pool }: SubjectDeps, cpf: string) =>
-  withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
-    const personIds = await idsOfPerson(openJournal(config, pool, lake.store), cpf);
-    const { released, shared } = await filesOfPerson(pool, personIds);
-    const files = {
-      folder: 'mandates/documents/',
-      objects: released + shared,
-      retention: 'A day after nothing else has the file, unless an area is under a legal hold',
-    };
-    return {
-      creditDecisions: await creditDecisions(pool, personIds),
-      database: [
-        ...(await searchDatabase(pool, await identify(pool, cpf), personIds)),
-        ...(await searchMembers(pool, config.CONSORCIO_URL, cpf)),
-      ],
-      store: [...(await searchStore(lake.store, cpf)), ...(files.objects > 0 ? [files] : [])],
-      lake: await withLakeDeps({ config, pool, lake }, (tools) => findInLake(tools, cpf, personIds)),
-    };
-  });
-
-/**
  * Collects all data held on one person: orders, mandates, the archive, the lake, and reports issued about
  * them (LGPD, Lei 13.709/2018, art. 18, I, II and VII). The access is audited under the person's opaque id
  * before anything is read. If any part cannot be read the whole request fails, because omitting it would
@@ -106,35 +78,20 @@ export const subjectReport = async (
     requestId,
     detail: { purpose: maskText(purpose), origin },
   });
-  const places = await placesOf(deps, cpf);
-  const currentOrders = await ordersOf(deps.db, cpf);
-  const archived = (kind: string, parameter: string, unmasked: boolean) =>
+
+  const { config, db: pool } = deps;
+  const archived = (kind: string, parameter: string, unmasked: boolean): Promise<ArchivedRows> =>
     archivedRows(deps, {
       request: { kind, parameters: { [parameter]: cpf }, format: 'ndjson', options: {} },
       unmasked,
       at,
       signal,
     });
-  const orders = await archived('client-orders', 'clientId', false);
-  const metadata = await archived('participant-metadata', 'participantId', true);
-  const events = await archived('participant-events', 'participantId', true);
-  return {
-    subject,
-    purpose,
-    generatedAt: at.toISOString(),
-    currentOrders,
-    archive: {
-      /** The version of the archive that was read; null where there is none yet. */
-      snapshotId: orders.snapshotId,
-      orders: orders.rows,
-      participantMetadata: metadata.rows,
-      participantEvents: events.rows,
-    },
-    issuedReports: await issuedReports(deps.db, cpf, subject),
-    mandates: await mandatesOfPerson(deps.db, cpf),
-    ...places,
-    notes,
-  };
+  const holdings = await withOpened(openConfiguredLake({ config, pool }), ({ lake }) =>
+    findPerson(openJournal(config, pool, lake.store), { config, lake, cpf, archivedRows: archived }),
+  );
+
+  return { subject, purpose, generatedAt: at.toISOString(), ...holdings, notes };
 };
 
 /** All data held on one person. Their own data is unmasked; other people's is masked. */
@@ -168,7 +125,7 @@ const archivedRows = async (
     at: asOf,
     signal,
   }: { request: ReportRequest; unmasked: boolean; at: Date; signal: AbortSignal },
-): Promise<{ rows: unknown[]; snapshotId: string | null }> => {
+): Promise<ArchivedRows> => {
   await using folder = await mkdtempDisposable(join(await workFolder(), `${request.kind}-`));
   const viewer = { areas: 'all', clients: 'all', unmasked, scopes: ['admin'] } as const;
   const made = await maker.produce(

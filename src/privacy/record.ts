@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import type { PersonalColumn } from '../../lake/lake.ts';
-import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { jsonOption } from '../../platform/cli/json-option.ts';
-import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
+import type { PersonalColumn } from '../lake/lake.ts';
+import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
+import { jsonOption } from '../platform/cli/json-option.ts';
+import { readCatalogue, treatments } from '../platform/privacy/catalogue.ts';
 
 const activitiesOf = () =>
   readCatalogue()
@@ -29,7 +29,7 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
 });
 
 const lakeTablesOf = async (context: CliContext) => {
-  const { configuredPolicies, governedTables, openConfiguredLake } = await import('../../lake/lake.ts');
+  const { configuredPolicies, governedTables, openConfiguredLake } = await import('../lake/lake.ts');
   const [config, pool] = [context.config(), await context.postgres()];
   const policies = await configuredPolicies(config, pool);
   const tables = await withOpened(openConfiguredLake({ config, pool }), ({ lake }) =>

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
-import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
-import { order } from '../../../test/archive/test-archive.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { registerWith } from '../../archive/cli.ts';
-import { register } from './erase.ts';
+import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
+import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
+import { order } from '../../test/archive/test-archive.ts';
+import { runCommand } from '../../test/services/command-line.ts';
+import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
+import { registerWith } from '../archive/cli.ts';
+import { register } from './cli.ts';
 
 let desk: Desk;
 let dynamo: OrdersStandIn;

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
-import { ordersOfPerson } from '../../orders/orders.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
-import { auditTextSql } from '../../platform/security/audit-texts.ts';
+import { ordersOfPerson } from '../orders/orders.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import { auditTextSql } from '../platform/security/audit-texts.ts';
 
 const isSignerSql = `s.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', $1::text))`;
 

@@ -11,11 +11,11 @@ import {
   listed,
   openErasureDesk,
   osvaldo,
-} from '../../../test/erasure/erasure-desk.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../../test/services/signing-authority.ts';
-import { removeExpiredMandates } from '../../mandates/jobs.ts';
-import { openZip } from '../../platform/files/zip.ts';
+} from '../../test/erasure/erasure-desk.ts';
+import { contractPdf, signPdf } from '../../test/services/signed-pdfs.ts';
+import { testAuthority } from '../../test/services/signing-authority.ts';
+import { removeExpiredMandates } from '../mandates/jobs.ts';
+import { openZip } from '../platform/files/zip.ts';
 
 const authority = testAuthority();
 

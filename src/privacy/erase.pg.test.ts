@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { register } from './erase.ts';
+import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
+import { runCommand } from '../../test/services/command-line.ts';
+import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
+import { register } from './cli.ts';
 
 let desk: Desk;
 beforeAll(async () => {

@@ -8,14 +8,14 @@ import {
   listed,
   openErasureDesk,
   osvaldo,
-} from '../../../test/erasure/erasure-desk.ts';
-import { exportNow } from '../../../test/services/export-now.ts';
-import { ingestEvents } from '../../../test/services/ingest-events.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { createTag, loadTable } from '../../lake/lake.ts';
-import { register as modelCommands } from '../../models/cli.ts';
-import { register as access } from '../commands/access.ts';
-import type { Leftovers } from './outcome.ts';
+} from '../../test/erasure/erasure-desk.ts';
+import { exportNow } from '../../test/services/export-now.ts';
+import { ingestEvents } from '../../test/services/ingest-events.ts';
+import { type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
+import { register as access } from '../entry/commands/access.ts';
+import { createTag, loadTable } from '../lake/lake.ts';
+import { register as modelCommands } from '../models/cli.ts';
+import type { Leftovers } from './leftovers.ts';
 
 let desk: ErasureDesk;
 let pipelines: PipelineFixture;

@@ -1,7 +1,7 @@
 import type { ArchiveReconciled } from '../../archive/archive.ts';
 import { type Undone, undoneText } from '../../platform/journal/undone.ts';
-import type { Reconciled, ReconcileRequest } from '../../recovery/contract.ts';
-import type { ErasuresReplayed } from './erasure.ts';
+import type { ErasuresReplayed } from '../../privacy/privacy.ts';
+import type { Reconciled, ReconcileRequest } from '../contract.ts';
 
 /** What `lastro database restored --json` and `lastro restore --json` print under `reconciliation`. */
 export type Reconciliation = Reconciled & {

@@ -2,8 +2,8 @@ import { hash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { memoryOrders } from '../../../test/archive/memory-orders.ts';
-import { openTestArchive, order } from '../../../test/archive/test-archive.ts';
+import { memoryOrders } from '../../test/archive/memory-orders.ts';
+import { openTestArchive, order } from '../../test/archive/test-archive.ts';
 import {
   cnpj,
   dotted,
@@ -12,17 +12,17 @@ import {
   listed,
   openErasureDesk,
   osvaldo,
-} from '../../../test/erasure/erasure-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
-import { ingestEvents } from '../../../test/services/ingest-events.ts';
-import { pdfOf } from '../../../test/services/mandates.ts';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { register as consolidate } from '../../consolidate/cli.ts';
-import { loadTable } from '../../lake/lake.ts';
-import { register as load } from '../../load/cli.ts';
-import { definePipeline } from '../../pipelines/definition/define.ts';
-import { openJournal } from '../../platform/journal/journal.ts';
-import { register as access } from '../commands/access.ts';
+} from '../../test/erasure/erasure-desk.ts';
+import { eventually } from '../../test/services/desk.ts';
+import { ingestEvents } from '../../test/services/ingest-events.ts';
+import { pdfOf } from '../../test/services/mandates.ts';
+import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
+import { register as consolidate } from '../consolidate/cli.ts';
+import { register as access } from '../entry/commands/access.ts';
+import { loadTable } from '../lake/lake.ts';
+import { register as load } from '../load/cli.ts';
+import { definePipeline } from '../pipelines/definition/define.ts';
+import { openJournal } from '../platform/journal/journal.ts';
 
 const [zuleica, zenaide] = ['93000011161', '93000233300'];
 const marks = [zuleica, dotted(zuleica), 'Zuleica', 'zuleica@'];

@@ -1,10 +1,12 @@
-import { archivedOrdersTable } from '../../archive/archive.ts';
-import type { LakeErasure, LakeRemainder } from '../../lake/lake.ts';
-import type { DatabaseFinding, StoreFinding } from '../../platform/privacy/search.ts';
-import type { PersonErased } from '../recovery/erasure.ts';
+import { archivedOrdersTable } from '../archive/archive.ts';
+import { membersColumn } from '../consorcio/consorcio.ts';
+import type { LakeRemainder } from '../lake/lake.ts';
+import type { OrderFiles } from '../orders/orders.ts';
+import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import type { Erased } from './stages.ts';
 
 /** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE` or `store PREFIX`. */
-type Place = { readonly place: string; readonly rows: number | null };
+type Location = { readonly place: string; readonly rows: number | null };
 
 /**
  * Locations that still contain the person's data after an erasure. Retained orders and mandate records are
@@ -12,18 +14,20 @@ type Place = { readonly place: string; readonly rows: number | null };
  */
 export type Leftovers = {
   /** Data that stays until someone takes action. */
-  readonly remaining: readonly (Place & { readonly why: string })[];
+  readonly remaining: readonly (Location & { readonly why: string })[];
   /** The person's data that remains after the erasure, but will be deleted automatically later. */
-  readonly expiring: readonly (Place & { readonly when: string })[];
+  readonly expiring: readonly (Location & { readonly when: string })[];
 };
 
-export type Searched = Pick<PersonErased, 'desk' | 'mandates'> & {
-  readonly dryRun: boolean;
-  readonly isHeld: boolean;
-  /** The person's data found in the database after the erasure or, in a dry run, before any change. */
-  readonly database: readonly DatabaseFinding[];
-  readonly store: readonly StoreFinding[];
-  readonly lake: LakeErasure;
+/** The results of an erasure's stages. In a dry run, `columns` and `store` were searched before any change. */
+type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> &
+  Erased<'lake'> &
+  Erased<'rest'> & { readonly dryRun: boolean; readonly isHeld: boolean; readonly files: OrderFiles };
+
+const unsearchedMembers = {
+  place: `database ${membersColumn.table}`,
+  rows: null,
+  why: 'the consórcio database could not be searched; check CONSORCIO_URL and erase again',
 };
 
 const documentsPlace = 'store mandates/documents/';
@@ -46,12 +50,13 @@ export const leftoversOf = ({
   dryRun,
   isHeld,
   desk,
+  files,
   mandates,
-  database,
+  columns: { found: database, wereMembersSearched },
   store,
   lake,
 }: Searched): Leftovers => {
-  const placeOf = ({ table, column, rows }: DatabaseFinding): Place => ({
+  const placeOf = ({ table, column, rows }: DatabaseFinding): Location => ({
     place: `database ${table}.${column}`,
     rows,
   });
@@ -69,11 +74,10 @@ export const leftoversOf = ({
     ({ table, column }) => table === 'decisoes_credito' && column === 'pessoa_id',
   );
   const expires = (place: string, when: string) => ({ place, rows: null, when });
-  const hasFiles = mandates.documents.removed + desk.files.released > 0;
+  const hasFiles = mandates.documents.removed + files.released > 0;
   const keptFiles = [
     hasFiles && isHeld && 'files of the erased orders stay until no area is under a legal hold',
-    desk.files.shared > 0 &&
-      'another order or a mandate has the same signed file as an erased order or entry',
+    files.shared > 0 && 'another order or a mandate has the same signed file as an erased order or entry',
   ].filter((why) => why !== false);
   return {
     remaining: [
@@ -96,6 +100,7 @@ export const leftoversOf = ({
         why: `Retention: ${retention}`,
       })),
       ...keptFiles.map((why) => ({ place: documentsPlace, rows: null, why })),
+      ...(wereMembersSearched ? [] : [unsearchedMembers]),
     ],
     expiring: [
       ...database

@@ -20,11 +20,11 @@ import { longTest } from '../../../test/services/long-test.ts';
 import { archivedOrder } from '../../archive/archive.ts';
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
+import { checkRecovery } from '../../entry/recovery/diagnose.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { DatabaseBehindError } from '../../platform/journal/state.ts';
 import { silentLog } from '../../platform/log.ts';
-import { checkRecovery } from './diagnose.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
 let site: Installation;

@@ -1,0 +1,64 @@
+import type { Pool } from 'pg';
+import type { Lake } from '../lake/lake.ts';
+import type { PersonsOrder } from '../orders/orders.ts';
+import type { CliContext } from '../platform/cli/context.ts';
+import type { Config } from '../platform/config.ts';
+import type { Person } from '../platform/privacy/search.ts';
+
+/** A data subject. `personIds` are their opaque ids, the current one first. */
+type Subject = Person & { readonly personIds: readonly string[] };
+
+/** The rows of a report on the archive, and the snapshot that was read; null if nothing was archived yet. */
+export type ArchivedRows = { rows: unknown[]; snapshotId: string | null };
+
+/** A search for everything that is held on a person. */
+export type Search = Subject & {
+  readonly db: Pool;
+  readonly config: Config;
+  readonly lake: Lake;
+  /** Reads the archive through a report kind whose `parameter` takes the person's CPF. */
+  readonly archivedRows: (kind: string, parameter: string, unmasked: boolean) => Promise<ArchivedRows>;
+};
+
+export type ErasureRequest = {
+  readonly cpf: string;
+  readonly reference: string;
+  readonly by: string;
+  readonly at: Date;
+  readonly dryRun: boolean;
+};
+
+/** An erasure from the database, which is all that its replay after a restore can use. */
+export type DatabaseErasure = ErasureRequest &
+  Subject & {
+    readonly db: Pool;
+    /** Whether any area was under a legal hold at the time. All mandates and free text are then kept. */
+    readonly isHeld: boolean;
+    /** The desk's orders that involve the person, as they were before anything was erased. */
+    readonly orders: readonly PersonsOrder[];
+    /** Ids of the generated reports that are already known to contain the person's data. */
+    readonly reports: readonly string[];
+  };
+
+export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
+  Pick<Search, 'db' | 'config' | 'lake'> & {
+    readonly heldAreas: readonly string[];
+    readonly personIds?: readonly string[];
+    readonly keepsSnapshots?: boolean;
+  };
+
+/** What each stage of an erasure gives to its places. */
+export type StageInputs = {
+  readonly archive: Omit<ErasureRequest, 'at'> & { readonly context: CliContext; readonly client: string };
+  readonly database: DatabaseErasure;
+  readonly lake: LakeErasureRequest;
+  readonly rest: ErasureRequest & Omit<Search, 'archivedRows'>;
+};
+
+/** A place that holds personal data. */
+export type Place<Input> = {
+  /** Returns what the place holds on a person, as members of the answer to an access request. */
+  readonly find: (search: Search) => Promise<object>;
+  /** Erases the person, or in a dry run only says what would be erased. Idempotent. */
+  readonly erase: (input: Input) => Promise<unknown>;
+};

@@ -1,0 +1,160 @@
+import { copyPurger, eraseArchived } from '../archive/archive.ts';
+import { searchMembers } from '../consorcio/consorcio.ts';
+import { eraseFromLake, findInLake, withLakeDeps } from '../lake/lake.ts';
+import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
+import {
+  eraseOrders,
+  eraseOrphanedMessages,
+  eraseStoredMessages,
+  filesOfPerson,
+  rememberFiles,
+} from '../orders/orders.ts';
+import { redactMentions } from '../platform/privacy/redact.ts';
+import { searchDatabase, searchStore } from '../platform/privacy/search.ts';
+import {
+  blankReportsOnPerson,
+  expireReports,
+  removeEndedReportFiles,
+  reportsOnPerson,
+  reportsThatMayContain,
+} from '../reports/reports.ts';
+import type { Place, StageInputs } from './contract.ts';
+import { creditDecisions, issuedReports, ordersOf } from './held-rows.ts';
+
+type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
+
+const archive = {
+  find: async ({ archivedRows }) => {
+    const orders = await archivedRows('client-orders', 'clientId', false);
+    const metadata = await archivedRows('participant-metadata', 'participantId', true);
+    const events = await archivedRows('participant-events', 'participantId', true);
+
+    return {
+      archive: {
+        /** The version of the archive that was read; null where there is none yet. */
+        snapshotId: orders.snapshotId,
+        orders: orders.rows,
+        participantMetadata: metadata.rows,
+        participantEvents: events.rows,
+      },
+    };
+  },
+  erase: ({ context, client, cpf, reference, dryRun }) =>
+    eraseArchived(context, { client, mention: [cpf], reference, dryRun }, reportsThatMayContain),
+} satisfies PlaceIn<'archive'>;
+
+const reports = {
+  find: async ({ db, cpf, personIds: [personId = ''] }) => ({
+    issuedReports: await issuedReports(db, cpf, personId),
+  }),
+  erase: async ({ db, cpf, orders, reports: known, at, dryRun }) => {
+    const found = [...(await reportsOnPerson(db, cpf)), ...(await reportsThatMayContain(db, orders))];
+    const ids: readonly string[] = [...new Set([...found, ...known])];
+
+    if (!dryRun) await expireReports(db, ids, at);
+    return ids;
+  },
+} satisfies PlaceIn<'database'>;
+
+/** Reasons, purposes and other text that people typed. `columns` finds it. */
+const freeText = {
+  find: async () => ({}),
+  erase: async (erasure) => {
+    const { db, cpf } = erasure;
+    if (erasure.dryRun || erasure.isHeld) return;
+
+    const { kept } = await eraseFromMandates(db, cpf, { ...erasure, dryRun: true });
+    await blankReportsOnPerson(db, cpf);
+    await redactMentions(db, erasure, kept.length > 0 ? ['mandates'] : []);
+  },
+} satisfies PlaceIn<'database'>;
+
+const desk = {
+  find: async ({ db, cpf }) => ({ currentOrders: await ordersOf(db, cpf) }),
+  erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun }) => {
+    const erased = orders.filter(({ kept }) => kept === null);
+    if (!dryRun) {
+      await rememberFiles(db, personId, erased);
+      await eraseOrders(db, erased, { by, at, reference });
+      await eraseOrphanedMessages(db, cpf, at);
+    }
+
+    return { erased, kept: orders.filter(({ kept }) => kept !== null) };
+  },
+} satisfies PlaceIn<'database'>;
+
+const mandates = {
+  find: async ({ db, cpf }) => ({ mandates: await mandatesOfPerson(db, cpf) }),
+  erase: ({ db, cpf, personIds: [personId = ''], by, at, reference, dryRun, isHeld }) =>
+    eraseFromMandates(db, cpf, { by, at, reference, dryRun, isHeld, personId }),
+} satisfies PlaceIn<'database'>;
+
+const lake = {
+  find: async ({ config, db: pool, lake, cpf, personIds }) => ({
+    lake: await withLakeDeps({ config, pool, lake }, (deps) => findInLake(deps, cpf, personIds)),
+  }),
+  erase: ({ config, db: pool, lake, ...request }) =>
+    withLakeDeps({ config, pool, lake }, (deps) => eraseFromLake(deps, request)),
+} satisfies PlaceIn<'lake'>;
+
+/** Objects outside the lake's tables. Erasing returns the folders that still mention the person. */
+const store = {
+  find: async ({ db, lake, cpf, personIds }) => {
+    const { released, shared } = await filesOfPerson(db, personIds);
+    const files = {
+      folder: 'mandates/documents/',
+      objects: released + shared,
+      retention: 'A day after nothing else has the file, unless an area is under a legal hold',
+    };
+
+    return { store: [...(await searchStore(lake.store, cpf)), ...(files.objects > 0 ? [files] : [])] };
+  },
+  erase: async ({ config, db, lake: { store }, cpf, at, dryRun }) => {
+    if (!dryRun) {
+      const prefixes = [
+        await removeEndedReportFiles(db, store, at),
+        await eraseStoredMessages(db, store, cpf),
+      ];
+      await copyPurger(config, store)(prefixes);
+    }
+
+    return searchStore(store, cpf);
+  },
+} satisfies PlaceIn<'rest'>;
+
+/**
+ * Every column of the personal data catalogue, and the consórcio database, which Lastro only reads. Erasing
+ * returns the columns that still mention the person.
+ */
+const columns = {
+  find: async ({ db, config, personIds, ...person }) => ({
+    creditDecisions: await creditDecisions(db, personIds),
+    database: [
+      ...(await searchDatabase(db, person, personIds)),
+      ...(await searchMembers(db, config.CONSORCIO_URL, person.cpf)),
+    ],
+  }),
+  erase: async ({ db, config, personIds, ...person }) => {
+    // If the consórcio database cannot be read, the rest of the result is still reported.
+    const members = await searchMembers(db, config.CONSORCIO_URL, person.cpf).catch(() => undefined);
+    const found = [...(await searchDatabase(db, person, personIds)), ...(members ?? [])];
+
+    return { found, wereMembersSearched: members !== undefined };
+  },
+} satisfies PlaceIn<'rest'>;
+
+/**
+ * Every place that holds personal data, in the order of erasure. An erasure, its dry run, its replay after a
+ * restore and the answer to an access request all go through this list.
+ */
+export const places = {
+  // First, because it is either refused entirely or completed by running it again. It has its own journal.
+  archive: { archive },
+  // Free text precedes the orders and mandates. They hold the names to search for, so a rerun after a kill
+  // could not find the mentions without them.
+  database: { reports, freeText, desk, mandates },
+  // Only after the erasure is in the recovery journal, so that a restore cannot partly undo it.
+  lake: { lake },
+  // A restore does not bring these back, so they are not replayed.
+  rest: { store, columns },
+} satisfies { [Stage in keyof StageInputs]: Record<string, PlaceIn<Stage>> };

@@ -1,0 +1,132 @@
+# What happens to each PostgreSQL table after a restore. A test fails for a table that is missing here.
+# If a change to a table takes a right away, a restore must not undo it: journal it, and replay it in `desk.ts`.
+
+# Changes that take something away are applied again, from these kinds of journal entry.
+reapplied:
+  acessos_dados: [desk.access-ended]
+  alert_silences: [desk.silence-ended]
+  alteracoes_mandato: [desk.change-rejected]
+  archive_areas: [archive.area]
+  archive_batches: [archive.batch-committed, archive.batch-finished]
+  archive_erasures: [archive.erasure]
+  archive_receipts: [archive.batch-committed, archive.receipts-erased]
+  archive_restores: [archive.restore, archive.restore-removed]
+  direitos_retirados: [access.withdrawal]
+  envelopes: [desk.ended, desk.placed, person.erasure]
+  eventos_envelope: [desk.ended]
+  iceberg_tables: [archive.table]
+  mandate_subscriptions: [desk.unsubscribed]
+  model_cut_offs: [model.cut-off]
+  model_roles: [model.champion]
+  relatorios: [person.erasure]
+  relatorios_programados: [desk.schedule-deleted]
+  respostas_revisao: [desk.revoked, desk.answer-replaced]
+  segredos_instalacao: [secret.rotation]
+  usos_de_limite: [desk.uses]
+
+# Lost changes are listed for a person to repeat. A mandate blocks its orders until then.
+reported:
+  assinaturas: [desk.signature]
+  papeis_assinados: [desk.paper]
+  versoes_mandato: [desk.mandates, desk.confirmed]
+
+# Every row is deleted.
+cleared:
+  - sessoes_portal
+
+# The table goes back to the restored time. Erasures are still applied again, as `personal-data.yaml` declares.
+back:
+  - active_region
+  - alert_actions
+  - alert_messages
+  - alerts
+  - archive_scans
+  - areas
+  - chaves_idempotencia
+  - consolidate_batches
+  - consolidate_domain_changes
+  - consolidate_domains
+  - consolidate_feedback
+  - consolidate_objects
+  - consolidate_offsets
+  - consolidate_replays
+  - consultas_parceiros
+  - decisoes_a_exportar
+  - decisoes_credito
+  - documentos_a_remover
+  - documentos_assinados
+  - documentos_mandato
+  - emails
+  - empresas
+  - entregas
+  - entregas_area
+  - envelopes_a_exportar
+  - epocas
+  - etapas_por_dia
+  - evidencias
+  - iceberg_namespace_properties
+  - interval_history
+  - intervals
+  - journal_entries
+  - journal_segments
+  - known_callers
+  - lake_addresses
+  - lake_unreferenced_files
+  - lake_views
+  - lastro_migrations
+  - leases
+  - loaded_files
+  - lost_limit_uses
+  - lost_subject_keys
+  - mandate_analyses
+  - mandate_work_items
+  - mandatos
+  - meios_assinatura
+  - mensagens
+  - metric_readings
+  - migration_certificates
+  - migration_ranges
+  - migration_tables
+  - migrations
+  - model_change_requests
+  - model_comparisons
+  - model_reports
+  - model_validations
+  - model_versions
+  - mudancas_a_propagar
+  - mudancas_parceiros
+  - notificacoes
+  - opinioes
+  - ordens_por_dia
+  - outras_decisoes
+  - partes
+  - participantes
+  - pessoas_mandato
+  - pipeline_captures
+  - pipeline_checks
+  - pipeline_deletions
+  - pipeline_freshness
+  - pipeline_gold
+  - pipeline_gold_changes
+  - pipeline_replays
+  - pipeline_sets
+  - pipeline_silver
+  - plataformas
+  - reconferencias
+  - recovery_state
+  - released_files
+  - revisoes
+  - revisoes_decisao
+  - run_tasks
+  - runs
+  - selos_auditoria
+  - sql_model_stale
+  - sql_models
+  - status_envelope
+  - stream_positions
+  - textos_auditoria
+  - trilha_auditoria
+  - unconfirmed_mandates
+  - usuarios_portal
+  - verificacoes_auditoria
+  - vez_relatorios
