@@ -14,3 +14,7 @@ export const registerWith =
     addRegionCommands(program, context);
     addDrillCommand(program, context, reconcile);
   };
+
+/** Loads the reconciliation of a restored database. It is loaded on demand, because it imports most modules. */
+export const loadReconciliation = (): Promise<typeof import('./reconcile/reconcile.ts')> =>
+  import('./reconcile/reconcile.ts');

@@ -49,3 +49,7 @@ export const workOnRecovery = async (
     else await scheduleRun(jobs, kind, { cron: crons[pace], input: {} });
   }
 };
+
+/** Publishes and replays the recovery journal in an API or worker. It imports most modules, so it is loaded on demand. */
+export const keepJournal: typeof import('./reconcile/desk.ts').keepJournal = async (...args) =>
+  (await import('./reconcile/desk.ts')).keepJournal(...args);
