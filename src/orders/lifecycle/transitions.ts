@@ -34,6 +34,8 @@ type Events = {
   signed: { endedAt: Date; signatures: CountedSignature[]; charged: readonly string[] };
   withdrawn: { cause: WithdrawalCause; reason: string | null };
   expired: { endedAt: Date };
+  /** A signed order got a further signature, or one of its signatures started or stopped counting. */
+  signatures_changed: { signatures: CountedSignature[] };
   signatures_rechecked: { areSufficient: boolean };
 };
 
@@ -231,6 +233,14 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       entry: { type: 'expired', action: 'order.expire' },
       message: { type: 'envelope.expired', fields: { signingState: 'expired', endedAt } },
       notices: 'order_expired',
+    }),
+  },
+
+  signatures_changed: {
+    from: ['signed'],
+    to: (order, { signatures }) => ({
+      next: order,
+      message: { type: 'envelope.signatures_changed', fields: { signingState: 'signed', signatures } },
     }),
   },
 

@@ -27,11 +27,14 @@ describe('waiting for the decision', () => {
     expect([retry.status, retry.body.orderKey]).toEqual([201, first.body.orderKey]);
   });
 
-  it('returns the draft if the time runs out, and refuses a wait that is no number', async () => {
+  it('returns the draft if the time runs out, or if `wait` is no number', async () => {
     const late = await place('?wait=0.1', orderOf('contradictory_answer'));
 
     expect([late.status, late.body.status]).toEqual([201, 'draft']);
-    expect((await place('?wait=soon', orderOf('alone'))).status).toBe(422);
+    expect(await place('?wait=soon', orderOf('alone'))).toMatchObject({
+      status: 201,
+      body: { status: 'draft' },
+    });
   });
 });
 

@@ -27,17 +27,11 @@ const withdrawalSchema = z
   })
   .meta({ title: 'Withdrawal', examples: [{ reason: 'O cliente desistiu da operação.' }] });
 
-const endsWholeOrder =
-  "`not-signed` ends the whole order, for every signer. One person's refusal needs no call.";
-
-// Unknown fields are ignored, because releases up to 0.4 accept any body.
+// Anything else in the body is ignored, because releases up to 0.4 accept any body.
 const notSignedSchema = z
   .looseObject({ reason: optional(reasonSchema) })
-  .refine(({ document }) => document === undefined || document === null, {
-    path: ['document'],
-    error: `${endsWholeOrder} To end the order, omit this field.`,
-  })
   .nullable()
+  .catch(null)
   .meta({ examples: [{ reason: 'Os sócios recusaram a taxa.' }] });
 
 const reportSchema = signatureReportSchema.meta({
@@ -88,7 +82,7 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
       operationId: 'reportUnsigned',
       problems,
       summary: 'Report that a completed order was not signed',
-      description: `${endsWholeOrder} A body with a \`document\` is refused.`,
+      description: "Ends the whole order, for every signer. One person's refusal needs no call.",
     }),
     async (request) =>
       withdrawOrder(deps, readerOf(deps, request), request.params.orderKey, {

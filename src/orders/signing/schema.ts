@@ -179,6 +179,18 @@ export const signingMessages = [
     }),
   z
     .object({
+      type: z.literal('envelope.signatures_changed'),
+      ...messageHead,
+      signingState: z.literal('signed'),
+      signatures: z.array(signature).describe('The signatures that count.'),
+    })
+    .meta({
+      title: 'OrderSignaturesChanged',
+      description:
+        'Replaces the list of `envelope.signed`. Sent when a further person signs, or a correction of the powers changes which signatures count.',
+    }),
+  z
+    .object({
       type: z.literal('envelope.outdated'),
       ...messageHead,
       signingState: z.literal('awaiting_signatures'),

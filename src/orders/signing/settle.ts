@@ -41,6 +41,9 @@ const countedSignatures = ({ signatures }: Settling, { rejections }: SignatureCh
     .filter((_, index) => rejections[index] === null)
     .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
 
+const haveCountedChanged = ({ signatures }: Settling, { rejections }: SignatureCheck): boolean =>
+  signatures.some(({ rejection }, index) => (rejection === null) !== (rejections[index] === null));
+
 /**
  * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
  * changed or a new decision may have changed who is missing.
@@ -66,13 +69,10 @@ const applySignatures = async (
     return;
   }
 
-  const haveChanged = settling.signatures.some(
-    ({ rejection }, index) => (rejection === null) !== (check.rejections[index] === null),
-  );
   const missing = check.parties.flatMap(({ completedAt, completions }, party) =>
     completedAt ? [] : [{ party, anyOf: completions }],
   );
-  if (haveChanged || (isRedecided && signatures.length > 0))
+  if (haveCountedChanged(settling, check) || (isRedecided && signatures.length > 0))
     await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
 };
 
@@ -99,6 +99,11 @@ export const settleSigned = async (deps: SettleDeps, tx: Tx, settling: Settling)
   if (hasErasedSigner(settling)) return false;
 
   const { signing, actor } = settling;
+  if (haveCountedChanged(settling, check)) {
+    const signatures = countedSignatures(settling, check);
+    await applyEvent(deps, tx, signing, { type: 'signatures_changed', signatures }, actor);
+  }
+
   const areSufficient = check.completedAt !== null;
   await applyEvent(deps, tx, signing, { type: 'signatures_rechecked', areSufficient }, actor);
   return !areSufficient || signing.contradictedAt !== null;

@@ -88,25 +88,21 @@ describe('withdrawal', () => {
     }
   });
 
-  it('`not-signed` records a reason, and refuses a report about one person', async () => {
+  it('`not-signed` records a reason', async () => {
     const { orderKey } = await desk.decide(orderOf('joint'));
     const reason = 'Discorda da taxa.';
-
-    const refused = await post(orderKey, 'not-signed', { document: cpf('ana'), reason });
-    expect([refused.status, refused.text]).toEqual([422, expect.stringContaining('ends the whole order')]);
-    expect((await desk.order(orderKey)).state).toBe('awaiting_signatures');
 
     const { body } = await post(orderKey, 'not-signed', { reason });
     expect(body.signing?.withdrawal).toEqual({ cause: 'not_signed', reason });
     expect((await messagesOf(orderKey)).at(-1)).toMatchObject({ cause: 'not_signed', reason });
   });
 
-  it('`not-signed` accepts an empty body and ignores unknown fields', async () => {
+  it('`not-signed` accepts any body, as release 0.4.0 does', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     const authorization = `Bearer ${await desk.token('CRD01', 'orders:write')}`;
     const headers = { authorization, 'content-type': 'application/json' };
 
-    for (const body of ['', 'null', '{}', '{"reason":"","document":null,"source":"crm"}']) {
+    for (const body of ['', 'null', '{}', '[]', '{"reason":7}', '{"reason":"","document":"52998224725"}']) {
       const response = await fetch(`${desk.url}/v1/orders/${orderKey}/not-signed`, {
         method: 'POST',
         headers,
@@ -180,7 +176,14 @@ describe('signatures', () => {
       'envelope.quorum_decided',
       'envelope.partially_signed',
       'envelope.signed',
+      'envelope.signatures_changed',
     ]);
+    expect((await messagesOf(orderKey)).at(-1)).toMatchObject({
+      state: 'signed',
+      signatures: expect.arrayContaining(
+        ['ana', 'bruno', 'carla'].map((name) => expect.objectContaining({ document: cpf(name) })),
+      ),
+    });
     for (const action of ['not-signed', 'remind', 'revalidate'])
       expect(refusal(await post(orderKey, action))).toEqual([409, 'signed']);
   });
