@@ -1662,6 +1662,30 @@ export type OrderPartiallySigned = {
   missing: { party: number; anyOf: string[][] }[];
 };
 
+export type OrderSignaturesChanged = {
+  type: 'envelope.signatures_changed';
+  id: string;
+  orderKey: string;
+  areaId: string;
+  contractId?: string | null;
+  metadata?: Record<string, unknown>;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
+  signingState: 'signed';
+  signatures: { person: string; document: string; signedAt: string }[];
+};
+
 export type OrderOutdated = {
   type: 'envelope.outdated';
   id: string;
@@ -1738,6 +1762,7 @@ export type Message =
   | OrderHeld
   | OrderContradicted
   | OrderPartiallySigned
+  | OrderSignaturesChanged
   | OrderOutdated
   | CreditDecided
   | ModelChanged

@@ -34,7 +34,7 @@ type Events = {
   signed: { endedAt: Date; signatures: CountedSignature[]; charged: readonly string[] };
   withdrawn: { cause: WithdrawalCause; reason: string | null };
   expired: { endedAt: Date };
-  /** A signed order got a further signature, or one of its signatures started or stopped counting. */
+  /** A further signature counts for an order that is already signed. */
   signatures_changed: { signatures: CountedSignature[] };
   signatures_rechecked: { areSufficient: boolean };
 };

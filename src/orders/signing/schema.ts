@@ -186,8 +186,7 @@ export const signingMessages = [
     })
     .meta({
       title: 'OrderSignaturesChanged',
-      description:
-        'Replaces the list of `envelope.signed`. Sent when a further person signs, or a correction of the powers changes which signatures count.',
+      description: 'Replaces the list of `envelope.signed`. Sent when a further signature counts.',
     }),
   z
     .object({

@@ -36,12 +36,14 @@ const judgeSignatures = async (
   return check;
 };
 
-const countedSignatures = ({ signatures }: Settling, { rejections }: SignatureCheck): CountedSignature[] =>
+type Rejections = SignatureCheck['rejections'];
+
+const countedSignatures = ({ signatures }: Settling, rejections: Rejections): CountedSignature[] =>
   signatures
     .filter((_, index) => rejections[index] === null)
     .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
 
-const haveCountedChanged = ({ signatures }: Settling, { rejections }: SignatureCheck): boolean =>
+const haveCountedChanged = ({ signatures }: Settling, rejections: Rejections): boolean =>
   signatures.some(({ rejection }, index) => (rejection === null) !== (rejections[index] === null));
 
 /**
@@ -55,7 +57,7 @@ const applySignatures = async (
   { order, check, isRedecided }: { order: LockedOrder; check: SignatureCheck; isRedecided?: boolean },
 ): Promise<void> => {
   const { loaded, actor } = settling;
-  const signatures = countedSignatures(settling, check);
+  const signatures = countedSignatures(settling, check.rejections);
 
   if (check.completedAt) {
     const charged = await chargeSigners(tx, loaded.order, check.acts);
@@ -72,7 +74,7 @@ const applySignatures = async (
   const missing = check.parties.flatMap(({ completedAt, completions }, party) =>
     completedAt ? [] : [{ party, anyOf: completions }],
   );
-  if (haveCountedChanged(settling, check) || (isRedecided && signatures.length > 0))
+  if (haveCountedChanged(settling, check.rejections) || (isRedecided && signatures.length > 0))
     await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
 };
 
@@ -99,8 +101,12 @@ export const settleSigned = async (deps: SettleDeps, tx: Tx, settling: Settling)
   if (hasErasedSigner(settling)) return false;
 
   const { signing, actor } = settling;
-  if (haveCountedChanged(settling, check)) {
-    const signatures = countedSignatures(settling, check);
+  // Signatures that were already judged keep their result.
+  const rejections = settling.signatures.map(({ rejection }, index) =>
+    rejection === 'unconfirmed' ? (check.rejections[index] as Rejections[number]) : rejection,
+  );
+  if (haveCountedChanged(settling, rejections)) {
+    const signatures = countedSignatures(settling, rejections);
     await applyEvent(deps, tx, signing, { type: 'signatures_changed', signatures }, actor);
   }
 
