@@ -71,7 +71,7 @@ export type Installation = Place & {
   readonly issuerFiltersScopes?: boolean;
   readonly partnersUrl: string;
   /**
-   * The configuration folder (docs/operations/production.md) by region, in a bucket of that region, with the
+   * The configuration folder (docs/reference/configuration-folder.md) by region, in a bucket of that region, with the
    * bucket's KMS key if it has one. Give each version of the folder its own prefix: changing the prefix
    * restarts the ECS tasks.
    */

@@ -20,7 +20,7 @@ export const placeholders = {
   oidc_identity: 'The YAML text that maps roles to scopes and areas (docs/operations/identity.md).',
   oidc_filters_scopes: '"true" if the issuer gives each person only the scopes that they may have.',
   partners_url: 'The base URL of the partner systems.',
-  config_url: 'The S3 URL of the configuration folder (docs/operations/production.md).',
+  config_url: 'The S3 URL of the configuration folder (docs/reference/configuration-folder.md).',
   backup_keep_days: "The retention of the cluster's backups.",
   replica_bucket: "The name of the other region's store bucket.",
   replica_region: 'The other region.',

@@ -18,7 +18,7 @@ const gaugeValues: Record<BreakerState, number> = { closed: 0, half_open: 1, ope
  */
 const rejectionsKeptMs = 15 * 60_000;
 
-/** Registers the partners' metrics; names and units as in `docs/desk/partners.md`. */
+/** Registers the partners' metrics; names and units as in `docs/reference/partners.md`. */
 export const partnerMetrics = (registry: Registry): PartnerMetrics => {
   const registers = [registry];
   const breaker = new Gauge({

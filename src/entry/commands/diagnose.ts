@@ -50,7 +50,7 @@ const runCheck = async (
   try {
     return { group, name, ...(await check()) };
   } catch (error) {
-    return { group, name, ...fail(reasonOf(error), 'See docs/operations/production.md.') };
+    return { group, name, ...fail(reasonOf(error), 'See docs/operations/local.md.') };
   }
 };
 

@@ -79,7 +79,7 @@ it('in a schema other than public, the database role named by --grant-to can dec
     Object.assign(new URL(adminUrl), { username, password: 'segredo' }).href;
   const admin = openPool({ url: adminUrl });
   opened.defer(() => admin.end());
-  // Create the schemas and set the role's search path as docs/operations/connections.md tells an
+  // Create the schemas and set the role's search path as docs/reference/connections.md tells an
   // administrator to.
   await admin.query(`CREATE SCHEMA ${owner} AUTHORIZATION ${owner};
     CREATE SCHEMA pgboss AUTHORIZATION ${owner};

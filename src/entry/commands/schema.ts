@@ -102,7 +102,7 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
       await grant(postgres.pool, schema, grantTo);
       if (schema !== 'public')
         context.stderr.write(
-          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/operations/connections.md#postgresql\n`,
+          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/reference/connections.md#postgresql\n`,
         );
     }
   } finally {

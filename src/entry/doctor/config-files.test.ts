@@ -119,7 +119,10 @@ it("accepts the manifest that the production guide's command generates for a fol
     await writeFile(join(folder.path, name), content);
   }
   await symlink('SHA256SUMS', join(folder.path, 'files/link'));
-  const guide = await readFile(new URL('../../../docs/operations/production.md', import.meta.url), 'utf8');
+  const guide = await readFile(
+    new URL('../../../docs/reference/configuration-folder.md', import.meta.url),
+    'utf8',
+  );
   await run('sh', ['-c', /^find .*/m.exec(guide)?.[0] ?? 'false'], { cwd: folder.path });
   const { stdout } = await run(
     process.execPath,

@@ -76,7 +76,7 @@ const checkRoutes: FileCheck = async (_, config, env) => {
     ? ok('valid')
     : fail(
         problems.join('; '),
-        'Correct the variable. For a private webhook, see docs/operations/connections.md.',
+        'Correct the variable. For a private webhook, see docs/reference/connections.md.',
       );
 };
 

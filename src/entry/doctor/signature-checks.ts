@@ -69,7 +69,7 @@ const checkTimestamps = async (config: Config): Promise<Finding> => {
       missing.length === 0
         ? ok(found)
         : warn(`${found}, but PDFs lack ${missing.join(' and ')}`, `Add that to SIGNATURE_TRUST. ${docs}`),
-    (error: unknown) => fail(messageOf(error), 'See docs/desk/quorum-certificate.md#timestamps.'),
+    (error: unknown) => fail(messageOf(error), 'See docs/reference/certificates.md#timestamps.'),
   );
 };
 

@@ -61,7 +61,7 @@ export const isIgnored = (path: string): boolean =>
 export const folderError = (source: string, problems: readonly string[]): ExpectedError => {
   const shown = problems.length > 20 ? [...problems.slice(0, 20), `${problems.length - 20} more`] : problems;
   return new ExpectedError(
-    `the configuration folder ${source} (LASTRO_CONFIG) cannot be used:\n  ${shown.join('\n  ')}\nSee docs/operations/production.md.`,
+    `the configuration folder ${source} (LASTRO_CONFIG) cannot be used:\n  ${shown.join('\n  ')}\nSee docs/reference/configuration-folder.md.`,
   );
 };
 

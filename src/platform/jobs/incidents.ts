@@ -92,7 +92,7 @@ const call = async <Answer>(
   const quoted = own ? `: ${maskText([own.message, own.detail || []].flat().join(': ')).slice(0, 200)}` : '';
   const advice =
     response.status === 403 && body?.close_code
-      ? ` If the instance has no resolution code "${body.close_code}", set servicenow.closeCode; see docs/operations/connections.md.`
+      ? ` If the instance has no resolution code "${body.close_code}", set servicenow.closeCode; see docs/reference/connections.md.`
       : '';
   throw new Error(
     `ServiceNow returned ${response.status} for ${method}${parsed ? ', but not an incident' : ''}${quoted}${advice}`,

@@ -14,7 +14,7 @@ import { findForeignStore, headKey, recentPrefix, requireCurrentDatabase, segmen
 /**
  * The recovery journal stores, in the object store, the changes that a database restore must not undo. An
  * entry is committed with its change (usually by a trigger), then published in an encrypted segment. See
- * docs/operations/recovery.md.
+ * docs/reference/recovery.md.
  */
 export type Journal = {
   readonly db: Pool;

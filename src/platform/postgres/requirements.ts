@@ -5,7 +5,7 @@ import type { Db } from './pool.ts';
 /** The first migration uses `STORAGE` in CREATE TABLE, which PostgreSQL 16 introduced. */
 export const minPostgresVersion = 16;
 
-const docs = 'See docs/operations/connections.md#postgresql.';
+const docs = 'See docs/reference/connections.md#postgresql.';
 
 const backendOf = async (client: pg.ClientBase): Promise<number | undefined> =>
   (await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid')).rows[0]?.pid;

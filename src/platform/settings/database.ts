@@ -21,7 +21,7 @@ export const databaseTopic = {
   settings: {
     DATABASE_URL: {
       about:
-        'PostgreSQL 16 or later, to use instead of the embedded server. Of several comma-separated hosts, the one that accepts writes is used. `?sslmode=verify-full&sslrootcert=FILE` names its certificate authorities; `passwordfrom=` names a source from which the password is read for each connection. See `docs/operations/connections.md`.',
+        'PostgreSQL 16 or later, to use instead of the embedded server. Of several comma-separated hosts, the one that accepts writes is used. `?sslmode=verify-full&sslrootcert=FILE` names its certificate authorities; `passwordfrom=` names a source from which the password is read for each connection. See `docs/reference/connections.md`.',
       schema: z.string().transform(withOneHost).pipe(url('postgres', 'postgresql')).optional(),
       secret: true,
     },

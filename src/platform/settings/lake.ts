@@ -54,7 +54,7 @@ export const lakeTopic = {
     },
     TRANSFORM_ENGINE: {
       about:
-        'Engine that runs SQL models, silver merges and compaction, and writes their files; Lastro commits them. `athena` requires LAKE_CATALOG=jdbc+glue. See `docs/data/lake.md`.',
+        'Engine that runs SQL models, silver merges and compaction, and writes their files; Lastro commits them. `athena` requires LAKE_CATALOG=jdbc+glue. See `docs/data/engines.md`.',
       schema: z.enum(['duckdb', 'trino', 'athena']).default('duckdb'),
     },
     TRINO_URL: {

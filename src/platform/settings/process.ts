@@ -11,7 +11,7 @@ export const processTopic = {
     },
     LASTRO_CONFIG: {
       about:
-        "Configuration folder with the bank's own files under conventional names: a path, or `s3://bucket/prefix`. A setting that names a file takes precedence. See `docs/operations/production.md`.",
+        "Configuration folder with the bank's own files under conventional names: a path, or `s3://bucket/prefix`. A setting that names a file takes precedence. See `docs/reference/configuration-folder.md`.",
       schema: z
         .string()
         .regex(/^(s3:\/\/[^/]|(?!\w+:\/\/))/, 'expected a path, or a URL such as s3://bucket/prefix')

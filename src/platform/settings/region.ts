@@ -5,7 +5,7 @@ export const regionTopic = {
   settings: {
     REGION_LEASE: {
       about:
-        'Object store, in a third region, for the lease that determines which region accepts orders. AWS_REGION names this region. See `docs/operations/recovery.md`.',
+        'Object store, in a third region, for the lease that determines which region accepts orders. AWS_REGION names this region. See `docs/operations/regions.md`.',
       schema: url('file', 's3').optional(),
     },
     REGION_LEASE_SECONDS: {
