@@ -5,6 +5,7 @@ import { combinationsOf } from '../../../test/services/mandates.ts';
 import { notified, received, skipPause } from '../../../test/services/signing.ts';
 import { checkOrders } from '../../entry/doctor/order-checks.ts';
 import type { WorkItem } from '../../mandates/worklist/schema.ts';
+import { expireOverdue } from '../lifecycle/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkEarlierDecisions } from './upgrade.ts';
 
@@ -14,7 +15,7 @@ beforeAll(async () => {
     PARTNERS_URL: undefined,
     MANDATES_SERVE: 'parameters,domains,powers,people,registry',
   });
-  await desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico' }] });
+  await desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico', signingDeadlineDays: 5 }] });
 });
 afterAll(() => desk.close());
 
@@ -121,6 +122,24 @@ it('keeps the order open and listed if the reviewer disagrees, and reopens it wh
   await desk.store({ ...company, rules: directors(2) });
   expect(await workItem(order)).toBeUndefined();
   expect((await desk.sign(order, 'AB')).state).toBe('signed');
+});
+
+it('stops the signing clock during the hold, and gives back the time that was left', async () => {
+  const { company, order } = await earlierOrder(directors(3));
+  const inDays = (days: number) => () => new Date(Date.now() + days * 86_400_000);
+  const expires = async (days: number) =>
+    (await expireOverdue({ ...desk.deps, clock: inDays(days) }, order.orderKey)) > 0;
+  const deadline = async () => (await desk.read(order)).signing?.deadline;
+  const original = await deadline();
+
+  await startWorker();
+  await review(order, 'does_not_hold');
+  expect([await expires(60), await deadline()]).toEqual([false, null]);
+
+  await desk.store({ ...company, rules: directors(2) });
+  await eventually('the deadline to return', async () => (await deadline()) ?? undefined);
+  expect(Date.parse(String(await deadline()))).toBeGreaterThan(Date.parse(String(original)));
+  expect([await expires(4), await expires(6)]).toEqual([false, true]);
 });
 
 it("asks only the engine's question if the release leaves the verdict undetermined", async () => {

@@ -18,13 +18,20 @@ const outcomeInTable: Partial<Record<OrderState, string>> = {
   expired: 'expirada',
 };
 
+// A hold caused by an upgrade stops the signing clock: the order has no deadline, and the hold keeps the time that is left.
+const secondsLeftSql = `CASE WHEN t.hold ? 'isFromUpgrade' THEN coalesce((suspensao->>'secondsLeft')::numeric,
+  CASE WHEN prazo_assinatura > $2 THEN extract(epoch FROM prazo_assinatura - $2::timestamptz) END) END`;
+
 // Assigning `desfecho_assinatura`, even unchanged, fires the trigger that queues the order for the lake.
 const storeSql = prepared(
   'orders.transition',
   `WITH envelope AS (
      UPDATE envelopes SET data_atualizacao = $2, atualizado_por = $3, conferencias = conferencias + 1,
        desfecho_assinatura = t.outcome, desfecho_em = coalesce(t."endedAt", desfecho_em),
-       suspensao = t.hold, contradita_em = t."contradictedAt", vence_em = t."lapsesAt",
+       suspensao = t.hold || jsonb_strip_nulls(jsonb_build_object('secondsLeft', ${secondsLeftSql})),
+       prazo_assinatura = CASE WHEN ${secondsLeftSql} IS NULL
+         THEN coalesce(prazo_assinatura, $2::timestamptz + make_interval(secs => (suspensao->>'secondsLeft')::float8)) END,
+       contradita_em = t."contradictedAt", vence_em = t."lapsesAt",
        decisao_suspensa = CASE WHEN t."keepsParties" THEN decisao_suspensa ELSE t."heldParties" END,
        motivo_espera = CASE t.hold->>'reason' WHEN 'needs_review' THEN 'needs_review' END, parceiro_esperado = NULL,
        status_envelope = CASE WHEN t.failure IS NULL THEN status_envelope ELSE 'falha' END,

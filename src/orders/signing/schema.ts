@@ -33,7 +33,11 @@ const signature = z.object({
 export const signingSchema = z
   .object({
     state: signingStateSchema,
-    deadline: instant.nullable().describe('When the order expires; null if its area sets no deadline.'),
+    deadline: instant
+      .nullable()
+      .describe(
+        'When the order expires; null if its area sets no deadline, or during a hold caused by an upgrade.',
+      ),
     endedAt: instant
       .nullable()
       .describe('When the signatures became sufficient, or the order was withdrawn or expired.'),
