@@ -1,6 +1,7 @@
 # Shows most features of a mandates file. All companies and people are fictitious.
 powers:
   - { key: sell_real_estate, name: Vender imóvel }
+  - { key: encumber_real_estate, name: Hipotecar imóvel }
 
 areas:
   - { id: JUR01, name: Jurídico }

@@ -4,9 +4,9 @@ import type { MandateCompany, MandateRepresentative } from '../../src/client/ope
 import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { amount } from '../../src/mandates/model/fields.ts';
-import { roleForTitle } from '../../src/mandates/model/papers/titles.ts';
 import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
+import { roleForTitle } from '../../src/shared/wording/roles.ts';
 import {
   addInstrument,
   choicesOf,

@@ -109,6 +109,9 @@ export const fullCompany: MandateCompany = {
     { power: '*', review: true, text: 'Conforme o acordo.' },
     { power: '*', review: true, addsSigners: true, text: 'Ou quem a assembleia indicar.' },
     { power: '*', signers: [{ diretor: 'majority' }, ...shares] },
+    { power: 'open_account', signers: [{ procurador: 2 }], holdersOnly: true, instrument: 'procuracao' },
+    { power: 'sign_guarantee', forbid: true, binds: 'holders', instrument: 'procuracao' },
+    { power: 'close_fx_contract', forbid: true, binds: 'company', instrument: 'procuracao' },
   ],
   approvals: [
     {

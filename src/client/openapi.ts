@@ -2241,10 +2241,12 @@ export type MandateRule = {
   )[];
   needs?: string[];
   prevails?: boolean;
+  holdersOnly?: boolean;
   template?: string;
   with?: Record<string, string | number | string[]>;
   forbid?: boolean;
   unless?: string[];
+  binds?: 'holders' | 'company';
   review?: boolean;
   addsSigners?: boolean;
   instrument?: string;

@@ -138,6 +138,10 @@ export type Clause = {
   paper: string;
   /** Whether the instrument is a power of attorney. */
   isGrant: boolean;
+  /** Set if the clause is a prohibition that binds only the holders of that power of attorney. */
+  barsHolders?: true;
+  /** Set if other attorneys cannot fill the seats of the holders' role. */
+  holdersOnly?: true;
   /** The clause prevails for an act if one of these rules applies to it. */
   prevailsWith: string[];
   /** The facts that an act needs even if another clause displaces this one. */

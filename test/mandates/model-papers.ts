@@ -1,6 +1,6 @@
 /** The reference model of "Powers of attorney" and "Special clauses" in docs/desk/decision-rules.md. */
 import { powers } from './dice.ts';
-import { type Act, applies, covers, type Option, optionsOf, plain } from './model-rules.ts';
+import { type Act, applies, covers, factOf, type Option, optionsOf, plain } from './model-rules.ts';
 import { chainOf, instrumentsFrom, type Term } from './model-terms.ts';
 import type { Company, Instrument, Rule } from './story.ts';
 
@@ -19,6 +19,13 @@ export const allowsAct = (
   { powers: acts, upTo = Infinity }: Instrument,
   { power, amount = 0 }: Act,
 ): boolean => (acts?.includes(power) ?? true) && amount <= upTo;
+
+/** For the prohibitions that bind a grant's holder: true for a fact that lifts one, false if one stands. */
+export const barsOf = (record: Company, grant: Term, act: Act): (boolean | undefined)[] =>
+  record.rules
+    .filter((rule) => rule.binds && applies(rule, act))
+    .filter((rule) => papersOf(record, grant).some(({ key }) => key === rule.instrument))
+    .flatMap(({ unless }) => unless?.map((fact) => factOf(record, fact, act)) ?? [false]);
 
 export const mayBind =
   (record: Company) =>

@@ -6,6 +6,7 @@
 import {
   allowsAct,
   awaitsTitle,
+  barsOf,
   isGranted,
   mayBind,
   papersOf,
@@ -180,16 +181,18 @@ const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
     return blocked;
   }
   if (!papersOf(scope.record, grant).every((paper) => allowsAct(paper, act))) return blocked;
+  const bars = barsOf(scope.record, grant, act);
+  if (bars.includes(false)) return blocked;
   if (lacksAccess && act.channel === 'bankline') return blocked;
   const isUncertain = chain.some(
     (one) => one.reservations || (one.afterTerm === 'unconfirmed' && !covers(one)),
   );
-  return isUncertain || scope.deceased.includes(grant.who) ? uncertain : eligible;
+  return isUncertain || bars.includes(undefined) || scope.deceased.includes(grant.who) ? uncertain : eligible;
 };
 
 /** Evaluates the given rules of a record for the act. */
 const read = (scope: Scope, stated: Rule[]) => {
-  const rules = stated.filter((rule) => applies(rule, scope.act));
+  const rules = stated.filter((rule) => !rule.binds && applies(rule, scope.act));
   const options = rules.flatMap((rule) => optionsOf(rule, scope.act));
   const fact = (id: string) => factOf(scope.record, id, scope.act);
   const unless = (facts: string[] | undefined): number => {
@@ -298,7 +301,8 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
   );
   const required = Object.entries(option.roles).map(([role, count]) => {
     const holders = pool(role, option).filter((one) => holds(scope, one, option.rule));
-    const members = typeof count === 'string' && holders.length > 0 ? holders : pool(role, option);
+    const isAmongHolders = typeof count === 'string' || option.rule.holdersOnly;
+    const members = isAmongHolders && holders.length > 0 ? holders : pool(role, option);
     const heads = distinct(members.map(({ who }) => who)).length;
     if (role !== board && members.some((one) => plain(one.role) !== role)) scope.note('role spelling');
     if (typeof count === 'object' && capital(role, option) > weightOf(members))

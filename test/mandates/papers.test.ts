@@ -42,6 +42,15 @@ const companyOf = (seed: number): Company => {
     ...pick({}, {}, {}, { prevails: true }, { prevails: false }),
     ...maybe(0.1, { needs: ['conselho'] }),
   });
+  const prohibitionOf = (paper: Instrument): Rule => ({
+    key: key(),
+    power: odds(0.3) ? '*' : [pick(...powers)],
+    forbid: true,
+    binds: 'holders',
+    instrument: paper.key,
+    ...maybe(0.3, { above: 100 }),
+    ...maybe(0.3, { unless: ['conselho'] }),
+  });
   const grantOf = (who: string, paper?: Instrument) => ({
     key: key(),
     who,
@@ -61,8 +70,13 @@ const companyOf = (seed: number): Company => {
     rules: [
       ...[ofDirectors, ofDirectors, ofAttorneys].map(ruleOf),
       ...instruments.flatMap((paper) =>
-        [0.6, 0.3].filter(odds).map(() => ({ ...ruleOf(ofAttorneys), instrument: paper.key })),
+        [0.6, 0.3].filter(odds).map(() => ({
+          ...ruleOf(ofAttorneys),
+          ...maybe(0.3, { holdersOnly: true }),
+          instrument: paper.key,
+        })),
       ),
+      ...instruments.filter(() => odds(0.3)).map(prohibitionOf),
     ],
     approvals: [],
   };

@@ -59,7 +59,9 @@ export type Rule = Entry &
     with?: { limite?: number; quantos?: number; porAto?: number; porMes?: number; excecoes?: string[] };
     needs?: string[];
     prevails?: boolean;
+    holdersOnly?: true;
     forbid?: true;
+    binds?: 'holders';
     unless?: string[];
     review?: true;
     addsSigners?: true;

@@ -57,6 +57,12 @@ const patterns: Patterns = [
   [/^expected an? (?:https )?URL/, () => 'Informe um endereço que comece com https://.'],
   [/^expected (?:an instant|a time) after/, () => 'O fim do período precisa vir depois do início.'],
   [/^expected one of (.+), found none/, () => 'Preencha pelo menos um dos campos abaixo.'],
+  [/^expected a rule for each of these acts/, () => 'Lance uma regra que cite cada um destes atos.'],
+  [/^allowed only with .* in a procuracao/, () => 'Só vale para uma regra de procuração.'],
+  [
+    /^a restriction in words on the holders/,
+    () => 'Para limitar só os outorgados, escreva o texto como ressalva deles.',
+  ],
   [/^required for /, () => 'Preencha este campo.'],
   [/^expected an order status/, () => 'Escolha uma situação da lista.'],
   [/^expected a person and a reservation that are uncertain/, () => 'Esta ressalva não está mais em dúvida.'],

@@ -8,6 +8,12 @@ import { as, button, go, heading, inaccessible, link, page, verdict } from './fi
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
 export const box = (name: string) => page.getByRole('group', { name, exact: true });
 
+/** Answers what an instrument that gives all acts says about guarantees and real estate. */
+export const answerReservedActs = async (answer = 'allowed', instrument = 1): Promise<void> => {
+  for (const label of ['Fiança, aval', 'Vender ou onerar imóveis'])
+    await box(`Instrumento ${instrument}`).getByLabel(label).selectOption(answer);
+};
+
 const bySeats = async (rule: string, role: string): Promise<void> => {
   await box(rule).getByLabel('O que a cláusula diz').selectOption('Montar com cargos e quantidades');
   await box(rule).getByLabel('Do cargo').selectOption(role);
@@ -37,6 +43,7 @@ export const companyTests = (): void => {
     await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
     await bySeats('Regra 1', 'diretor');
     await box('Regra 1').getByLabel('Até o valor').fill('50.000');
+    await answerReservedActs();
     await page.getByLabel('Motivo').fill('Contrato social.');
     await button('Enviar para aprovação').click();
     await box('Representante 1').getByText('Informe um CPF válido').waitFor();

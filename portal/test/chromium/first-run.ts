@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { date, isoDay } from '../../src/format.ts';
+import { answerReservedActs } from './companies.ts';
 import { as, button, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 import { approve, path, pdf, propose } from './records.ts';
@@ -63,6 +64,7 @@ const enterCompany = async (): Promise<void> => {
   await box('Regra 3').getByLabel('O que a cláusula diz').selectOption('procurador-com-alcada');
   await box('Regra 3').getByLabel('Alçada por ato').fill('150.000');
   await box('Regra 3').getByLabel('Total por mês').fill('200.000');
+  for (const instrument of [1, 2]) await answerReservedActs('allowed', instrument);
   await approve(await propose('Contrato social e procuração.'));
 };
 

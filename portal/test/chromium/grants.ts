@@ -40,11 +40,20 @@ export const grantTests = (): void => {
     await button('Regra').click();
     await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
     await box('Regra 2').getByLabel('Ato', { exact: true }).selectOption('Alienar ou onerar imóvel');
-    await box('Regra 2').getByLabel('Diante das outras regras').selectOption('true');
     await page.getByLabel('Motivo').fill('Estatuto.');
-    await approveSeeing(/presidente \(cargo: diretor\)/, /Prevalece sobre as outras regras/);
+    await button('Enviar para aprovação').click();
+    await page.getByText('Corrija 3 pontos').waitFor();
 
-    const sale = page.getByRole('row', { name: /^Alienar ou onerar imóvel/ });
+    await box('Regra 2').getByLabel('Diante das outras regras').selectOption('true');
+    await page.getByLabel('Fiança, aval').selectOption('O documento veda, sem exceção');
+    await page.getByLabel('Vender ou onerar imóveis').selectOption('Tem regra própria, lançada acima');
+    await approveSeeing(
+      /presidente \(cargo: diretor\)/,
+      /Prevalece sobre as outras regras/,
+      /garantia: proibido/,
+    );
+
+    const sale = page.getByRole('row', { name: /^(Alienar|Onerar) imóvel e (alienar|onerar) imóvel/i });
     expect(await sale.textContent()).toMatch(/Lúcia Reis e Marcos Teles|Marcos Teles e Lúcia Reis/);
   });
 
@@ -71,7 +80,10 @@ export const grantTests = (): void => {
     await button('Renovar Procuração de 15/01/2025').click();
     await dialog().getByLabel('Data do documento').fill('21/12/2025');
     await dialog().getByLabel('Vale até').fill('21/12/2091');
-    await approveSeeing(/até 21\/12\/2091 · só para Contratar.*50\.000,00 por ato/);
+    await approveSeeing(
+      /até 21\/12\/2091 · só para Contratar.*50\.000,00 por ato/,
+      /Tiago Leite.*termina com o instrumento, em 21\/12\/2091/,
+    );
 
     await page.getByRole('row', { name: /^Procuração de 21\/12\/2025.*Tiago Leite$/ }).waitFor();
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);

@@ -3,7 +3,7 @@ import PDFDocument from 'pdfkit';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { longTest } from '../../../test/services/long-test.ts';
-import { approve, box } from './companies.ts';
+import { answerReservedActs, approve, box } from './companies.ts';
 import { as, button, inaccessible, page, verdict } from './fixture.ts';
 import { pdf } from './records.ts';
 
@@ -75,6 +75,7 @@ export const instrumentTests = (): void => {
     await box('Regra 2')
       .getByRole('row', { name: /Duda Reis/ })
       .waitFor();
+    for (const instrument of [1, 2]) await answerReservedActs('allowed', instrument);
     await proposeAndApprove();
   });
 

@@ -7,6 +7,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { fieldOf } from '../file/read.ts';
+import { termOf } from '../model/instruments.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -294,6 +295,10 @@ const companyImpact = async (
       ...[before, after]
         .flatMap((one) => one?.instruments ?? [])
         .map((one) => [`instrument ${one.id}`, instrumentWords(one)]),
+      ...(after.instruments ?? []).flatMap(({ id }) => {
+        const { until } = termOf(after, { instrument: id });
+        return until ? [[`until ${id}`, until]] : [];
+      }),
       ...[old, next].flatMap(({ representatives, facts }) => [
         ...representatives.map(({ document, name }) => [document, name]),
         ...facts.map(({ id, text = id }) => [id, text]),

@@ -1,5 +1,6 @@
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
-import { centsOf, roleId } from './fields.ts';
+import { roleId } from '../../shared/wording/roles.ts';
+import { centsOf } from './fields.ts';
 import { chainOf, isPowerOfAttorney, termOf } from './instruments.ts';
 import {
   grantDaysOf,
@@ -9,7 +10,7 @@ import {
   reservationsOf,
   sourceRoles,
 } from './members.ts';
-import { mayOverlap } from './papers/attorneys.ts';
+import { citesPowerOfAttorney, mayOverlap } from './papers/attorneys.ts';
 import { mandateOf } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
 import {
@@ -143,6 +144,21 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
   refuse(above && upTo && centsOf(above) >= centsOf(upTo), ['upTo'], 'expected more than "above"');
   refuse(rule.exceptPowers && power !== '*', ['exceptPowers'], 'allowed only with power "*"');
   refuse(rule.unless && !forbid, ['unless'], 'allowed only with "forbid: true"');
+  refuse(
+    rule.binds && (!forbid || rule.for || !citesPowerOfAttorney(company, rule)),
+    ['binds'],
+    'allowed only with "forbid: true" in a procuracao or substabelecimento, and without "for"',
+  );
+  refuse(
+    rule.binds === 'holders' && review,
+    ['binds'],
+    'a restriction in words on the holders belongs in their "reservations"',
+  );
+  refuse(
+    rule.holdersOnly && (!signers || rule.for || !citesPowerOfAttorney(company, rule)),
+    ['holdersOnly'],
+    'allowed only with "signers" in a procuracao or substabelecimento, and without "for"',
+  );
   refuse(rule.needs && !signers, ['needs'], 'allowed only with "signers"');
   refuse(
     rule.prevails !== undefined && !signers && !template,

@@ -1,8 +1,9 @@
 import type { Approval, Precedence } from '../../partners/contract.ts';
 import type { Alternative, Fact, Group, Membership, Requirement, Rule } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
+import { roleId, roleStem } from '../../shared/wording/roles.ts';
 import { bindingNeeds } from './binding-needs.ts';
-import { centsOf, roleId, roleStem } from './fields.ts';
+import { centsOf } from './fields.ts';
 import { termOf } from './instruments.ts';
 import { boundsOf, isNeverInForce, membershipOf, reservationsOf, validityOf } from './members.ts';
 import { citesPowerOfAttorney } from './papers/attorneys.ts';

@@ -85,22 +85,3 @@ export const documentReference = z
   .string()
   .regex(/^sha256:[0-9a-f]{64}$/, 'expected a stored document: "sha256:" and its hash')
   .describe('A supporting document, by its hash.');
-
-/** Roles are compared without case, accents and repeated spaces. */
-export const roleId = (role: string): string =>
-  role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ').trim();
-
-/**
- * Returns a role's stem, which is the same for spellings that differ only in gender or number. Short words
- * ("classe A") are unchanged.
- */
-export const roleStem = (role: string): string =>
-  roleId(role)
-    .replace(/\(([aeo]?s|[ao])\)|\/([aeo]?s|a)\b|[ºª°]|(?<=\d)[ao]\b|\./g, '')
-    .trim()
-    .split(/[ \p{Pd}]+/u)
-    .map((word) => {
-      if (/^d[aeo]s?$/.test(word)) return 'd';
-      return word.length > 3 ? word.replace(/(?<=[ae])is$/, 'l').replace(/[aeo]*s?$/, '') : word;
-    })
-    .join(' ');

@@ -1,7 +1,8 @@
 import type { Membership, Reservation } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
-import { centsOf, roleId } from './fields.ts';
+import { roleId } from '../../shared/wording/roles.ts';
+import { centsOf } from './fields.ts';
 import { chainOf, daysOf, earliest, type Term, termOf } from './instruments.ts';
 import { isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
 import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';

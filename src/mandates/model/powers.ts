@@ -10,6 +10,7 @@ import {
   reservationsOf,
   termAsReservation,
 } from './members.ts';
+import { mortgageDoubt } from './papers/mortgage.ts';
 import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
@@ -146,9 +147,10 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
 export const powersFor = (company: Company, mandate: Mandate, power: string): CompanyPowers => {
   const base = { company: company.cnpj, power, name: company.name, unavailable: [] };
   if (company.active === false) return { ...base, representatives: [], groups: [], rules: [] };
-  const rules = mandate.rules.filter(
+  const stated = mandate.rules.filter(
     (rule) => rule.power === power || (rule.power === '*' && !rule.exceptPowers?.includes(power)),
   );
+  const rules = stated.length > 0 ? [...stated, ...mortgageDoubt(company, power)] : [];
   const { precedence } = mandate;
   const needed = namesIn(rules, ['needs', 'unless']);
   const facts = mandate.facts.filter(({ id }) => needed.includes(id));

@@ -37,7 +37,8 @@ const builtIn: Catalog = {
 export const usualPowers: Catalog['powers'] = [
   { key: 'operate_account', name: 'Movimentar conta', hasAmount: true },
   { key: 'issue_cheque', name: 'Emitir ou endossar cheque', hasAmount: true },
-  { key: 'sell_real_estate', name: 'Alienar ou onerar imóvel', hasAmount: true },
+  { key: 'sell_real_estate', name: 'Alienar imóvel', hasAmount: true },
+  { key: 'encumber_real_estate', name: 'Onerar imóvel', hasAmount: true },
   { key: 'grant_power_of_attorney', name: 'Outorgar procuração' },
 ];
 
@@ -47,10 +48,15 @@ const shippedKeys = new Set([...builtIn.powers, ...usualPowers].map(({ key }) =>
  * Returns the usual powers that are in force beside `defined`. If any of those is the installation's own, a usual
  * power could be a synonym that its prohibitions do not name, so each one waits until a person defines it too.
  */
-export const enabledPowers = (defined: readonly { key: string }[]): Catalog['powers'] =>
-  defined.every(({ key }) => shippedKeys.has(key))
-    ? usualPowers
-    : usualPowers.filter(({ key }) => defined.some((one) => one.key === key));
+export const enabledPowers = (defined: readonly { key: string }[]): Catalog['powers'] => {
+  const isDefined = (key: string): boolean => defined.some((one) => one.key === key);
+  const hasOwn = defined.some(({ key }) => !shippedKeys.has(key));
+  // An installation's own `sell_real_estate` may stand for encumbering too.
+  const waits = (key: string): boolean =>
+    hasOwn || (key === 'encumber_real_estate' && isDefined('sell_real_estate'));
+
+  return usualPowers.filter(({ key }) => isDefined(key) || !waits(key));
+};
 
 /**
  * Merges two lists by key. The fields that an item of `more` sets override those of the `base` item with the

@@ -140,10 +140,18 @@ const ruleSchema = z
       .boolean()
       .optional()
       .describe("true: displaces the signers of its instrument's other rules. false: only adds signers."),
+    holdersOnly: z
+      .boolean()
+      .optional()
+      .describe("In a power of attorney's rule: other attorneys cannot fill the seats of its holders' role."),
     template: key.optional(),
     with: z.record(key, z.union([text(100), z.number(), keys])).optional(),
     forbid: z.boolean().optional(),
     unless: factIds.optional(),
+    binds: z
+      .enum(['holders', 'company'])
+      .optional()
+      .describe('Whom a prohibition in a power of attorney binds. Without it, the whole company.'),
     review: z.boolean().optional().describe('A reviewer must read `text` for each order.'),
     addsSigners: z
       .boolean()

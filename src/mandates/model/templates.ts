@@ -1,6 +1,7 @@
 import type { Fact, Membership, Rule } from '../../quorum/contract.ts';
 import { expandTemplate, templateParameters } from '../../quorum/quorum.ts';
-import { amount, centsOf, keys, roleId } from './fields.ts';
+import { roleId } from '../../shared/wording/roles.ts';
+import { amount, centsOf, keys } from './fields.ts';
 import { type Company, documentOf, type Issue, type MandateRule, type Representative } from './schema.ts';
 import { united } from './terms.ts';
 

@@ -1,8 +1,8 @@
 import { namesIn } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { roleId, roleStem } from '../../shared/wording/roles.ts';
 import { sharedScope } from './binding-needs.ts';
 import { compile } from './compile.ts';
-import { roleId, roleStem } from './fields.ts';
 import { chainOf, termOf } from './instruments.ts';
 import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';

@@ -1,4 +1,4 @@
-import { roleId } from '../model/fields.ts';
+import { roleId } from '../../shared/wording/roles.ts';
 import { chainOf, termOf } from '../model/instruments.ts';
 import { isBounding } from '../model/papers/attorneys.ts';
 import type { Company, Representative } from '../model/schema.ts';

@@ -1,6 +1,6 @@
 import { FileError } from '../../platform/files/file-error.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
-import { roleId, roleStem } from '../model/fields.ts';
+import { roleId, roleStem } from '../../shared/wording/roles.ts';
 import { daysOf, type Term } from '../model/instruments.ts';
 import { grantTermOf, overlap } from '../model/members.ts';
 import type { Company, Representative } from '../model/schema.ts';

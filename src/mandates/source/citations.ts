@@ -1,7 +1,7 @@
 import type { CompanyPowers } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { roleId } from '../../shared/wording/roles.ts';
 import { approvalsOf } from '../model/compile.ts';
-import { roleId } from '../model/fields.ts';
 import { chainOf } from '../model/instruments.ts';
 import { wholeGroupOf } from '../model/papers/compile-papers.ts';
 import type { CompiledPart, Mandate } from '../model/powers.ts';

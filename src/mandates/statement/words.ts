@@ -191,7 +191,9 @@ export const ruleEffectWords = (rule: MandateRule, names: Names): string =>
     [
       rule.signers?.map((one) => alternativeWords(one, names)).join('; ou '),
       ...templateWords(rule, names),
-      rule.forbid && `proibido${rule.unless ? `, salvo com ${named(rule.unless, names)}` : ''}`,
+      rule.forbid &&
+        `proibido${rule.binds === 'holders' ? ' aos outorgados desta procuração' : ''}${rule.unless ? `, salvo com ${named(rule.unless, names)}` : ''}`,
+      rule.holdersOnly && 'sem procuradores de outras procurações',
       rule.review && 'um revisor lê a cláusula',
       rule.needs && `sempre com ${named(rule.needs, names)}`,
     ],

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { company } from '../../../test/services/sample-company.ts';
+import { enabledPowers } from '../model/reference-data.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {
@@ -26,5 +27,10 @@ it("an installation's own power disables the usual powers that no record names, 
 
   await desk.apply({ powers: [{ key: 'operate_account', name: 'Movimentar conta' }] });
   expect(await offered('operate_account')).toBe(true);
-  expect(await disabled()).toEqual(['sell_real_estate', 'grant_power_of_attorney']);
+  expect(await disabled()).toEqual(['sell_real_estate', 'encumber_real_estate', 'grant_power_of_attorney']);
+});
+
+it("an installation's own power to sell real estate disables encumbering, which it may stand for", () => {
+  const enabled = enabledPowers([{ key: 'sell_real_estate' }]).map(({ key }) => key);
+  expect(enabled).toEqual(['operate_account', 'issue_cheque', 'sell_real_estate', 'grant_power_of_attorney']);
 });

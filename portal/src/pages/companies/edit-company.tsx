@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
-import type { ApiProblem } from '../../api/problem.ts';
+import type { ApiProblem, Violation } from '../../api/problem.ts';
 import { document } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -30,6 +30,7 @@ import { DocumentView } from './editor/document-view.tsx';
 import { DraftImpact, DraftSigning } from './editor/draft-signing.tsx';
 import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
 import { useOffered } from './editor/offered.ts';
+import { openQuestions, withReservedActs } from './editor/reserved-acts.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
 import { namesWith } from './words/phrases.ts';
@@ -72,7 +73,10 @@ const useProposal = ({ view, templates }: Props) => {
     reason: '',
     proof: '',
   }));
-  const record = recordOf(tables, state.form);
+  const typed = recordOf(tables, state.form);
+  const offered = useOffered(typed.cnpj, view?.documents ?? [], templates);
+  const record = withReservedActs(typed, state.form, offered);
+
   const send = useChange(async () => {
     const body = {
       records: { companies: [record] },
@@ -84,8 +88,19 @@ const useProposal = ({ view, templates }: Props) => {
     forget();
     await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
   });
+  const [missing, setMissing] = useState<readonly Violation[]>([]);
+  const submit = (): void => {
+    const open = openQuestions(record, state.form, offered);
+    setMissing(open);
+    if (open.length === 0) void send.run();
+  };
+  const violations = useMemo(
+    () => (missing.length > 0 ? missing : shownViolations(send.problem?.violations)),
+    [missing, send.problem],
+  );
+
   const change = (part: Partial<typeof state>): void => setState({ ...state, ...part });
-  return { ...state, tables, record, send, change };
+  return { ...state, tables, record, offered, send, submit, violations, change };
 };
 
 /**
@@ -98,12 +113,13 @@ const addedFile = (before: MandateCompany | undefined, { instruments = [] }: Man
   )?.document;
 
 const Editor = ({ view, templates }: Props) => {
-  const { form, reason, proof, tables, record, send, change } = useProposal({ view, templates });
-  const { upload, ...offered } = useOffered(record.cnpj, view?.documents ?? [], templates);
+  const { form, reason, proof, tables, record, offered, send, submit, violations, change } = useProposal({
+    view,
+    templates,
+  });
   const [shown, show] = useState(record.instruments?.find((one) => one.document)?.document);
   const choices = choicesOf(record, offered);
   const facts = Object.fromEntries(choices.facts.map(({ value, name }) => [value, name]));
-  const violations = useMemo(() => shownViolations(send.problem?.violations), [send.problem]);
   const own = {
     fields: ownFields.filter(({ name }) => !view || name !== 'cnpj'),
     row: form,
@@ -111,9 +127,9 @@ const Editor = ({ view, templates }: Props) => {
     onChange: (changed: typeof form) => change({ form: changed }),
   };
   return (
-    <EditingContext value={{ choices, upload, show }}>
+    <EditingContext value={{ choices, upload: offered.upload, show }}>
       <Violations value={violations}>
-        <Form send={send.run} className="panel-form">
+        <Form send={submit} className="panel-form">
           <Page
             title={view ? 'Propor alteração' : 'Nova empresa'}
             above={view ? <CompanyLink {...view.record} /> : companiesLink}

@@ -1,4 +1,4 @@
-import { roleStem } from '../fields.ts';
+import { roleStem } from '../../../shared/wording/roles.ts';
 import { chainOf, isPowerOfAttorney } from '../instruments.ts';
 import type { Company, Instrument, MandateRule } from '../schema.ts';
 
@@ -16,7 +16,9 @@ export const hasPermittingRules = ({ rules = [] }: Company, instrument: string |
 /** Whether an instrument is a power of attorney that limits its holders to some acts, amounts or co-signers. */
 export const isBounding = (company: Company, instrument: Instrument): boolean =>
   isPowerOfAttorney(instrument) &&
-  ((instrument.powers ?? instrument.upTo) !== undefined || hasPermittingRules(company, instrument.id));
+  ((instrument.powers ?? instrument.upTo) !== undefined ||
+    hasPermittingRules(company, instrument.id) ||
+    (company.rules ?? []).some((rule) => rule.instrument === instrument.id && rule.binds === 'holders'));
 
 /** Whether a representative or rule comes from a power of attorney. */
 export const citesPowerOfAttorney = (

@@ -1,7 +1,8 @@
 import type { Clause, Subgroup } from '../../../partners/contract.ts';
 import type { Group, Membership, Rule } from '../../../quorum/contract.ts';
+import { roleId } from '../../../shared/wording/roles.ts';
 import { needsOf } from '../binding-needs.ts';
-import { centsOf, roleId } from '../fields.ts';
+import { centsOf } from '../fields.ts';
 import { boundsOf, grantOf, inheritedGrantsOf, paperOf } from '../members.ts';
 import type { Company, Path, Representative } from '../schema.ts';
 import { citesPowerOfAttorney, isPermitting, paperIdOf } from './attorneys.ts';
@@ -86,7 +87,10 @@ export const splitGroups = (
 /** A rule of the record, for one of its powers, and the engine rules that it became. */
 type StatedRule = Worded & { made: Rule[] };
 
-/** Describes the rules that say who signs. Empty if none prevails and none belongs to a power of attorney. */
+/**
+ * Describes the rules that say who signs, if one prevails or belongs to a power of attorney, and the prohibitions
+ * that bind only attorneys.
+ */
 export const clausesOf = (
   company: Company,
   stated: readonly StatedRule[],
@@ -103,9 +107,24 @@ export const clausesOf = (
       rules: made.map(({ id }) => id),
       paper: `${prefix}${paperIdOf(company, written.instrument)}`,
       isGrant: rule.for === undefined && isPermitting(written) && citesPowerOfAttorney(company, written),
+      ...(written.holdersOnly && { holdersOnly: true }),
       prevailsWith: (written.prevails ? [one] : general).flatMap((other) => other.made.map(({ id }) => id)),
       binds: written.prevails === false ? [] : needsOf(rule),
     };
   });
-  return clauses.some(({ isGrant, prevailsWith }) => isGrant || prevailsWith.length > 0) ? clauses : [];
+  const prohibitions = stated
+    .filter(({ written }) => written.binds === 'holders')
+    .map(
+      ({ written, made }): Clause => ({
+        rules: made.map(({ id }) => id),
+        paper: `${prefix}${paperIdOf(company, written.instrument)}`,
+        isGrant: false,
+        barsHolders: true,
+        prevailsWith: [],
+        binds: [],
+      }),
+    );
+
+  const isSpecial = clauses.some(({ isGrant, prevailsWith }) => isGrant || prevailsWith.length > 0);
+  return [...(isSpecial ? clauses : []), ...prohibitions];
 };

@@ -14,9 +14,9 @@ export const holderWarnings = (company: Company, now: number): Warning[] => {
 
   const held = new Set(people.flatMap((entry) => boundsOf(company, entry).map(({ id }) => id)));
   const unheld = rules.flatMap((rule, index): Warning[] => {
-    const isGrant = isPermitting(rule) && citesPowerOfAttorney(company, rule);
+    const isGrant = (isPermitting(rule) || rule.binds === 'holders') && citesPowerOfAttorney(company, rule);
     if (!isGrant || held.has(rule.instrument ?? '') || endOf(termOf(company, rule)) <= now) return [];
-    const message = `nobody in ${name} holds this rule's procuração, so nobody signs under it; add "instrument: ${rule.instrument}" to its attorneys`;
+    const message = `nobody in ${name} holds this rule's procuração, so the rule applies to nobody; add "instrument: ${rule.instrument}" to its attorneys`;
     return [{ code: 'holder_missing', path: ['rules', index, 'instrument'], message }];
   });
 
@@ -30,13 +30,20 @@ export const holderWarnings = (company: Company, now: number): Warning[] => {
   return [...unheld, ...unlinked];
 };
 
-/** Warns about each prohibition in a power of attorney, which its reader expects to bind the attorney alone. */
+/** Warns about each prohibition in a power of attorney that does not say whom it binds. */
 export const prohibitionWarnings = (company: Company, now: number): Warning[] =>
   (company.rules ?? []).flatMap((rule, index): Warning[] => {
-    if (!rule.forbid || !citesPowerOfAttorney(company, rule) || endOf(termOf(company, rule)) <= now)
+    if (
+      !rule.forbid ||
+      rule.binds ||
+      rule.for ||
+      !citesPowerOfAttorney(company, rule) ||
+      endOf(termOf(company, rule)) <= now
+    )
       return [];
 
-    const message = `this prohibition binds everyone in ${company.name}; to bar only the attorneys, remove it and list the acts that the procuração grants in its "powers"`;
+    const advice = rule.review ? 'move its text to their "reservations"' : 'add "binds: holders"';
+    const message = `this prohibition binds everyone in ${company.name}; if it concerns only the attorneys, ${advice}, or else add "binds: company"`;
     return [{ code: 'prohibition_binds_all', path: ['rules', index, 'forbid'], message }];
   });
 

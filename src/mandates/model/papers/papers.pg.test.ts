@@ -150,3 +150,50 @@ it('erasing the person who granted a procuração leaves it in force', async () 
   ).toBe(0);
   expect(await signers(cariri, 'open_account')).toEqual(['Antônio', 'Rita']);
 });
+
+const questions = async ({ cnpj }: { cnpj: string }, power: string): Promise<(string | null)[]> => {
+  const { orderKey } = await desk.orderFor(cnpj, { power });
+  const as = await desk.token('*', 'orders:review orders:read');
+  const { body } = await desk.call<{ questions?: { text: string | null }[] }>(
+    'GET',
+    `/v1/orders/${orderKey}/review`,
+    { as },
+  );
+  return (body.questions ?? []).map(({ text }) => text);
+};
+
+it("shows a reviewer the condition of an attorney's grant, also while its renewal overlaps it", async () => {
+  const reservations = ['Só a conta 123-4.'];
+  const papers = ['antiga', 'nova'];
+  const company = {
+    cnpj: cnpjNumber(20),
+    name: 'Sertão',
+    instruments: papers.map((id) => ({ id, kind: 'procuracao' })),
+    people: papers.map((instrument) => person(20, 'Rita', 'procurador', { instrument, reservations })),
+    rules: papers.map((instrument) => ({
+      power: 'operate_account',
+      signers: [{ procurador: 1 }],
+      instrument,
+    })),
+  };
+  await desk.apply({ companies: [company] });
+
+  expect([...new Set(await questions(company, 'operate_account'))]).toEqual(reservations);
+});
+
+it('sends a mortgage to review if guarantees are forbidden, until a rule names the act', async () => {
+  const rules = [anyAdministrator, { power: 'sign_guarantee', forbid: true }];
+  const company = {
+    cnpj: cnpjNumber(21),
+    name: 'Agreste',
+    people: [person(21, 'Ivo', 'administrador')],
+    rules,
+  };
+  await desk.apply({ companies: [company] });
+  expect(await questions(company, 'encumber_real_estate')).toEqual([expect.stringContaining('hipoteca')]);
+  expect(await signers(company, 'sell_real_estate')).toHaveLength(1);
+
+  const mortgage = { ...anyAdministrator, power: 'encumber_real_estate', prevails: false };
+  await desk.apply({ companies: [{ ...company, rules: [...rules, mortgage] }] });
+  expect(await signers(company, 'encumber_real_estate')).toHaveLength(1);
+});

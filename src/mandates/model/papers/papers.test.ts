@@ -113,12 +113,32 @@ describe('a procuração', () => {
     expect(byAct(record)).toEqual(['no_quorum', 'R', 'no_quorum']);
   });
 
-  it('with a prohibition says that it binds the directors too', () => {
+  it('with a prohibition that does not say whom it binds still binds the directors, and warns', () => {
     const prohibition = { power: guarantee, forbid: true, instrument: 'p' };
     const record = company([A, attorney('R', 'p')], [anyDirector, alone(loan, 'p'), prohibition], paper('p'));
 
     expect(signers(record, guarantee)).toBe('no_quorum');
     expect(warnings(record)).toEqual(['prohibition_binds_all']);
+  });
+
+  it('with a prohibition on its holders bars them and their sub-delegates, and nobody else', () => {
+    const under = (more: Partial<MandateRule>) =>
+      company(
+        [A, attorney('R', 'p'), attorney('S', 's', { delegatedBy: { cpf: cpfOf('R') } }), attorney('T', 'q')],
+        [
+          anyDirector,
+          rule('*', { procurador: 1 }),
+          { power: guarantee, forbid: true, binds: 'holders', instrument: 'p', ...more },
+        ],
+        paper('p'),
+        paper('q'),
+        paper('s', { kind: 'substabelecimento', delegatedFrom: 'p' }),
+      );
+
+    expect(byAct(under({}))).toEqual(['A R S T', 'A R S T', 'A T']);
+    expect(byAmount(under({ above: '100.00' }), guarantee)).toEqual(['A R S T', 'A T']);
+    expect(warnings(under({}))).toEqual([]);
+    expect(signers(under({ binds: 'company' }), guarantee)).toBe('no_quorum');
   });
 
   it('without a holder empowers nobody, and says what to link', () => {

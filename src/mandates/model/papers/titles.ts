@@ -1,22 +1,7 @@
 import type { Alternative, Rule } from '../../../quorum/contract.ts';
-import { roleId, roleStem } from '../fields.ts';
+import { roleForTitle } from '../../../shared/wording/roles.ts';
 import type { Representative } from '../schema.ts';
 import { contains, datesOf, type Span, spanOf, timeline } from '../terms.ts';
-
-const offices = ['diretor', 'administrador', 'procurador', 'gerente', 'conselheiro'];
-
-/** Returns the role among `roles` that a title suggests, such as `diretor` for "Diretora Financeira". */
-export const roleForTitle = (title: string, roles: readonly string[]): string | undefined => {
-  const words = roleStem(title).split(' ');
-  const isPresident = /^(vice[ -])?president[ea]$/.test(roleId(title));
-
-  return roles.find((role) => {
-    const stem = roleStem(role);
-    return isPresident
-      ? stem === 'diretor'
-      : offices.map(roleStem).includes(stem) && words.length > 1 && words.includes(stem);
-  });
-};
 
 /** Returns the role that an entry probably has, if its `role` reads like a title and nobody has confirmed it. */
 export const proposedRole = (entry: Representative, roles: readonly string[]): string | undefined =>

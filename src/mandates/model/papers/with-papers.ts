@@ -17,6 +17,8 @@ type Context = {
   subgroups: readonly Subgroup[];
   clauseOf: (rule: Rule) => Clause | undefined;
   papersOf: (group: string) => Paper[];
+  /** The prohibitions of a power of attorney that bar its holders from this act. */
+  barring: (paper: Paper) => Rule[];
 };
 
 /** Returns each set of powers of attorney that an alternative may rely on. A mandatory signer may hold several. */
@@ -50,7 +52,8 @@ const withSubgroups = (context: Context, rule: Rule): Rule => {
       .filter(({ inherits, papers }) => inherits?.groups.includes(group) && papers.some(isOwn))
       .filter(({ of }) => !namesIn(rule, ['group']).includes(of))
       .map(({ id }) => id);
-    if (typeof min === 'number') return [...new Set([...pool, ...heirs])];
+    if (typeof min === 'number')
+      return [...new Set([...(clause?.holdersOnly && holders.length > 0 ? holders : pool), ...heirs])];
 
     // "All" or "majority" of the attorneys means those whom this paper names.
     return holders.length > 0 ? holders : pool;
@@ -120,6 +123,20 @@ const isOnlyBound = ({ input, subgroups }: Context, rule: Rule, { requires = [] 
       ).includes(of),
   );
 
+/** Returns an alternative with the facts that lift its attorneys' prohibitions, or nothing if one cannot be lifted. */
+const unbarred = (
+  { barring }: Context,
+  alternative: Alternative,
+  papers: readonly Paper[],
+): Alternative[] => {
+  const prohibitions = papers.flatMap(barring);
+  if (prohibitions.length === 0) return [alternative];
+  if (prohibitions.some(({ unless }) => !unless)) return [];
+
+  const lifting = prohibitions.flatMap(({ unless = [] }) => unless);
+  return [{ ...alternative, needs: [...new Set([...(alternative.needs ?? []), ...lifting])] }];
+};
+
 /** Adds to each alternative of a rule the co-signers and facts that its attorneys' papers demand. */
 const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string, Alternative[]>): Rule => {
   const { roster, input, clauseOf } = context;
@@ -133,7 +150,7 @@ const withinPapers = (context: Context, rule: Rule, granted: ReadonlyMap<string,
 
       const next = papers.find(({ id }) => granted.has(id) && !met.includes(id));
       if (!next) {
-        yield alternative;
+        yield* unbarred(context, alternative, papers);
         continue;
       }
 
@@ -212,18 +229,21 @@ export const withPapers = (
 
   const byRule = new Map(clauses.flatMap((clause) => clause.rules.map((id) => [id, clause] as const)));
   const byGroup = new Map(subgroups.map(({ id, papers }) => [id, papers]));
+  const barsHolders = ({ id }: Rule): boolean => byRule.get(id)?.barsHolders === true;
+  const prohibitions = input.rules.filter((rule) => barsHolders(rule) && ruleApplies(rule, input));
   const context: Context = {
     input,
     roster: rosterOf(input, subgroups),
     subgroups,
     clauseOf: (rule) => byRule.get(statedId(rule)),
     papersOf: (group) => byGroup.get(group) ?? [],
+    barring: (paper) => prohibitions.filter(({ id }) => byRule.get(id)?.paper === paper.id),
   };
 
   // A rule that has ended is opened too, so that an explanation can say whose powers ended with it.
-  const opened = input.rules.map((rule) =>
-    ruleApplies({ ...rule, to: null }, input) ? withSubgroups(context, rule) : rule,
-  );
+  const opened = input.rules
+    .filter((rule) => !barsHolders(rule))
+    .map((rule) => (ruleApplies({ ...rule, to: null }, input) ? withSubgroups(context, rule) : rule));
   const applicable = opened.filter((rule) => ruleApplies(rule, input));
   const remaining = opened.flatMap((rule) =>
     applicable.includes(rule) ? underPrevailing(context, rule, applicable) : [rule],

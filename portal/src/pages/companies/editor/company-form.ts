@@ -5,7 +5,7 @@ import type { Option } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
 import { instrumentName } from '../words/phrases.ts';
 import { longForm } from '../words/rules.ts';
-import { approvalFields, fact, instrumentFields, personFields, rare } from './entry-fields.ts';
+import { approvalFields, fact, instrumentFields, isGrant, personFields, rare } from './entry-fields.ts';
 import {
   type Choices,
   type Field,
@@ -107,10 +107,10 @@ export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
  * Returns the defaults for a new representative: the previous representative's role and term, and the
  * delegator if the instrument is a sub-delegation.
  */
-const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values): Values => {
+const usualPerson = (people: readonly Row[], cited: Values): Values => {
+  const { id, delegatedFrom } = cited;
   const within = (instrument: unknown) => people.filter(({ values }) => values.instrument === instrument);
   const [delegator, another] = delegatedFrom ? within(delegatedFrom) : [];
-  const isGrant = kind === 'procuracao' || kind === 'substabelecimento';
   const previous = within(id ?? '').at(-1);
   // Do not copy the term of office from a representative who is already stored: someone who joins later has a
   // different term.
@@ -118,7 +118,7 @@ const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values
   const term = ['from', 'until', 'afterTerm', 'afterTermUntil'].map((name) => [name, textIn(typed, name)]);
   return {
     ...Object.fromEntries(term),
-    role: previous?.values.role ?? (isGrant ? 'procurador' : ''),
+    role: previous?.values.role ?? (isGrant(cited) ? 'procurador' : ''),
     'delegatedBy/cpf': delegator && !another ? plainDocument(textIn(delegator.values, 'cpf')) : '',
   };
 };
@@ -130,6 +130,7 @@ export const addEntry = (tables: Tables, form: Row, list: EntryList, instrument?
   const row = newRow(tables[list].fields, nextId(rows), {
     instrument: textIn(cited, 'id'),
     ...(list === 'people' && usualPerson(rows, cited)),
+    ...(list === 'rules' && isGrant(cited) && { binds: 'holders' }),
   });
   const opened = cited.kind === 'substabelecimento' ? ['delegatedBy/cpf'] : [];
   return withValue(form, list, [...rows, { ...row, opened }]);

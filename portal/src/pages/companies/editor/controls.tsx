@@ -79,6 +79,14 @@ const Pick = ({ options, empty, other, ...field }: Picked) => {
   );
 };
 
+/** Joins the values of an option that stands for several. No key contains it. */
+export const bundleSeparator = '\u001f';
+
+const unbundled = (values: readonly string[], index: number, chosen: string): string[] => {
+  const parts = chosen.split(bundleSeparator);
+  return parts.length === 1 ? values.with(index, chosen) : [...new Set(values.toSpliced(index, 1, ...parts))];
+};
+
 /** A multi-value field with one select per value. Choosing `*` (all) replaces the other values. */
 const Several = ({
   values,
@@ -100,10 +108,11 @@ const Several = ({
             label: `${field.label} (${index + 1})`,
             pointer: undefined,
             required: undefined,
+            hint: undefined,
           })}
           empty={shown.length > 1 ? '–' : undefined}
           value={value}
-          onChange={(chosen) => onChange(chosen === '*' ? ['*'] : shown.with(index, chosen))}
+          onChange={(chosen) => onChange(chosen === '*' ? ['*'] : unbundled(shown, index, chosen))}
         />
       ))}
       {!shown.includes('') && !shown.includes('*') && (

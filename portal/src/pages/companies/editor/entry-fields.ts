@@ -47,7 +47,7 @@ export const ownDocument = rare({ name: 'document', label: 'Documento de apoio',
 const powers = rare({ name: 'powers', label: 'Só para os atos', control: 'several', options: 'powers' });
 const revokedAt = rare({ name: 'revokedAt', label: 'Revogação', control: 'instant' });
 
-const isGrant = (values: Values): boolean =>
+export const isGrant = (values: Values): boolean =>
   ['procuracao', 'substabelecimento'].includes(textIn(values, 'kind'));
 
 /** A field of a power of attorney. Its value stays on screen if the kind changes, so that no limit is lost unseen. */
@@ -217,8 +217,10 @@ export const personFields: readonly Field[] = [
     name: 'reservations',
     label: 'Ressalva',
     control: 'list',
+    isRare: (values) => !isAttorney(values),
     rows: {
       one: 'Ressalva',
+      add: 'Ressalva, como “só para a conta 123”',
       fields: [
         {
           name: 'text',

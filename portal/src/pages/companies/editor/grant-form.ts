@@ -7,8 +7,18 @@ import type {
 import type { Violation } from '../../../api/problem.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
 import { everyAct, instrumentFields, personFields, role } from './entry-fields.ts';
+import { reservedActs } from './reserved-acts.ts';
 import { carriedRules } from './revocation.ts';
-import { type Field, fieldsFor, itemOf, prefilledRow, type Row, textIn, textsIn } from './rows.ts';
+import {
+  type Field,
+  fieldsFor,
+  itemOf,
+  prefilledRow,
+  type Row,
+  textIn,
+  textsIn,
+  type Values,
+} from './rows.ts';
 
 /** The short form of *Nova procuração* and *Renovar*: one instrument, its holders and how they sign. */
 
@@ -19,7 +29,11 @@ export type GrantForm = {
   readonly previous?: MandateInstrument;
 };
 
-type Way = { name: string; signers?: (own: string, other: string) => MandateRule['signers'] };
+type Way = {
+  name: string;
+  holdersOnly?: true;
+  signers?: (own: string, other: string) => MandateRule['signers'];
+};
 
 const pair = (own: string, other: string) => (own === other ? { [own]: 2 } : { [own]: 1, [other]: 1 });
 
@@ -30,9 +44,22 @@ const ways: Readonly<Record<string, Way>> = {
     name: 'Em conjunto com um diretor ou outro cargo',
     signers: (own, other) => [pair(own, other)],
   },
-  withAttorney: { name: 'Em conjunto com outro procurador da empresa', signers: (own) => [pair(own, own)] },
+  twoHolders: {
+    name: 'Dois outorgados desta procuração, em conjunto',
+    holdersOnly: true,
+    signers: (own) => [pair(own, own)],
+  },
+  twoHoldersOrOfficer: {
+    name: 'Dois outorgados desta procuração, ou um deles com um diretor ou outro cargo',
+    holdersOnly: true,
+    signers: (own, other) => [pair(own, own), pair(own, other)],
+  },
+  withAttorney: {
+    name: 'Em conjunto com qualquer outro procurador da empresa',
+    signers: (own) => [pair(own, own)],
+  },
   withEither: {
-    name: 'Em conjunto com outro procurador, ou com um diretor ou outro cargo',
+    name: 'Em conjunto com qualquer outro procurador, ou com um diretor ou outro cargo',
     signers: (own, other) => [pair(own, own), pair(own, other)],
   },
   all: { name: 'Todos os outorgados em conjunto' },
@@ -56,7 +83,30 @@ export const paperFields = (previous?: MandateInstrument): Field[] => [
     hint: undefined,
     first: everyAct,
     write: (powers) => ((powers as string[]).includes('*') ? {} : { powers }),
+    follow: ({ values }, choices): Values => {
+      if (textsIn(values, 'powers').includes('*')) return { barred: reservedActs(choices) };
+      return previous ? {} : { barred: [] };
+    },
   }),
+  {
+    name: 'barred',
+    label: 'Atos vedados aos outorgados',
+    control: 'several',
+    options: 'powers',
+    isWide: true,
+    hint: (values) =>
+      textsIn(values, 'powers').includes('*')
+        ? 'Poderes gerais não incluem garantias nem imóveis. Retire os que a procuração concede expressamente.'
+        : undefined,
+    write: () => ({}),
+  },
+  {
+    name: 'condition',
+    label: 'Só vale para uma conta, um imóvel, um contrato ou sob outra condição? Escreva qual',
+    control: 'long',
+    hint: 'Cada ordem que dependa destes outorgados vai para um revisor, que lê este texto.',
+    write: () => ({}),
+  },
   {
     name: 'way',
     label: 'Como assinam',
@@ -72,8 +122,15 @@ export const paperFields = (previous?: MandateInstrument): Field[] => [
     ...role,
     name: 'cosigner',
     label: 'Junto com',
-    when: ({ way }) => way === 'withOfficer' || way === 'withEither',
+    when: (values) => ['withOfficer', 'withEither', 'twoHoldersOrOfficer'].includes(textIn(values, 'way')),
     write: () => ({}),
+  },
+  {
+    name: 'aloneUpTo',
+    label: 'Mas isoladamente até',
+    control: 'money',
+    hint: 'Se a procuração prevê',
+    when: (values) => !['', 'previous', 'alone', 'byLaws'].includes(textIn(values, 'way')),
   },
   instrumentField('grantedBy'),
   instrumentField('registry', { hint: 'Cartório, livro e folha' }),
@@ -119,6 +176,10 @@ const soleRuleOf = (rules: readonly MandateRule[]): MandateRule | undefined => {
   return rule?.signers && !another && !rule.exceptPowers ? rule : undefined;
 };
 
+/** Whether a rule is a plain prohibition on the holders, which the form shows as a list of acts. */
+const isBar = ({ power, forbid: _forbid, binds, instrument: _instrument, ...rest }: MandateRule): boolean =>
+  binds === 'holders' && power !== '*' && Object.values(rest).every((value) => value === undefined);
+
 /** Starts a renewal with the same acts, ceiling, holders and restrictions. Whoever was revoked or left early is omitted. */
 export const renewalOf = (record: MandateCompany, previous: MandateInstrument): GrantForm => {
   const id = freeId(record);
@@ -138,14 +199,30 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
     afterTermUntil: undefined,
     document: undefined,
   };
-  const holders = holdersOf(record, previous)
-    .filter(({ until }) => !until || (lastDay && until >= lastDay))
-    .map((holder, index) => prefilledRow(holderFields, { ...holder, ...undated }, index + 1));
+  const staying = holdersOf(record, previous).filter(({ until }) => !until || (lastDay && until >= lastDay));
+  const condition = staying[0]?.reservations?.find((text) =>
+    staying.every(({ reservations }) => reservations?.includes(text)),
+  );
+  const holders = staying.map((holder, index) => {
+    const reservations = holder.reservations?.filter((text) => text !== condition);
+    return prefilledRow(holderFields, { ...holder, ...undated, reservations }, index + 1);
+  });
+  const barred = carriedRules(record, previous.id, id)
+    .filter(isBar)
+    .flatMap(({ power }) => power);
 
   const { delegatedFrom } = previous;
   return {
     previous,
-    paper: prefilledRow(paperFields(previous), { id, powers, upTo, delegatedFrom, way: 'previous' }),
+    paper: prefilledRow(paperFields(previous), {
+      id,
+      powers,
+      barred,
+      condition,
+      upTo,
+      delegatedFrom,
+      way: 'previous',
+    }),
     holders: holders.length > 0 ? holders : [newHolder(1)],
   };
 };
@@ -154,11 +231,12 @@ const rulesOf = (
   record: MandateCompany,
   { paper, holders, previous }: GrantForm,
   { id, powers, upTo }: MandateInstrument,
+  aloneUpTo: string | undefined,
 ): MandateRule[] => {
   const lastDay = previous && lastDayOf(record, previous);
-  const carried = (previous ? carriedRules(record, previous.id, id) : []).map((rule) =>
-    rule.until === lastDay ? { ...rule, until: undefined } : rule,
-  );
+  const carried = (previous ? carriedRules(record, previous.id, id) : [])
+    .filter((rule) => !isBar(rule))
+    .map((rule) => (rule.until === lastDay ? { ...rule, until: undefined } : rule));
   const sole = soleRuleOf(carried);
   const scope = { power: powers ?? '*', upTo, instrument: id };
 
@@ -168,8 +246,11 @@ const rulesOf = (
   const roles = [...new Set(holders.map(({ values }) => textIn(values, 'role')))];
   const each = roles.flatMap((own) => ways[way]?.signers?.(own, textIn(paper.values, 'cosigner')) ?? []);
   const signers = way === 'all' ? [Object.fromEntries(roles.map((own) => [own, 'all' as const]))] : each;
+  const joint = { ...sole, ...scope, signers, holdersOnly: ways[way]?.holdersOnly, text: undefined };
+  const alone = { ...joint, upTo: aloneUpTo, signers: roles.map((own) => ({ [own]: 1 })), prevails: false };
   return [
-    ...(signers.length > 0 ? [{ ...sole, ...scope, signers, text: undefined }] : []),
+    ...(signers.length > 0 ? [joint] : []),
+    ...(aloneUpTo ? [{ ...alone, holdersOnly: undefined }] : []),
     ...carried.filter((rule) => !isPermitting(rule)),
   ];
 };
@@ -177,19 +258,26 @@ const rulesOf = (
 /** Adds the power of attorney to a company's record. One that it renews stays in force until its own end. */
 export const granted = (record: MandateCompany, form: GrantForm): MandateCompany => {
   const { instruments = [], people = [], rules = [] } = record;
-  const paper = {
-    ...itemOf(paperFields(form.previous), form.paper),
-    kind: 'procuracao',
-  } as MandateInstrument;
-  const holders = form.holders.map(
-    (row) => ({ ...itemOf(holderFields, row), instrument: paper.id }) as MandateRepresentative,
-  );
+  const { aloneUpTo, ...typed } = itemOf(paperFields(form.previous), form.paper);
+  const paper = { ...typed, kind: 'procuracao' } as MandateInstrument;
+
+  const condition = textIn(form.paper.values, 'condition').trim();
+  const holders = form.holders.map((row) => {
+    const holder = { ...itemOf(holderFields, row), instrument: paper.id } as MandateRepresentative;
+    return condition
+      ? { ...holder, reservations: [...new Set([condition, ...(holder.reservations ?? [])])] }
+      : holder;
+  });
+
+  const barred = [...new Set(textsIn(form.paper.values, 'barred').filter(Boolean))];
+  const bars: MandateRule[] =
+    barred.length > 0 ? [{ power: barred, forbid: true, binds: 'holders', instrument: paper.id }] : [];
 
   return {
     ...record,
     instruments: [...instruments, paper],
     people: [...people, ...holders],
-    rules: [...rules, ...rulesOf(record, form, paper)],
+    rules: [...rules, ...rulesOf(record, form, paper, aloneUpTo as string | undefined), ...bars],
   };
 };
 

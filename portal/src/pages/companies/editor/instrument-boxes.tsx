@@ -19,7 +19,9 @@ import {
 } from './company-form.ts';
 import { useEditing } from './controls.tsx';
 import { DraftSigning } from './draft-signing.tsx';
-import { RowBox } from './row-box.tsx';
+import { isGrant } from './entry-fields.ts';
+import { reservedActFields } from './reserved-acts.ts';
+import { RowBox, RowFields } from './row-box.tsx';
 import { type Row, rowsIn, textIn } from './rows.ts';
 import { TitleQuestion } from './title-question.tsx';
 
@@ -44,7 +46,7 @@ type Focus = { rule: number | undefined; onRule: (id: number) => void };
  */
 export const InstrumentBoxes = (props: Props) => {
   const { tables, form, onChange } = props;
-  const { show } = useEditing();
+  const { show, choices } = useEditing();
   const [rule, onRule] = useState<number>();
   const instruments = rowsIn(form.values, 'instruments');
   const hasLoose = entryLists.some((list) =>
@@ -68,6 +70,12 @@ export const InstrumentBoxes = (props: Props) => {
               onFocus={() => row.values.document && show?.(textIn(row.values, 'document'))}
             >
               <Entries {...props} instrument={row} rule={rule} onRule={onRule} />
+              <RowFields
+                fields={reservedActFields(form, row, choices)}
+                row={row}
+                place={`${recordPointer}/instruments/${index}`}
+                onChange={(changed) => onChange(withInstrument(form, row, changed))}
+              />
             </RowBox>
           ))}
           <div className="actions">
@@ -137,11 +145,14 @@ const Entry = ({
       </div>
     );
   const isRule = list === 'rules';
+  const cited = rowsIn(form.values, 'instruments').find(({ values }) => values.id === row.values.instrument);
+  const opened =
+    isRule && cited && isGrant(cited.values) ? [...row.opened, 'binds', 'holdersOnly'] : row.opened;
   return (
     <RowBox
       title={title}
       fields={tables[list].fields}
-      row={row}
+      row={{ ...row, opened }}
       place={place}
       onChange={(changed) => {
         if (isRule) onRule(row.id);

@@ -1,12 +1,27 @@
 import { useState } from 'react';
 import type { MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
+import type { Option } from '../../../parts/field.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import type { Offered } from './company-form.ts';
-import type { Editing } from './controls.tsx';
+import { bundleSeparator, type Editing } from './controls.tsx';
 
 const optionsOf = (items: readonly { key: string; name: string }[] = []) =>
   items.map(({ key, name }) => ({ value: key, name }));
+
+/** Acts that papers often name in one breath. Choosing one adds all of its acts. */
+const bundles = {
+  'Alienar ou onerar imóvel': ['sell_real_estate', 'encumber_real_estate'],
+  'Contratar empréstimos, inclusive por CCB': ['sign_credit_contract', 'issue_credit_note'],
+  'Abrir e movimentar conta, inclusive por cheque': ['open_account', 'operate_account', 'issue_cheque'],
+};
+
+const withBundles = (powers: readonly Option[]): Option[] => [
+  ...Object.entries(bundles)
+    .filter(([, keys]) => keys.every((key) => powers.some(({ value }) => value === key)))
+    .map(([name, keys]) => ({ name, value: keys.join(bundleSeparator) })),
+  ...powers,
+];
 
 /** Loads the option lists of the form's fields, and returns them with a function that uploads a document. */
 export const useOffered = (
@@ -31,7 +46,7 @@ export const useOffered = (
   };
   return {
     templates,
-    powers: optionsOf(domains?.powers ?? catalog?.powers.map(({ record }) => record)),
+    powers: withBundles(optionsOf(domains?.powers ?? catalog?.powers.map(({ record }) => record))),
     channels: optionsOf(domains?.platforms ?? catalog?.platforms.map(({ record }) => record)),
     documents: [...stored, ...uploaded],
     upload: cnpj.length === 14 ? upload : undefined,

@@ -312,6 +312,20 @@ const prevails: Field = {
   write: (answer) => ({ prevails: answer === 'true' }),
 };
 
+const binds: Field = {
+  name: 'binds',
+  label: 'A proibição desta procuração vale para',
+  control: 'choice',
+  isWide: true,
+  empty: 'Sem resposta: toda a empresa',
+  options: optionsOf({
+    holders: 'Só os outorgados e seus substabelecidos',
+    company: 'Toda a empresa, inclusive os administradores',
+  }),
+  when: (values) => membersOf(values).forbid === true,
+  isRare: true,
+};
+
 export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
   kindField(templates),
   ...parameterFields(templates),
@@ -350,6 +364,14 @@ export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
   { name: 'upTo', label: 'Até o valor', control: 'money', when: (values) => !isTemplate(values) },
   { ...facts('needs', 'Depende de'), when: isSeats },
   { ...facts('unless', 'Salvo com'), when: (values) => membersOf(values).forbid === true },
+  binds,
+  rare({
+    name: 'holdersOnly',
+    label: 'Procuradores de outras procurações não contam',
+    control: 'flag',
+    sets: true,
+    when: isSeats,
+  }),
   prevails,
   clause,
   rare({ ...from, label: 'Vale desde' }),

@@ -12,6 +12,7 @@ import { upperFirst } from '../../../words/words.ts';
 import {
   citationWords,
   cited,
+  citedTermWords,
   given,
   instrumentName,
   instrumentOf,
@@ -20,7 +21,6 @@ import {
   reais,
   revocationWords,
   scopeWords,
-  termWords,
   who,
 } from './phrases.ts';
 import { ruleWords } from './rules.ts';
@@ -72,7 +72,7 @@ export const personWords = (entry: MandateRepresentative, names: Names): string 
   given([
     `${entry.name} (${document(entry.cpf ?? entry.cnpj ?? '')})`,
     roleWords(entry),
-    termWords(entry) ?? 'sem prazo',
+    citedTermWords(entry, entry.instrument, names),
     ...limitWords(entry, names),
     entry.email,
     entry.phone,
@@ -86,7 +86,7 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
   given([
     `${upperFirst(names[approval.fact] ?? approval.fact)}${approval.holds === false ? ': negada' : ''}`,
     approval.upTo ? `até ${reais(approval.upTo)} por ordem` : 'qualquer valor',
-    termWords(approval) ?? 'sem prazo',
+    citedTermWords(approval, approval.instrument, names),
     ...scopeWords(approval, names),
     approval.contract && `contrato ${approval.contract}`,
     approval.text,
@@ -106,7 +106,7 @@ export const instrumentWords = (one: MandateInstrument, names: Names): string =>
   given([
     `${instrumentName({ ...one, title: undefined })} (${one.id})`,
     one.title,
-    termWords(one) ?? 'sem prazo',
+    citedTermWords(one, one.delegatedFrom, names),
     ...grantWords(one, names),
     one.registry,
     one.delegatedFrom && `deriva de ${instrumentOf(one.delegatedFrom, names)}`,

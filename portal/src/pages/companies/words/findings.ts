@@ -28,10 +28,10 @@ const findings: Names = {
     'Uma regra mais geral deixa menos pessoas assinarem parte destes atos. Diga se esta prevalece.',
   attorney_bypasses:
     'Por esta procuração, uma só pessoa assina um ato para o qual uma cláusula especial exige várias. Confira se ela dá esse poder.',
-  holder_missing: 'Nenhum representante cita a procuração desta regra, e ninguém assina por ela.',
+  holder_missing: 'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém.',
   attorney_unlinked: 'Esta pessoa não cita uma procuração. Nenhuma lhe dá poderes nem a limita.',
   prohibition_binds_all:
-    'Esta proibição vale para toda a empresa, inclusive os administradores. Para vedar o ato só ao procurador, retire-a e marque na procuração apenas os atos que ela concede.',
+    'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
   grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',

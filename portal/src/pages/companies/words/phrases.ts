@@ -55,6 +55,7 @@ export const namesWith = (
 ): Names => ({
   ...names,
   ...Object.fromEntries(instruments.map((one) => [instrumentKey(one.id), instrumentName(one)])),
+  ...Object.fromEntries(instruments.flatMap(({ id, until }) => (until ? [[`until ${id}`, until]] : []))),
   ...Object.fromEntries(people.map(({ cpf, cnpj, name }) => [cpf ?? cnpj, name])),
 });
 
@@ -64,6 +65,18 @@ export const who = (keys: readonly string[], names: Names): string =>
 export const termWords = ({ from, until }: { from?: string; until?: string }): string | undefined => {
   if (from && until) return `de ${date(from)} a ${date(until)}`;
   return (from && `desde ${date(from)}`) ?? (until && `até ${date(until)}`);
+};
+
+/** Describes an entry's term. One without an end of its own ends with the instrument that it cites. */
+export const citedTermWords = (
+  term: { from?: string; until?: string },
+  instrument: string | undefined,
+  names: Names,
+): string => {
+  const end = instrument === undefined ? undefined : names[`until ${instrument}`];
+  const endsFirst = end !== undefined && (term.until === undefined || end < term.until);
+  const parts = given([termWords(term), endsFirst && `termina com o instrumento, em ${date(end)}`]);
+  return parts.join(', ') || 'sem prazo';
 };
 
 export const scopeWords = (

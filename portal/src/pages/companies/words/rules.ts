@@ -114,7 +114,7 @@ const parameterWords = (
 };
 
 const effectWords = (
-  { signers, template, with: values = {}, forbid, unless, review, addsSigners }: MandateRule,
+  { signers, template, with: values = {}, forbid, binds, unless, review, addsSigners }: MandateRule,
   names: Names,
 ): string => {
   if (signers) return signers.map((one) => alternativeWords(one, names)).join('; ou ');
@@ -126,7 +126,10 @@ const effectWords = (
   if (addsSigners)
     return 'só soma signatários; um revisor lê a cláusula se as outras regras não derem quórum';
   if (!forbid) return 'um revisor lê a cláusula a cada ordem';
-  return `${review ? 'proibição que um revisor lê' : 'proibido'}${unless ? `, salvo com ${named(unless, names)}` : ''}`;
+  const bound = binds
+    ? { holders: ' aos outorgados desta procuração', company: ' a toda a empresa' }[binds]
+    : '';
+  return `${review ? 'proibição que um revisor lê' : 'proibido'}${bound}${unless ? `, salvo com ${named(unless, names)}` : ''}`;
 };
 
 export const ruleWords = (rule: MandateRule, names: Names): string => {
@@ -141,7 +144,11 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
     ...scopeWords(rule, names),
     termWords(rule),
   ]);
-  const effect = given([effectWords(rule, names), needs && `sempre com ${named(needs, names)}`]).join('; ');
+  const effect = given([
+    effectWords(rule, names),
+    rule.holdersOnly && 'sem procuradores de outras procurações',
+    needs && `sempre com ${named(needs, names)}`,
+  ]).join('; ');
   return given([
     `${upperFirst(scope.join(', '))}: ${effect}.`,
     rule.prevails === true && 'Prevalece sobre as outras regras do instrumento.',

@@ -1,0 +1,182 @@
+import type { MandateCompany, MandateRule } from '../../../../../src/client/openapi.ts';
+import type { Violation } from '../../../api/problem.ts';
+import { recordPointer } from './company-form.ts';
+import { isGrant } from './entry-fields.ts';
+import { type Choices, type Field, optionsOf, type Row, rowsIn, textIn, textsIn } from './rows.ts';
+
+/**
+ * "All acts" in a paper rarely includes guarantees for third parties and real estate (Código Civil, arts. 661 and
+ * 1.015; Lei 6.404, art. 142, VIII). The form asks about both, and turns the answers into rules.
+ */
+
+type Offered = Pick<Choices, 'powers'>;
+
+const subjects = [
+  { name: 'guarantees', label: 'Fiança, aval e outras garantias a terceiros', acts: ['sign_guarantee'] },
+  {
+    name: 'realEstate',
+    label: 'Vender ou onerar imóveis',
+    acts: ['sell_real_estate', 'encumber_real_estate'],
+  },
+];
+
+const subjectsOf = ({ powers }: Offered) =>
+  subjects
+    .map((one) => ({ ...one, acts: one.acts.filter((act) => powers.some(({ value }) => value === act)) }))
+    .filter(({ acts }) => acts.length > 0);
+
+/** Returns the acts that general powers do not include, among those that the installation has. */
+export const reservedActs = (offered: Offered): string[] => subjectsOf(offered).flatMap(({ acts }) => acts);
+
+/** Who authorises a reserved act, by the kind of the instrument. */
+const authorities: Readonly<Record<string, string>> = {
+  contrato_social: 'dos sócios',
+  estatuto: 'do conselho ou da assembleia',
+};
+
+const answersOf = (kind: string): Record<string, string> => ({
+  ...(authorities[kind] && {
+    authorised: `Só com autorização ${authorities[kind]}`,
+    together: 'Só com a assinatura de todos os administradores',
+  }),
+  forbidden: 'O documento veda, sem exceção',
+  silent: 'O documento não fala disso',
+  allowed: 'O documento permite, como os demais atos',
+  ...(authorities[kind] && { own: 'Tem regra própria, lançada acima' }),
+});
+
+const hintOf = (kind: string, answer: string): string | undefined => {
+  if (answer === '')
+    return 'Poderes gerais, ou para os atos do objeto social, em regra não incluem estes atos.';
+  if (answer === 'silent' && !authorities[kind]) return 'Por lei, os outorgados não têm este poder.';
+  if (answer !== 'silent' && answer !== 'authorised') return undefined;
+
+  const sole = kind === 'contrato_social' ? ' Se o único sócio é quem administra, escolha “permite”.' : '';
+  return `Cada ordem espera a autorização ${authorities[kind]}, que um revisor confere.${sole}`;
+};
+
+const rulesUnder = (form: Row, instrument: Row): Row[] =>
+  rowsIn(form.values, 'rules').filter(({ values }) => values.instrument === instrument.values.id);
+
+const isProhibition = ({ values }: Row): boolean => ['forbid', 'mayForbid'].includes(textIn(values, 'kind'));
+
+const isGeneral = (rule: Row): boolean => textsIn(rule.values, 'power').includes('*') && !isProhibition(rule);
+
+/** Returns the subjects to ask about: only a new instrument that gives all acts has any. */
+const askedOf = (form: Row, instrument: Row, offered: Offered) => {
+  const { stored, values } = instrument;
+  const listsActs = isGrant(values) && textsIn(values, 'powers').some(Boolean);
+  const givesPowers = isGrant(values) || textIn(values, 'kind') in authorities;
+  const rules = rulesUnder(form, instrument);
+  const isUnlimited = rules.some(isGeneral) || (values.kind === 'procuracao' && rules.every(isProhibition));
+
+  return !stored && givesPowers && !listsActs && isUnlimited ? subjectsOf(offered) : [];
+};
+
+export const reservedActFields = (form: Row, instrument: Row, offered: Offered): Field[] => {
+  const kind = textIn(instrument.values, 'kind');
+  return askedOf(form, instrument, offered).map(({ name, label }) => ({
+    name,
+    label,
+    control: 'choice',
+    required: true,
+    isWide: true,
+    options: optionsOf(answersOf(kind)),
+    hint: (values) => hintOf(kind, textIn(values, name)),
+  }));
+};
+
+/** Returns an instrument's answer, or nothing if its kind has changed and no longer offers that one. */
+const answerOf = ({ values }: Row, name: string): string =>
+  textIn(values, name) in answersOf(textIn(values, 'kind')) ? textIn(values, name) : '';
+
+/** The templates that cannot be repeated for some of their acts. */
+const singleUse = ['isoladamente-exceto', 'procurador-com-alcada'];
+
+const rulesFor = (
+  record: MandateCompany,
+  instrument: Row,
+  answer: string,
+  power: string[],
+): MandateRule[] => {
+  const { people = [], instruments = [], rules = [] } = record;
+  const scope = { power, instrument: textIn(instrument.values, 'id') };
+  const authority = authorities[textIn(instrument.values, 'kind')];
+
+  if (answer === 'own') return [];
+  if (answer === 'allowed')
+    // If guarantees are restricted, a mortgage goes to review unless a rule names it.
+    return power.includes('sign_guarantee') || answerOf(instrument, 'guarantees') === 'allowed'
+      ? []
+      : rules
+          .filter((rule) => rule.instrument === scope.instrument && rule.power === '*')
+          .filter((rule) => (rule.signers ?? rule.template) && !singleUse.includes(rule.template ?? ''))
+          .filter((rule) => !rule.exceptPowers?.some((act) => power.includes(act)))
+          .map(({ id: _id, exceptPowers: _except, ...rule }) => ({ ...rule, power, prevails: false }));
+
+  if (!authority) return [{ ...scope, forbid: true, binds: 'holders' }];
+  if (answer === 'forbidden') return [{ ...scope, forbid: true }];
+  if (answer !== 'together') return [{ ...scope, forbid: true, unless: [`autorização ${authority}`] }];
+
+  const isAttorney = (id: string | undefined) =>
+    instruments.some((one) => one.id === id && isGrant({ kind: one.kind }));
+  const roles = people.filter((one) => !isAttorney(one.instrument)).map(({ role }) => [role, 'all' as const]);
+  return [{ ...scope, signers: [Object.fromEntries(roles)], prevails: true }];
+};
+
+/** Appends the rules that the answers call for. An open question counts as a paper that is silent. */
+export const withReservedActs = (record: MandateCompany, form: Row, offered: Offered): MandateCompany => {
+  const added = rowsIn(form.values, 'instruments').flatMap((instrument) =>
+    [...Map.groupBy(askedOf(form, instrument, offered), ({ name }) => answerOf(instrument, name))].flatMap(
+      ([answer, same]) =>
+        rulesFor(
+          record,
+          instrument,
+          answer,
+          same.flatMap(({ acts }) => acts),
+        ),
+    ),
+  );
+  return added.length > 0 ? { ...record, rules: [...(record.rules ?? []), ...added] } : record;
+};
+
+/** Whether a new rule for some acts stands beside a general one, without saying which prevails. */
+const lacksPrecedence = (form: Row, rule: MandateRule | undefined, row: Row): boolean =>
+  !row.stored &&
+  Boolean(rule?.signers ?? rule?.template) &&
+  rule?.power !== '*' &&
+  rule?.prevails === undefined &&
+  rule?.for === undefined &&
+  rowsIn(form.values, 'rules').some(
+    (other) =>
+      other.values.instrument === row.values.instrument &&
+      isGeneral(other) &&
+      textsIn(row.values, 'power').some((act) => !textsIn(other.values, 'exceptPowers').includes(act)),
+  );
+
+/** Returns the questions without which "all acts" could grant more than the paper does. */
+export const openQuestions = (record: MandateCompany, form: Row, offered: Offered): Violation[] => {
+  const required = (path: string) => ({
+    pointer: `${recordPointer}/${path}`,
+    message: 'required for this paper',
+  });
+
+  const ofInstruments = rowsIn(form.values, 'instruments').flatMap((instrument, index) =>
+    askedOf(form, instrument, offered).flatMap(({ name, acts }): Violation[] => {
+      const answer = answerOf(instrument, name);
+      const question = required(`instruments/${index}/${name}`);
+      if (answer !== 'own') return answer === '' ? [question] : [];
+
+      const named = rulesUnder(form, instrument).flatMap(({ values }) =>
+        ['power', 'exceptPowers', 'with/excecoes'].flatMap((field) => textsIn(values, field)),
+      );
+      return acts.every((act) => named.includes(act))
+        ? []
+        : [{ ...question, message: 'expected a rule for each of these acts' }];
+    }),
+  );
+  const ofRules = rowsIn(form.values, 'rules').flatMap((row, index) =>
+    lacksPrecedence(form, record.rules?.[index], row) ? [required(`rules/${index}/prevails`)] : [],
+  );
+  return [...ofInstruments, ...ofRules];
+};

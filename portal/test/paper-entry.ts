@@ -1,0 +1,135 @@
+import { expect } from 'vitest';
+import type { MandateCompany } from '../../src/client/openapi.ts';
+import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
+import { checkEntry } from '../../src/mandates/model/check.ts';
+import { mandateOf } from '../../src/mandates/model/powers.ts';
+import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
+import { withBuiltIn } from '../../src/mandates/model/reference-data.ts';
+import type { Company } from '../../src/mandates/model/schema.ts';
+import { companyWarnings } from '../../src/mandates/model/warnings.ts';
+import { decideUnhashed } from '../../src/quorum/quorum.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import {
+  addEntry,
+  addInstrument,
+  choicesOf,
+  companyFields,
+  type EntryList,
+  recordOf,
+  tablesOf,
+  withInstrument,
+  withRow,
+} from '../src/pages/companies/editor/company-form.ts';
+import {
+  granted,
+  holderFields,
+  newGrant,
+  newHolder,
+  paperFields,
+  unanswered,
+} from '../src/pages/companies/editor/grant-form.ts';
+import {
+  openQuestions,
+  reservedActFields,
+  withReservedActs,
+} from '../src/pages/companies/editor/reserved-acts.ts';
+import {
+  type Choices,
+  edit,
+  type Field,
+  fieldsFor,
+  newRow,
+  type Row,
+  rowsIn,
+} from '../src/pages/companies/editor/rows.ts';
+
+/** Types papers into the portal's forms, and asks the engine who may sign. */
+
+/** What a person types, by field name. A list of rows is an array of objects. */
+export type Typed = { [field: string]: string | string[] | Typed[] };
+
+const templates = mandateTemplates();
+const tables = tablesOf(templates);
+const { powers } = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
+const offered = {
+  templates,
+  powers: powers.map(({ key, name }) => ({ value: key, name })),
+  channels: [],
+  documents: [],
+};
+
+const typeInto = (fields: readonly Field[], row: Row, typed: Typed, choices: Choices): Row =>
+  Object.entries(typed).reduce((before, [name, value]) => {
+    const { shown, closed } = fieldsFor(fields, before);
+    const field = [...shown, ...closed].find((one) => one.name === name);
+    if (!field) throw new Error(`the form does not offer "${name}"`);
+
+    const inner = field.rows?.fields;
+    const given = inner
+      ? (value as Typed[]).map((one, index) => typeInto(inner, newRow(inner, index + 1), one, choices))
+      : (value as string | string[]);
+    return edit(before, field, given, choices);
+  }, row);
+
+export const person = (name: string, more: Typed = {}): Typed => ({
+  name,
+  cpf: cpfNumber(name.charCodeAt(0)),
+  ...more,
+});
+
+export type ByLaws = { kind?: string; people: Typed[]; rules: Typed[]; answers?: Typed };
+
+/** Fills in *Nova empresa*. Returns the record, and the last path segment of each question that is still open. */
+export const enterByLaws = ({ kind = 'contrato_social', people, rules, answers = {} }: ByLaws) => {
+  const blank = newRow(companyFields(tables), 1, { cnpj: cnpjNumber(1), name: 'Empresa' });
+  let form = addInstrument(tables, blank, kind);
+  const instrument = rowsIn(form.values, 'instruments')[0] as Row;
+  const choices = () => choicesOf(recordOf(tables, form), offered);
+
+  for (const [list, entries] of Object.entries({ people, rules }) as [EntryList, Typed[]][])
+    for (const typed of entries) {
+      form = addEntry(tables, form, list, instrument);
+      const row = rowsIn(form.values, list).at(-1) as Row;
+      form = withRow(form, list, row.id, typeInto(tables[list].fields, row, typed, choices()));
+    }
+
+  const questions = reservedActFields(form, instrument, offered);
+  form = withInstrument(form, instrument, typeInto(questions, instrument, answers, choices()));
+  const record = withReservedActs(recordOf(tables, form), form, offered);
+  return {
+    record,
+    open: openQuestions(record, form, offered).map(({ pointer }) => pointer.split('/').at(-1)),
+  };
+};
+
+/** Fills in *Nova procuração* for the holders with these one-letter names. */
+export const enterGrant = (record: MandateCompany, holders: string, typed: Typed): MandateCompany => {
+  const choices = choicesOf(record, offered);
+  const dated = { issued: '2026-01-10', until: '2027-01-10', ...typed };
+  const form = {
+    paper: typeInto(paperFields(), newGrant(record).paper, dated, choices),
+    holders: [...holders].map((name, id) => typeInto(holderFields, newHolder(id), person(name), choices)),
+  };
+
+  expect(unanswered(record, form)).toEqual([]);
+  return granted(record, form);
+};
+
+const now = '2026-06-15T15:00:00.000Z';
+
+/** Returns who may sign each act, such as `A B+C`; `review` if a reviewer decides, and `-` for nobody. */
+export const signersOf = (record: MandateCompany, acts: readonly string[], reais: number): string[] => {
+  const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(record)));
+  expect(issues).toEqual([]);
+  const content = entry?.content as Company;
+  expect(companyWarnings(content, new Date(now))).toEqual([]);
+
+  const nameOf = (id: string): string => content.people?.find(({ cpf }) => cpf === id)?.name ?? id;
+  const open = caseOf(mandateOf({ content, version: 1 }), now, nameOf);
+  return acts.map((power) => {
+    const input = caseFor(open, { power, amountCents: reais * 100, channel: 'any' });
+    const { verdict, coalitions } = decideUnhashed(input);
+    const quorum = coalitions.minimal.map((set) => set.join('+')).join(' ');
+    return { quorum, undetermined: 'review', no_quorum: '-' }[verdict];
+  });
+};
