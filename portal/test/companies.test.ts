@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { companySchema } from '../../src/mandates/model/schema.ts';
 import { missingOf } from '../src/pages/companies/missing-documents.ts';
+import { combinationLines } from '../src/pages/companies/words/combinations.ts';
 import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { fullCompany } from './sample-companies.ts';
 
@@ -37,9 +38,39 @@ it.each([
   const people = [{ cpf: '52998224725', name: 'Ana Lima' }, current];
   const company = {
     record: { people: people.map((person) => ({ ...person, role: 'diretor' })) },
-    facts: [],
+    facts: [{ id: 'conselho', text: 'aprovação do conselho', isOnRecord: false }],
     signing: [{ outcome: 'nobody' }],
     states: { people: [{ state: 'expired', until: '2026-04-30' }, { state: 'in_force' }] },
   };
   expect(missingOf(company)).toHaveLength(missing);
+});
+
+it.each([
+  ['AB AC BC', ['dois entre A, B e C']],
+  ['A B C', ['A, B ou C, isoladamente']],
+  ['A BC BD CD', ['A, isoladamente', 'dois entre B, C e D']],
+  ['AB AC AD', ['A, com um entre B, C e D']],
+  ['AB AC BC AR BR CR AS BS CS', ['dois entre A, B e C', 'um entre A, B e C, com um entre R e S']],
+  ['AB BC CD', ['A e B', 'B e C', 'C e D']],
+  ['AA AB AB', ['A e A', 'A e B', 'A e B']],
+])('states the combinations %s as rules only where nothing is added or lost', (sets, lines) => {
+  expect(combinationLines(sets.split(' ').map((set) => [...set])).map(({ text }) => text)).toEqual(lines);
+});
+
+it('the approver reads names and dates, not identifiers', () => {
+  const document = `sha256:${'a'.repeat(64)}`;
+  const id = 'instrumento-542668';
+  const names = {
+    [document]: 'procuração.pdf',
+    [`instrument ${id}`]: 'Procuração',
+    [`until ${id}`]: '2030-01-15',
+  };
+  const holder = { cpf: '52998224725', name: 'Ana', role: 'procurador', instrument: id };
+
+  expect(itemWords('instruments', { id, kind: 'procuracao', until: '2030-01-15', document }, names)).toBe(
+    'Procuração · até 15/01/2030 · documento “procuração.pdf”',
+  );
+  expect(itemWords('people', holder, names)).toBe(
+    'Ana (529.982.247-25) · procurador · termina com o instrumento, em 15/01/2030 · Procuração',
+  );
 });

@@ -20,10 +20,11 @@ const enter = async (number: number, name: string): Promise<void> => {
     .fill(cpfNumber(430 + number));
 };
 
-const proposeAndApprove = async (): Promise<void> => {
+const proposeAndApprove = async (check?: () => Promise<void>): Promise<void> => {
   await page.getByLabel('Motivo').fill('Conforme o documento.');
   await button('Enviar para aprovação').click();
   await page.getByText('Outra pessoa precisa aprovar.').waitFor();
+  await check?.();
   await approve(new URL(page.url()).pathname.replace('/portal', ''));
   await as('Ana Moreira', companyPage);
 };
@@ -76,7 +77,7 @@ export const instrumentTests = (): void => {
       .getByRole('row', { name: /Duda Reis/ })
       .waitFor();
     for (const instrument of [1, 2]) await answerReservedActs('allowed', instrument);
-    await proposeAndApprove();
+    await proposeAndApprove(() => expect.poll(firstPixel, { timeout: 60_000 }).toEqual([255, 0, 0, 255]));
   });
 
   it("clears a representative's phone number when the CPF is changed to another person's", async () => {

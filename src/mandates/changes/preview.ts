@@ -4,6 +4,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { fieldOf } from '../file/read.ts';
@@ -21,12 +22,12 @@ import {
   type Person,
 } from '../model/schema.ts';
 import { changeWarnings, findingKey } from '../model/warnings.ts';
+import { listDocuments } from '../store/documents.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
 import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
-import { instrumentWords } from '../view/words.ts';
 import {
   type Compared,
   compareArea,
@@ -290,11 +291,14 @@ const companyImpact = async (
     (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
   );
   const { nameOf, named } = namesOf([old, next], idOf);
+  const records = JSON.stringify([before, after]);
+  const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));
   return {
     names: Object.fromEntries([
+      ...documents.map(({ sha256, name }) => [`sha256:${sha256}`, name]),
       ...[before, after]
         .flatMap((one) => one?.instruments ?? [])
-        .map((one) => [`instrument ${one.id}`, instrumentWords(one)]),
+        .map((one) => [`instrument ${one.id}`, instrumentName(one)]),
       ...(after.instruments ?? []).flatMap(({ id }) => {
         const { until } = termOf(after, { instrument: id });
         return until ? [[`until ${id}`, until]] : [];

@@ -1,23 +1,27 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import {
+  amountWords,
+  dayWords,
+  instrumentName,
+  type Names,
+  named,
+  rowActWords,
+  sentence,
+} from '../../shared/wording/mandates.ts';
 import { chainOf } from '../model/instruments.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
 import type { Moment, Records } from '../view/reading.ts';
 import type { CompanyView, EntryState } from '../view/schema.ts';
-import { cnpjWords, dayWords, instrumentWords } from '../view/words.ts';
+import { cnpjWords } from '../view/words.ts';
 import {
-  actWords,
-  amountWords,
   approvalScopeWords,
   instantWords,
   limitWords,
-  type Names,
-  named,
   ruleEffectWords,
   ruleScopeWords,
-  sentence,
   signersWords,
   termWords,
 } from './words.ts';
@@ -71,7 +75,7 @@ const citationOf = (
   { instrument: id, clause, text }: Pick<Representative, 'instrument' | 'clause' | 'text'>,
 ): string => {
   const instrument = instruments.find((one) => one.id === id);
-  const source = sentence([instrument && instrumentWords(instrument), clause && `cláusula ${clause}`]);
+  const source = sentence([instrument && instrumentName(instrument), clause && `cláusula ${clause}`]);
   return sentence([source, text && `“${text}”`], ': ') || 'Não informado';
 };
 
@@ -172,7 +176,7 @@ const recordSections = (company: Company, input: Input): Section[] => {
         ['SHA-256 do arquivo', 0.36],
       ],
       rows: rowsOf(company.instruments, terms.instruments, (instrument, term) => [
-        instrumentWords(instrument),
+        instrumentName(instrument),
         instrument.registry ?? 'Não informado',
         term,
         instrument.document?.replace('sha256:', '').replace(/.{16}(?!$)/g, '$& ') ?? 'Sem arquivo',
@@ -230,7 +234,7 @@ export const statementOf = (input: Input): Statement => {
         ['Quem assina', 0.48],
       ],
       rows: rows.map((row) => [
-        actWords(row, rows, names),
+        rowActWords(row, rows, names),
         sentence([amountWords(row), row.orWithoutAmount && 'ou sem valor']),
         signersWords(row),
       ]),

@@ -1,10 +1,10 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
+import { instrumentName } from '../../shared/wording/mandates.ts';
 import { earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantOf, grantTermOf } from '../model/members.ts';
 import type { Company, Instrument, Representative } from '../model/schema.ts';
 import type { EntryState } from './schema.ts';
-import { instrumentWords } from './words.ts';
 
 export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
 
@@ -96,7 +96,7 @@ export const subjectOf = (
   if (kind === 'rule') return { name: rules?.[index]?.id ?? String(index + 1), role: null };
   if (kind === 'instrument') {
     const instrument = instruments?.[index];
-    return { name: instrument ? instrumentWords(instrument) : '', role: null };
+    return { name: instrument ? instrumentName(instrument) : '', role: null };
   }
   const fact = approvals?.[index]?.fact ?? '';
   return { name: facts?.[fact] ?? fact, role: null };

@@ -1,4 +1,5 @@
-import { cnpjWords, dayWords } from '../view/words.ts';
+import { dayWords } from '../../shared/wording/mandates.ts';
+import { cnpjWords } from '../view/words.ts';
 import type { List, WorkItem, WorkSummary } from './schema.ts';
 import type { WorkList } from './work-list.ts';
 

@@ -1,3 +1,4 @@
+import { periods } from '../../shared/wording/mandates.ts';
 import type { Reservation } from '../contract.ts';
 import type { Wording } from './wording-pt-br.ts';
 
@@ -8,15 +9,6 @@ const isBefore = (one: string, other: string): boolean => Date.parse(one) <= Dat
  * elected term.
  */
 export const isOfAttorneys = (group: string): boolean => /procura|attorney/i.test(group);
-
-const periods = {
-  day: 'dia',
-  week: 'semana',
-  month: 'mês',
-  quarter: 'trimestre',
-  half_year: 'semestre',
-  year: 'ano',
-};
 
 /**
  * Short Portuguese phrases for why a person cannot sign, or how to fix that, shown in a row beside the

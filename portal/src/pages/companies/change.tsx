@@ -14,7 +14,8 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { BackToFirstSteps } from '../records/first-steps.tsx';
-import { CompanyLink, companiesLink, documentAddress } from './links.tsx';
+import { ChangeDocuments } from './change-documents.tsx';
+import { CompanyLink, companiesLink } from './links.tsx';
 import { OpenOrders } from './open-orders.tsx';
 import { RecordPreview } from './preview.tsx';
 import './companies.css';
@@ -81,7 +82,7 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
 
 const Decision = ({ change }: { change: MandateChange }) => {
   const { call, may, person } = useDesk();
-  const { id: changeId, digest, status, author, document } = change;
+  const { id: changeId, digest, status, author } = change;
   const [note, setNote] = useState<string>();
   const approve = useChange(
     async () =>
@@ -125,21 +126,12 @@ const Decision = ({ change }: { change: MandateChange }) => {
         rows={[
           ['Proposta por', author.name ?? author.id],
           ['Quando', instantInWords(change.proposedAt)],
-          [
-            'Documento',
-            document ? (
-              <a key="document" href={documentAddress(document.cnpj, document.sha256)} download>
-                {document.name}
-              </a>
-            ) : (
-              'Nenhum'
-            ),
-          ],
         ]}
       />
       <Section title="Motivo">
         <p>{change.reason}</p>
       </Section>
+      <ChangeDocuments change={change} />
       {note !== undefined && (
         <Confirm
           title="Encerrar esta proposta?"

@@ -1,5 +1,5 @@
+import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
-import type { Names } from './words/phrases.ts';
 import { templateNames } from './words/rules.ts';
 
 /** Returns the wording of the standard clause templates, which `ruleWords` uses to describe rules. */

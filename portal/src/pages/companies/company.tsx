@@ -57,7 +57,12 @@ export const CompanyPage = () => {
     );
   const { record } = data;
   const names = namesWith(
-    { ...clauses, ...data.names, ...Object.fromEntries(data.facts.map(({ id, text }) => [id, text])) },
+    {
+      ...clauses,
+      ...data.names,
+      ...Object.fromEntries(data.documents.map(({ sha256, name }) => [`sha256:${sha256}`, name])),
+      ...Object.fromEntries(data.facts.map(({ id, text }) => [id, text])),
+    },
     record,
   );
   return (

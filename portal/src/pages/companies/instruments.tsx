@@ -1,4 +1,5 @@
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
+import { instrumentName, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
@@ -6,7 +7,6 @@ import { EntryActions } from './editor/actions.tsx';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
 import { grantWords } from './words/entries.ts';
-import { instrumentName, type Names } from './words/phrases.ts';
 
 /**
  * Lists the company's legal instruments, each with its file, its period of validity and the people whom it

@@ -1,10 +1,10 @@
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { type Names, reais } from '../../../../src/shared/wording/mandates.ts';
 import { date } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { type Names, reais } from './words/phrases.ts';
 
 const parameterNames: Names = {
   name: 'Nome',

@@ -1,5 +1,6 @@
 import { Fragment } from 'react';
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { amountWords, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { date } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
@@ -9,10 +10,9 @@ import { RecordDifferences } from '../records/differences.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Parameters } from './parameters.tsx';
 import { Combinations } from './signing-table.tsx';
-import { actWords, allButWords, amountWords, withoutRepeats } from './words/acts.ts';
+import { actWords, allButWords, withoutRepeats } from './words/acts.ts';
 import { itemWords } from './words/entries.ts';
 import { findingWords } from './words/findings.ts';
-import type { Names } from './words/phrases.ts';
 
 const and = new Intl.ListFormat('pt-BR');
 

@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
+import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { date, document, money } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
@@ -11,7 +12,6 @@ import { upperFirst } from '../../words/words.ts';
 import { EntryActions } from './editor/actions.tsx';
 import { EntryLines, EntryTerm } from './entry-state.tsx';
 import { approvalWords, limitWords, roleWords } from './words/entries.ts';
-import type { Names } from './words/phrases.ts';
 
 type Props = { view: CompanyMandate; names: Names };
 

@@ -1,8 +1,8 @@
+import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import type { Query, ResponseOf } from '../../api/client.ts';
 import { type Option, SelectField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { violationWords } from '../../words/violations.ts';
-import type { Names } from './words/phrases.ts';
 
 export type Sheet = ResponseOf<'POST /v1/mandates/sheets'>;
 type Question = Sheet['questions'][number];

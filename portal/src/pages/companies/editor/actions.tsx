@@ -7,6 +7,7 @@ import type {
   MandateInstrument,
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
+import { given, instrumentName } from '../../../../../src/shared/wording/mandates.ts';
 import { isoDay } from '../../../format.ts';
 import { SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
@@ -14,7 +15,7 @@ import { useDesk } from '../../../session/session.tsx';
 import { useClauseNames } from '../clause-names.ts';
 import { useIsClient } from '../links.tsx';
 import { approvalWords } from '../words/entries.ts';
-import { given, instrumentName, namesWith } from '../words/phrases.ts';
+import { namesWith } from '../words/phrases.ts';
 import { ruleWords } from '../words/rules.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
 import { useDraftView } from './draft-signing.tsx';

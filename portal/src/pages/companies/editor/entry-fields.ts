@@ -1,6 +1,5 @@
+import { instrumentKinds, periods } from '../../../../../src/shared/wording/mandates.ts';
 import { isoDay, plainDocument } from '../../../format.ts';
-import { periods } from '../words/entries.ts';
-import { instrumentKinds } from '../words/phrases.ts';
 import { type Field, type Item, optionsOf, type Row, textIn, type Values } from './rows.ts';
 import { roleFromTitle } from './titles.ts';
 
@@ -57,7 +56,13 @@ const ofGrant = (field: Field): Field => ({
 });
 
 export const instrumentFields: readonly Field[] = [
-  { name: 'kind', label: 'Tipo', control: 'choice', options: optionsOf(instrumentKinds), required: true },
+  {
+    name: 'kind',
+    label: 'Tipo',
+    control: 'choice',
+    options: optionsOf({ ...instrumentKinds, outro: 'Outro documento' }),
+    required: true,
+  },
   { name: 'issued', label: 'Data do documento', control: 'date' },
   { name: 'registry', label: 'Registro', control: 'text', hint: 'Junta comercial ou cartório' },
   { name: 'title', label: 'Título', control: 'text', isRare: (values) => values.kind !== 'outro' },

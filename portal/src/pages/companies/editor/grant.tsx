@@ -1,9 +1,9 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { CompanyMandate, MandateInstrument } from '../../../../../src/client/openapi.ts';
+import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { nextId } from '../../../parts/next-id.ts';
-import { instrumentName } from '../words/phrases.ts';
 import { recordPointer } from './company-form.ts';
 import {
   granted,

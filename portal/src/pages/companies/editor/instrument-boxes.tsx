@@ -1,11 +1,11 @@
 import { Button } from '@mantine/core';
 import { useContext, useState } from 'react';
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import { instrumentKinds, type Names } from '../../../../../src/shared/wording/mandates.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { Violations } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
 import { itemWords } from '../words/entries.ts';
-import { instrumentKinds, type Names } from '../words/phrases.ts';
 import {
   addEntry,
   addInstrument,

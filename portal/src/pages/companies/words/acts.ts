@@ -1,9 +1,7 @@
 // Describes the rows of a signing table: acts, amounts and combinations of signers.
 
 import type { SigningRow } from '../../../../../src/client/openapi.ts';
-import { money } from '../../../format.ts';
-import { upperFirst } from '../../../words/words.ts';
-import { and, given, type Names, named } from './phrases.ts';
+import { given, type Names, named } from '../../../../../src/shared/wording/mandates.ts';
 
 type Act = Pick<SigningRow, 'power' | 'channel' | 'product' | 'amount'>;
 
@@ -20,18 +18,6 @@ export const actWords = (act: Act, rest: string, names: Names): string =>
     act.channel !== null && `em ${names[act.channel] ?? act.channel}`,
     act.product !== null && `no produto ${act.product}`,
   ]).join(', ');
-
-export const amountWords = ({ amount }: Pick<Act, 'amount'>): string => {
-  if (amount === null) return 'Sem valor';
-  const parts = given([
-    amount.from > 0 && `acima de ${money(amount.from - 1)}`,
-    amount.upTo !== null && `até ${money(amount.upTo)}`,
-  ]);
-  return upperFirst(parts.join(' e ') || 'qualquer valor');
-};
-
-export const combinationWords = (people: readonly string[]): string =>
-  people.length === 1 ? `${people[0]}, isoladamente` : and.format(people);
 
 /**
  * Removes a redundant row from the table of who may sign what: an act's "no amount" row, if it is otherwise

@@ -7,56 +7,35 @@ import type {
   MandateRepresentative,
   MandateRule,
 } from '../../../../../src/client/openapi.ts';
+import {
+  given,
+  instrumentName,
+  type Names,
+  named,
+  reais,
+  restrictionWords,
+  scopeWords,
+} from '../../../../../src/shared/wording/mandates.ts';
 import { count, date, document } from '../../../format.ts';
 import { upperFirst } from '../../../words/words.ts';
 import {
   citationWords,
   cited,
   citedTermWords,
-  given,
-  instrumentName,
+  documentName,
   instrumentOf,
-  type Names,
-  named,
-  reais,
+  isGeneratedId,
   revocationWords,
-  scopeWords,
   who,
 } from './phrases.ts';
 import { ruleWords } from './rules.ts';
 
-export const periods = {
-  act: 'ato',
-  day: 'dia',
-  week: 'semana',
-  month: 'mês',
-  quarter: 'trimestre',
-  half_year: 'semestre',
-  year: 'ano',
-};
-
 /** Describes a representative's limits and restrictions, other than role and term. */
 export const limitWords = (entry: MandateRepresentative, names: Names): string[] => {
-  const {
-    upTo,
-    limits = [],
-    suspended,
-    reservations = [],
-    afterTerm,
-    afterTermUntil,
-    delegatedBy,
-    weight,
-    access,
-  } = entry;
+  const { afterTerm, afterTermUntil, delegatedBy, weight, access } = entry;
   const extension = afterTerm === 'stays' ? 'segue no cargo após o mandato' : 'renovação a confirmar';
   return given([
-    upTo && `alçada de ${reais(upTo)}`,
-    ...limits.map((limit) =>
-      [`até ${reais(limit.upTo)} por ${periods[limit.per]}`, ...scopeWords(limit, names)].join(' '),
-    ),
-    suspended === true && 'poderes suspensos',
-    Array.isArray(suspended) && `suspensão para ${named(suspended, names)}`,
-    ...reservations.map((text) => `ressalva: “${text}”`),
+    ...restrictionWords(entry, names),
     afterTerm && `${extension}${afterTermUntil ? `, até ${date(afterTermUntil)}` : ''}`,
     delegatedBy &&
       `substabelecimento de ${who([delegatedBy.cpf], names)}${delegatedBy.role ? ` (${delegatedBy.role})` : ''}`,
@@ -68,9 +47,13 @@ export const limitWords = (entry: MandateRepresentative, names: Names): string[]
 export const roleWords = ({ role, title }: MandateRepresentative): string =>
   title ? `${title} (cargo: ${role})` : role;
 
+/** An approver compares the number with the paper, so a CPF is not masked here. */
+const wholeDocument = ({ cpf, cnpj = '' }: MandateRepresentative): string =>
+  cpf?.replace(/^(...)(...)(...)(..)$/, '$1.$2.$3-$4') ?? document(cnpj);
+
 export const personWords = (entry: MandateRepresentative, names: Names): string =>
   given([
-    `${entry.name} (${document(entry.cpf ?? entry.cnpj ?? '')})`,
+    `${entry.name} (${wholeDocument(entry)})`,
     roleWords(entry),
     citedTermWords(entry, entry.instrument, names),
     ...limitWords(entry, names),
@@ -79,7 +62,7 @@ export const personWords = (entry: MandateRepresentative, names: Names): string 
     revocationWords(entry.revokedAt),
     citationWords(entry, names),
     entry.text && `“${entry.text}”`,
-    cited(entry.document),
+    cited(entry.document, names),
   ]).join(' · ');
 
 export const approvalWords = (approval: MandateApproval, names: Names): string =>
@@ -91,7 +74,7 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
     approval.contract && `contrato ${approval.contract}`,
     approval.text,
     citationWords(approval, names),
-    cited(approval.document),
+    cited(approval.document, names),
   ]).join(' · ');
 
 /** Describes the acts and the ceiling of a power of attorney, and who granted it. */
@@ -104,14 +87,14 @@ export const grantWords = ({ powers, upTo, grantedBy }: MandateInstrument, names
 
 export const instrumentWords = (one: MandateInstrument, names: Names): string =>
   given([
-    `${instrumentName({ ...one, title: undefined })} (${one.id})`,
+    `${instrumentName({ ...one, title: undefined })}${isGeneratedId(one.id) ? '' : ` (${one.id})`}`,
     one.title,
     citedTermWords(one, one.delegatedFrom, names),
     ...grantWords(one, names),
     one.registry,
     one.delegatedFrom && `deriva de ${instrumentOf(one.delegatedFrom, names)}`,
     revocationWords(one.revokedAt),
-    cited(one.document),
+    cited(one.document, names),
   ]).join(' · ');
 
 const fieldNames: Names = {
@@ -125,12 +108,13 @@ const fieldNames: Names = {
   spouse: 'cônjuge',
 };
 
-const valueWords = (value: unknown): string => {
+const valueWords = (value: unknown, names: Names): string => {
+  if (typeof value === 'string' && value.startsWith('sha256:')) return documentName(value, names);
   if (typeof value === 'boolean') return value ? 'sim' : 'não';
-  if (typeof value !== 'object' || value === null) return String(value).replace(/^sha256:(.{8}).*/, '$1');
+  if (typeof value !== 'object' || value === null) return String(value);
   const parts = Array.isArray(value)
-    ? value.map(valueWords)
-    : Object.entries(value).map(([id, text]) => `${id} = “${valueWords(text)}”`);
+    ? value.map((one) => valueWords(one, names))
+    : Object.entries(value).map(([id, text]) => `${id} = “${valueWords(text, names)}”`);
   return parts.join(', ');
 };
 
@@ -144,6 +128,9 @@ export const itemWords = (section: string | null, item: Record<string, unknown>,
   if (section === 'rules') return ruleWords(item as MandateRule, names);
   if (section === 'approvals') return approvalWords(item as MandateApproval, names);
   return Object.entries(item)
-    .map(([field, value]) => `${fieldNames[field] ?? field}: ${valueWords(value)}`)
+    .map(
+      ([field, value]) =>
+        `${fieldNames[field] ?? field}: ${field === 'cnpj' ? document(String(value)) : valueWords(value, names)}`,
+    )
     .join(' · ');
 };

@@ -2,8 +2,8 @@
 // and warnings such as an amount range that no rule covers.
 
 import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
+import type { Names } from '../../../../../src/shared/wording/mandates.ts';
 import { upperFirst } from '../../../words/words.ts';
-import type { Names } from './phrases.ts';
 
 export const lapseWords = ({ kind, name, role }: CompanyMandate['lapses'][number]): string =>
   ({ term: `Mandato de ${name} (${role})`, rule: `Regra ${name}`, approval: upperFirst(name) })[kind];

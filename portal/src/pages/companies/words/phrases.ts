@@ -1,37 +1,25 @@
 // The names and phrases that the Portuguese descriptions of a mandate share.
 
-import type { MandateCompany, MandateInstrument } from '../../../../../src/client/openapi.ts';
-import { date, day, document, money, time } from '../../../format.ts';
+import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import { and, given, instrumentName, type Names } from '../../../../../src/shared/wording/mandates.ts';
+import { date, day, document, time } from '../../../format.ts';
 
-/** Display names, by the identifier of what they name, such as a power, a person or an instrument. */
-export type Names = Readonly<Record<string, string>>;
+/** Names a supporting document by its file, or else by the start of its hash. */
+export const documentName = (reference: string, names: Names): string =>
+  names[reference] ? `“${names[reference]}”` : reference.slice(7, 15);
 
-export const and = new Intl.ListFormat('pt-BR');
-export const named = (keys: readonly string[], names: Names): string =>
-  and.format(keys.map((key) => names[key] ?? key));
-export const reais = (amount: string): string => money(Math.round(Number(amount) * 100));
-export const given = (parts: readonly (string | false | undefined)[]): string[] =>
-  parts.filter((part) => typeof part === 'string');
-export const cited = (reference: string | undefined) => reference && `documento ${reference.slice(7, 15)}`;
-
-export const instrumentKinds: Readonly<Record<MandateInstrument['kind'], string>> = {
-  contrato_social: 'Contrato social',
-  estatuto: 'Estatuto',
-  ata: 'Ata',
-  procuracao: 'Procuração',
-  substabelecimento: 'Substabelecimento',
-  outro: 'Outro documento',
-};
-
-/** An instrument's title, or its kind and date. One that is being typed may have no kind yet. */
-export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrument>): string =>
-  title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${date(issued)}` : ''}`;
+export const cited = (reference: string | undefined, names: Names): string | undefined =>
+  reference && `documento ${documentName(reference, names)}`;
 
 /**
  * Prefixes an instrument's id for use as a key in the map of display names, where the plain id could collide
  * with the key of a power or of a fact that rules require, such as a board approval.
  */
 const instrumentKey = (id: string): string => `instrument ${id}`;
+
+/** Whether the portal made up an instrument's id, which then tells a reader nothing. */
+export const isGeneratedId = (id = ''): boolean => /^instrumento-\d+$/.test(id);
+
 export const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? id;
 
 /**
@@ -78,13 +66,3 @@ export const citedTermWords = (
   const parts = given([termWords(term), endsFirst && `termina com o instrumento, em ${date(end)}`]);
   return parts.join(', ') || 'sem prazo';
 };
-
-export const scopeWords = (
-  { powers, channels, products }: { powers?: string[]; channels?: string[]; products?: string[] },
-  names: Names,
-): string[] =>
-  given([
-    powers && `para ${named(powers, names)}`,
-    channels && `em ${named(channels, names)}`,
-    products && `no produto ${and.format(products)}`,
-  ]);

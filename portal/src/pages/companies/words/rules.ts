@@ -1,30 +1,20 @@
 // Describes a mandate's rules in Portuguese, covering every field, because an approver must see the whole change.
 
 import type { MandateRule, MandateTemplate } from '../../../../../src/client/openapi.ts';
-import { upperFirst } from '../../../words/words.ts';
 import {
-  and,
-  citationWords,
-  cited,
+  type Alternative,
+  alternativeWords,
+  type Count,
   given,
+  holdersOnlyWords,
   type Names,
   named,
+  prohibitionWords,
   reais,
   scopeWords,
-  termWords,
-  who,
-} from './phrases.ts';
-
-type Count = number | string | { weight: number | string };
-type Alternative = {
-  roles?: Record<string, Count>;
-  mandatory?: string[];
-  mandatoryCounts?: boolean;
-  notTogether?: string[][];
-  excludesRequester?: boolean;
-  counting?: string;
-  needs?: string[];
-};
+} from '../../../../../src/shared/wording/mandates.ts';
+import { upperFirst } from '../../../words/words.ts';
+import { citationWords, cited, termWords, who } from './phrases.ts';
 
 const isCount = (value: unknown): boolean =>
   typeof value === 'number' || value === 'all' || value === 'majority';
@@ -47,40 +37,6 @@ export const longForm = (alternative: object): Alternative =>
   Object.entries(alternative).some(([member, value]) => longMembers.includes(member) && !isCount(value))
     ? alternative
     : { roles: alternative as Record<string, Count> };
-
-const countWords = (role: string, wanted: Count): string => {
-  if (typeof wanted === 'object') {
-    const share =
-      { all: 'todas as quotas', majority: 'a maioria das quotas' }[wanted.weight] ??
-      `${wanted.weight} quotas`;
-    return `${share} do cargo ${role}`;
-  }
-  return `${{ all: 'todos', majority: 'a maioria' }[wanted] ?? wanted} do cargo ${role}`;
-};
-
-const alternativeWords = (alternative: object, names: Names): string => {
-  const {
-    roles = {},
-    mandatory = [],
-    mandatoryCounts,
-    notTogether = [],
-    excludesRequester,
-    counting,
-    needs,
-  } = longForm(alternative);
-  const people = [
-    ...mandatory.map((one) => who([one], names)),
-    ...Object.entries(roles).map(([role, wanted]) => countWords(role, wanted)),
-  ];
-  return given([
-    and.format(people),
-    mandatoryCounts && 'contando quem é obrigatório',
-    counting === 'cumulative' && 'valendo uma pessoa por mais de um cargo',
-    ...notTogether.map((pair) => `nunca ${who(pair, names)} juntos`),
-    excludesRequester && 'exceto quem solicita',
-    needs && `com ${named(needs, names)}`,
-  ]).join(', ');
-};
 
 /**
  * Returns a template parameter's label without the suffix about command-line syntax: `Sócios e quotas
@@ -117,7 +73,7 @@ const effectWords = (
   { signers, template, with: values = {}, forbid, binds, unless, review, addsSigners }: MandateRule,
   names: Names,
 ): string => {
-  if (signers) return signers.map((one) => alternativeWords(one, names)).join('; ou ');
+  if (signers) return signers.map((one) => alternativeWords(longForm(one), names)).join('; ou ');
   if (template) {
     const parameters = Object.entries(values).map((parameter) => parameterWords(template, parameter, names));
     const wording = names[`template ${template}`] ?? template.replaceAll('-', ' ');
@@ -126,10 +82,7 @@ const effectWords = (
   if (addsSigners)
     return 'só soma signatários; um revisor lê a cláusula se as outras regras não derem quórum';
   if (!forbid) return 'um revisor lê a cláusula a cada ordem';
-  const bound = binds
-    ? { holders: ' aos outorgados desta procuração', company: ' a toda a empresa' }[binds]
-    : '';
-  return `${review ? 'proibição que um revisor lê' : 'proibido'}${bound}${unless ? `, salvo com ${named(unless, names)}` : ''}`;
+  return `${prohibitionWords({ binds, unless }, names)}${review ? ', se um revisor confirmar que a cláusula se aplica' : ''}`;
 };
 
 export const ruleWords = (rule: MandateRule, names: Names): string => {
@@ -146,7 +99,7 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   ]);
   const effect = given([
     effectWords(rule, names),
-    rule.holdersOnly && 'sem procuradores de outras procurações',
+    rule.holdersOnly && holdersOnlyWords,
     needs && `sempre com ${named(needs, names)}`,
   ]).join('; ');
   return given([
@@ -155,6 +108,6 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
     rule.prevails === false && 'Só soma signatários: as outras regras valem sem as exigências desta.',
     text && `“${text}”`,
     citationWords(rule, names) && `(${citationWords(rule, names)})`,
-    rule.document && `(${cited(rule.document)})`,
+    rule.document && `(${cited(rule.document, names)})`,
   ]).join(' ');
 };

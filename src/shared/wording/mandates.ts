@@ -1,0 +1,159 @@
+/** The Portuguese phrases about signing powers that the portal, statements and explanations share. */
+
+/** Display names, by the identifier of what they name, such as a power, a person or an instrument. */
+export type Names = Readonly<Record<string, string>>;
+
+type Part = string | false | null | undefined;
+
+export const and = new Intl.ListFormat('pt-BR');
+const currency = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
+const money = (cents: number): string => currency.format(cents / 100);
+
+/** Formats an amount of a mandates file, such as "50000.00". */
+export const reais = (amount: string): string => money(Math.round(Number(amount) * 100));
+
+export const dayWords = (day: string): string => day.split('-').reverse().join('/');
+
+export const named = (keys: readonly string[], names: Names): string =>
+  and.format(keys.map((key) => (Object.hasOwn(names, key) ? String(names[key]) : key)));
+
+export const given = (parts: readonly Part[]): string[] => parts.flatMap((part) => part || []);
+
+/** Joins the parts that are present, and capitalises the first. */
+export const sentence = (parts: readonly Part[], separator = ', '): string =>
+  given(parts)
+    .join(separator)
+    .replace(/^./, (letter) => letter.toUpperCase());
+
+export const periods = {
+  act: 'ato',
+  day: 'dia',
+  week: 'semana',
+  month: 'mês',
+  quarter: 'trimestre',
+  half_year: 'semestre',
+  year: 'ano',
+};
+
+export const instrumentKinds = {
+  contrato_social: 'Contrato social',
+  estatuto: 'Estatuto',
+  ata: 'Ata',
+  procuracao: 'Procuração',
+  substabelecimento: 'Substabelecimento',
+  outro: 'Documento',
+};
+
+type Instrument = { kind?: keyof typeof instrumentKinds; title?: string; issued?: string };
+
+/** An instrument's title, or its kind and date. One that is being typed may have no kind yet. */
+export const instrumentName = ({ kind, title, issued }: Instrument): string =>
+  title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${dayWords(issued)}` : ''}`;
+
+type Scope = Partial<Record<'powers' | 'channels' | 'products', string[] | null>>;
+
+export const scopeWords = ({ powers, channels, products }: Scope, names: Names): string[] =>
+  given([
+    powers && `para ${named(powers, names)}`,
+    channels && `em ${named(channels, names)}`,
+    products && `no produto ${and.format(products)}`,
+  ]);
+
+/** Describes the acts of one row of a signing table, in view of what the other `rows` cover. */
+export const rowActWords = (
+  { powers, channels, products }: Scope,
+  rows: readonly Scope[],
+  names: Names,
+): string => {
+  const rest = rows.some((row) => row.powers) ? 'Demais atos' : 'Todos os atos';
+  const siblings = rows.filter((row) => String(row.powers) === String(powers));
+
+  return sentence([
+    powers ? named(powers, names) : rest,
+    ...scopeWords({ channels, products }, names),
+    !channels && siblings.some((row) => row.channels) && 'nos demais canais',
+    !products &&
+      siblings.some((row) => row.products && String(row.channels) === String(channels)) &&
+      'nos demais produtos',
+  ]);
+};
+
+export const amountWords = ({ amount }: { amount: { from: number; upTo: number | null } | null }): string => {
+  if (amount === null) return 'Sem valor';
+
+  const bounds = [
+    amount.from > 0 && `acima de ${money(amount.from - 1)}`,
+    amount.upTo !== null && `até ${money(amount.upTo)}`,
+  ];
+  return sentence(bounds, ' e ') || 'Qualquer valor';
+};
+
+export const outcomeWords = {
+  needs_review: 'Depende de revisão',
+  forbidden: 'Ato proibido',
+  nobody: 'Ninguém pode assinar',
+};
+
+export const combinationWords = (people: readonly string[]): string =>
+  people.length === 1 ? `${people[0]}, isoladamente` : and.format(people);
+
+type Limited = {
+  upTo?: string;
+  limits?: ({ per: keyof typeof periods; upTo: string } & Scope)[];
+  suspended?: boolean | string[];
+  reservations?: string[];
+};
+
+/** Describes a representative's ceilings, suspension and reservations. */
+export const restrictionWords = (
+  { upTo, limits = [], suspended, reservations = [] }: Limited,
+  names: Names,
+): string[] =>
+  given([
+    upTo && `alçada de ${reais(upTo)}`,
+    ...limits.map((limit) =>
+      [`até ${reais(limit.upTo)} por ${periods[limit.per]}`, ...scopeWords(limit, names)].join(' '),
+    ),
+    suspended && `poderes suspensos${suspended === true ? '' : ` para ${named(suspended, names)}`}`,
+    ...reservations.map((text) => `ressalva: “${text}”`),
+  ]);
+
+export type Count = number | string | { weight: number | string };
+
+/** One alternative of a rule's signers, in its long form. */
+export type Alternative = {
+  roles?: Record<string, Count>;
+  mandatory?: string[];
+  mandatoryCounts?: boolean;
+  notTogether?: string[][];
+  excludesRequester?: boolean;
+  counting?: string;
+  needs?: string[];
+};
+
+const seatWords = ([role, count]: [string, Count]): string =>
+  typeof count === 'object'
+    ? `${{ all: 'todas as', majority: 'a maioria das' }[count.weight] ?? count.weight} quotas do cargo ${role}`
+    : `${{ all: 'todos', majority: 'a maioria' }[count] ?? count} do cargo ${role}`;
+
+export const alternativeWords = (alternative: Alternative, names: Names): string => {
+  const { roles = {}, mandatory = [], notTogether = [], needs } = alternative;
+
+  return given([
+    and.format([...mandatory.map((one) => named([one], names)), ...Object.entries(roles).map(seatWords)]),
+    alternative.mandatoryCounts && 'contando quem é obrigatório',
+    alternative.counting === 'cumulative' && 'valendo uma pessoa por mais de um cargo',
+    ...notTogether.map((pair) => `nunca ${named(pair, names)} juntos`),
+    alternative.excludesRequester && 'exceto quem solicita',
+    needs && `com ${named(needs, names)}`,
+  ]).join(', ');
+};
+
+export const holdersOnlyWords = 'sem procuradores de outras procurações';
+
+const bound = { holders: ' aos outorgados desta procuração', company: ' a toda a empresa' };
+
+export const prohibitionWords = (
+  { binds, unless }: { binds?: keyof typeof bound; unless?: string[] },
+  names: Names,
+): string => `proibido${binds ? bound[binds] : ''}${unless ? `, salvo com ${named(unless, names)}` : ''}`;
