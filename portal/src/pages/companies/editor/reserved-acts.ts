@@ -12,10 +12,14 @@ import { type Choices, type Field, optionsOf, type Row, rowsIn, textIn, textsIn 
 type Offered = Pick<Choices, 'powers'>;
 
 const subjects = [
-  { name: 'guarantees', label: 'Fiança, aval e outras garantias a terceiros', acts: ['sign_guarantee'] },
+  {
+    name: 'guarantees',
+    label: 'O que o documento diz sobre fiança, aval e outras garantias a terceiros?',
+    acts: ['sign_guarantee'],
+  },
   {
     name: 'realEstate',
-    label: 'Vender ou onerar imóveis',
+    label: 'O que o documento diz sobre vender ou onerar imóveis?',
     acts: ['sell_real_estate', 'encumber_real_estate'],
   },
 ];
