@@ -8,7 +8,7 @@ import {
   runQueue,
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
-import { hasSucceeded } from '../platform/jobs/runs.ts';
+import { withoutDrafts } from '../platform/jobs/runs.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { type RetentionDeps, removeExpiredDecisions } from './decisions/retention.ts';
@@ -72,12 +72,8 @@ export const modelQueues: readonly Queue<object>[] = [dueQueue, runQueue(trainRu
 export const modelRetries = { [trainKind]: retryOf(trainRun), [monitorKind]: retryOf(monitorRun) };
 
 /** The names of the models to monitor. A registered file is a draft until its first successful training. */
-export const scheduledModels = async (db: Db, listed: readonly Listed[]): Promise<string[]> => {
-  const names: string[] = [];
-  for (const { model, isRegistered } of listed)
-    if (!isRegistered || (await hasSucceeded(db, trainKind, model.name))) names.push(model.name);
-  return names;
-};
+export const scheduledModels = async (db: Db, listed: readonly Listed[]): Promise<string[]> =>
+  (await withoutDrafts(db, trainKind, listed, ({ model }) => model.name)).map(({ model }) => model.name);
 
 /** Starts the workers that train models, monitor them daily, and delete expired decisions. */
 export const workOnModels = async (

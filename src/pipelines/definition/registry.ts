@@ -7,7 +7,7 @@ import {
 } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registeredFiles } from '../../platform/cli/registered-files.ts';
-import { hasSucceeded } from '../../platform/jobs/runs.ts';
+import { withoutDrafts } from '../../platform/jobs/runs.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { pipelineKind } from '../runs.ts';
 import type { Pipeline } from './declaration.ts';
@@ -58,11 +58,7 @@ export const scheduledPipelines = async ({
   home,
 }: PipelineFiles & { readonly db: Db }): Promise<Catalogue> => {
   const { listed, broken } = await loadPipelines(folder, home);
-  const scheduled: Listed[] = [];
-  for (const each of listed)
-    if (!each.isRegistered || (await hasSucceeded(db, pipelineKind, each.pipeline.name)))
-      scheduled.push(each);
-  return { listed: scheduled, broken };
+  return { listed: await withoutDrafts(db, pipelineKind, listed, ({ pipeline }) => pipeline.name), broken };
 };
 
 const load = async (

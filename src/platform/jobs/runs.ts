@@ -78,12 +78,25 @@ export const listRuns = async (
 };
 
 /** Whether a run of this kind on this subject has ever succeeded. */
-export const hasSucceeded = async (db: Db, kind: string, subject: string): Promise<boolean> => {
+const hasSucceeded = async (db: Db, kind: string, subject: string): Promise<boolean> => {
   const { rowCount } = await db.query(
     `SELECT FROM runs WHERE kind = $1 AND subject = $2 AND state IN ('done', 'rolled_back') LIMIT 1`,
     [kind, subject],
   );
   return rowCount === 1;
+};
+
+/** Leaves out the drafts: definitions in a registered file that have had no successful run of this kind. */
+export const withoutDrafts = async <Listed extends { readonly isRegistered?: boolean }>(
+  db: Db,
+  kind: string,
+  listed: readonly Listed[],
+  subjectOf: (each: Listed) => string,
+): Promise<Listed[]> => {
+  const kept: Listed[] = [];
+  for (const each of listed)
+    if (!each.isRegistered || (await hasSucceeded(db, kind, subjectOf(each)))) kept.push(each);
+  return kept;
 };
 
 export const findRun = async (db: Db, runId: string): Promise<Run | undefined> => {
