@@ -80,7 +80,7 @@ export const openJobs = async ({
     supervise: works,
     schedule: works,
     // A full pass rewrites the row of every queue. `releaseOverdue` covers the time between passes.
-    superviseIntervalSeconds: 120,
+    superviseIntervalSeconds: 180,
     monitorIntervalSeconds: 5,
     maintenanceIntervalSeconds: 300,
     useListenNotify: works,

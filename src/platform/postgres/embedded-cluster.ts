@@ -222,6 +222,9 @@ const settingsOf = (target: Cluster, port: number): string[] => {
     max_connections: 200,
     shared_buffers: '128MB',
     max_wal_size: '1GB',
+    // Each page's first change after a checkpoint is logged whole, which at the default of 5 minutes is nearly half of
+    // an idle installation's WAL. `max_wal_size` still bounds the recovery after a crash.
+    checkpoint_timeout: '15min',
     timezone: 'UTC',
     log_timezone: 'UTC',
     log_line_prefix: '%m [%p] %a ',
