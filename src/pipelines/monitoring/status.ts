@@ -24,7 +24,7 @@ export const needsAttention = ({
   failingChecks: checks,
 }: PipelineStatus): boolean =>
   stale ||
-  checks.some(({ severity }) => severity !== 'info') ||
+  checks.some(({ failsStatus }) => failsStatus) ||
   cadences.some(({ failed, holes }) => failed > 0 || holes.length > 0) ||
   tables.some((table) => table.stale) ||
   (hold !== null && isRetentionCritical(hold));

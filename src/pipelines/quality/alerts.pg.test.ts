@@ -35,7 +35,7 @@ it('reports failing checks on silver and gold with their severity, from when the
   api.handler = (_, response) => json(response, [{ id: 1, valor: 500, nota: 'a' }]);
   await api.run(first);
   expect(await failing(first)).toEqual(['warning: range valor']);
-  expect(needsAttention(await pipelineStatus(api.fixture.deps, first, []))).toBe(true);
+  expect(needsAttention(await pipelineStatus(api.fixture.deps, first, []))).toBe(false);
 
   const sql = 'SELECT * FROM gold.totais WHERE total > 200';
   const second = definePipeline({
@@ -45,6 +45,7 @@ it('reports failing checks on silver and gold with their severity, from when the
   const { checkFailures } = await api.fixture.run(second, { layer: 'gold' });
   expect(checkFailures).toEqual([expect.stringContaining('check "teto" failed')]);
   expect(await failing(second)).toEqual(['warning: range valor', 'critical: teto']);
+  expect(needsAttention(await pipelineStatus(api.fixture.deps, second, []))).toBe(true);
   expect(await failing(base)).toEqual([]);
 
   api.fixture.setClock('2024-01-03T03:00:00Z');

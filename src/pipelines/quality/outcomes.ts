@@ -64,6 +64,8 @@ export const dueChecks = async (db: Db, pipeline: Pipeline): Promise<Check[]> =>
 
 export type FailingCheck = Pick<CheckResult, 'name' | 'outcome'> & {
   readonly severity: NonNullable<Check['severity']>;
+  /** Whether it fails `pipeline status --check`: only if it declares a severity above `info`. */
+  readonly failsStatus: boolean;
 };
 
 /** The checks that have a severity, and that failed or could not run the last time. */
@@ -77,6 +79,7 @@ export const failingChecks = async (db: Db, { name, checks = [] }: Pipeline): Pr
   return checks.flatMap((check) => {
     const outcome = rows.find((row) => row.check_hash === checkHash(check))?.outcome;
     const severity = check.severity ?? (warns(check) ? 'warning' : undefined);
-    return outcome && severity ? [{ name: checkName(check), outcome, severity }] : [];
+    const failsStatus = (check.severity ?? 'info') !== 'info';
+    return outcome && severity ? [{ name: checkName(check), outcome, severity, failsStatus }] : [];
   });
 };
