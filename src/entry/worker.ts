@@ -115,6 +115,7 @@ export const startWorker = async (
     ...runDeps,
     metrics: parts.metrics,
     clock,
+    openLake,
     env: process.env,
     folder: config.LASTRO_PIPELINES,
     home: config.LASTRO_HOME,

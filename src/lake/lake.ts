@@ -100,7 +100,7 @@ export {
 export { daysOf, type Literal, microsOf, parseValue } from './iceberg/values.ts';
 export { openSession } from './limits.ts';
 export { savedResultOwner } from './lineage/lineage.ts';
-export { traceColumns } from './lineage/model-lineage.ts';
+export { completeLineage, hasLineage, traceColumns } from './lineage/model-lineage.ts';
 export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
 export { checkTable, checkTables } from './maintenance/check-table.ts';
 export {
@@ -119,7 +119,7 @@ export {
 } from './maintenance/expired-files.ts';
 export { autoCompactionProperty } from './maintenance/maintain.ts';
 export { type ConfiguredLake, openConfiguredLake } from './open-lake.ts';
-export { claimTable, declarePersonal, ensureTable } from './ownership.ts';
+export { claimTable, declarePersonal, ensureTable, owningPipeline } from './ownership.ts';
 export { type RowValue, writeRows } from './parquet/row-writer.ts';
 export { stagedColumns, stageJson } from './parquet/stage-json.ts';
 export { streamDataFiles } from './parquet/stream-writer.ts';
@@ -154,6 +154,7 @@ export {
   builtHashes,
   type ChangedGroups,
   clearGroups,
+  markModel,
   maxGroups,
   modelsReading,
   readStaleness,

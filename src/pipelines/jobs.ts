@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { staleModels } from '../lake/lake.ts';
+import { type ConfiguredLake, staleModels } from '../lake/lake.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
 import {
   enqueueRun,
@@ -16,6 +16,7 @@ import type { Pipeline } from './definition/declaration.ts';
 import { type Catalogue, type PipelineFiles, scheduledPipelines } from './definition/registry.ts';
 import { cadenceNames, cadencesOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
+import { completeEarlierTables } from './earlier-tables.ts';
 import { goldTable } from './gold/gold.ts';
 import { type AlertDeps, alertOn } from './monitoring/alerts.ts';
 import { watchPipelines } from './monitoring/metrics.ts';
@@ -85,6 +86,7 @@ export type PipelineWorkDeps = RunWorkDeps &
   PipelineFiles &
   AlertDeps & {
     readonly metrics: Metrics;
+    readonly openLake: () => Promise<ConfiguredLake>;
     /** Max number of pipelines that run concurrently. */
     readonly concurrency: number;
     /**
@@ -103,6 +105,11 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   const { jobs } = deps;
   const checkedAt = new Map<string, number>();
   const queued: Queued = new Map();
+  const catalogue = await scheduledPipelines(deps);
+  await completeTables(deps, catalogue).catch((error: unknown) =>
+    deps.log.error({ err: error }, "could not check earlier releases' tables; each pipeline's next run does"),
+  );
+
   await jobs.work(dueQueue, 1, async () => {
     await startDue(deps, checkedAt);
     await startStale(deps, queued);
@@ -114,7 +121,6 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   await jobs.schedule({ queue: dueQueue, cron: '* * * * *' });
   await jobs.schedule({ queue: alertQueue, cron: '0 * * * *' });
   // A broken pipeline file does not stop the others. The hourly alert job logs it again.
-  const catalogue = await scheduledPipelines(deps);
   logBroken(deps, catalogue);
   for (const { pipeline } of catalogue.listed) {
     const setting = deps.missingAddress?.(pipeline);
@@ -122,6 +128,16 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
       deps.log.info({ pipeline: pipeline.name }, `pipeline is not scheduled until ${setting} is set`);
   }
   watchPipelines(deps, () => scheduledPipelines(deps));
+};
+
+const completeTables = async ({ db, openLake }: PipelineWorkDeps, { listed }: Catalogue): Promise<void> => {
+  const pipelines = listed.map(({ pipeline }) => pipeline);
+  const { lake, close } = await openLake();
+  try {
+    await completeEarlierTables({ lake, pool: db }, pipelines);
+  } finally {
+    await close();
+  }
 };
 
 /**

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Schema } from './schema/schema.ts';
 
+export const areaIdPattern = /^[\w.-]+$/;
+
 /**
  * Who may read a table over the API: `lake` is every token with the scope `lake:read`, `admin` is
  * administrators only, and `{ areas }` is tokens of these bank departments (areas).
@@ -8,10 +10,7 @@ import type { Schema } from './schema/schema.ts';
 export const readersSchema = z.union([
   z.enum(['lake', 'admin']),
   z.strictObject({
-    areas: z
-      .array(z.string().regex(/^[\w.-]+$/, 'expected an area id such as CRD01'))
-      .min(1)
-      .readonly(),
+    areas: z.array(z.string().regex(areaIdPattern, 'expected an area id such as CRD01')).min(1).readonly(),
   }),
 ]);
 export type Readers = z.output<typeof readersSchema>;

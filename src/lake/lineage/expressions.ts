@@ -1,6 +1,7 @@
 import { receiverOf } from '../engines/duckdb-columns.ts';
 import { isNode, lower, type Node } from '../engines/duckdb-statement.ts';
 import type { Flow, Origin } from './lineage.ts';
+import type { Read } from './table-reads.ts';
 
 /** The query has a construct whose columns cannot be traced. The message names it. */
 export class UntraceableError extends Error {}
@@ -10,7 +11,7 @@ export const names = (value: unknown): string[] => (Array.isArray(value) ? value
 
 export type Relation = {
   readonly columns: readonly Flow[];
-  readonly tables: ReadonlySet<string>;
+  readonly reads: readonly Read[];
   /**
    * Whether the relation has an `unnest`, which may expand a struct into several columns and shift the later
    * ones.
@@ -34,8 +35,8 @@ export type Scope = {
   readonly selected: readonly Flow[];
   readonly outer: Scope | undefined;
   readonly subquery: (node: Node, scope: Scope) => Relation;
-  /** Collects the tables that subqueries read. */
-  readonly otherTables: Set<string>;
+  /** Collects the subqueries' reads of tables. */
+  readonly otherReads: Read[];
   /**
    * For each window function, the source columns whose values are known to equal one of its PARTITION BY
    * columns.
@@ -124,8 +125,8 @@ export const originsIn = (value: unknown, scope: Scope, parameters: readonly str
       return originsIn([value.lhs, value.expr], scope, [...parameters, ...lambdaParameters(value.lhs)]);
     case 'SUBQUERY': {
       const query = isNode(value.subquery) && isNode(value.subquery.node) ? value.subquery.node : {};
-      const { columns, tables } = scope.subquery(query, scope);
-      for (const table of tables) scope.otherTables.add(table);
+      const { columns, reads } = scope.subquery(query, scope);
+      scope.otherReads.push(...reads);
       return [...(value.subquery_type === 'EXISTS' ? [] : allOrigins(columns)), ...inner(value.child)];
     }
     case 'WINDOW': {

@@ -36,6 +36,8 @@ const lineageSchema = z.object({
   conditions: origins,
   /** Pairs of source columns that a condition tests for equality with each other, as in a join. */
   matches: z.array(z.tuple([origins, origins])).readonly(),
+  /** The source columns that filters hold to one value wherever their table is read. Absent before release 0.5. */
+  constants: z.record(z.string(), z.string()).readonly().optional(),
   /** Why the columns could not be traced. Only `tables` is known then. */
   unknown: z.string().optional(),
   /**
@@ -60,6 +62,7 @@ export const unknownLineage = (tables: readonly string[], unknown: string): Line
   columns: [],
   conditions: [],
   matches: [],
+  constants: {},
   unknown,
 });
 

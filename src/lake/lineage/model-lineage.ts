@@ -7,11 +7,13 @@ import { resolveTable } from '../engines/table-names.ts';
 import { formatTableName, parseTableName } from '../iceberg/catalog.ts';
 import { personalProperty, rawRowsProperty } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
+import type { Schema } from '../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
-import { findTable, listTables, loadTable } from '../iceberg/tables.ts';
+import { findTable, listTables, loadTable, setProperties } from '../iceberg/tables.ts';
 import type { SqlModel } from '../sql-models/model.ts';
 import { type Relation, UntraceableError } from './expressions.ts';
 import { type Lineage, lineageProperty, originOf, recordedLineages, unknownLineage } from './lineage.ts';
+import { sharedConstants } from './table-reads.ts';
 import { type Trace, traceQuery } from './trace-query.ts';
 
 type Deps = { readonly lake: Lake; readonly connection: DuckDBConnection };
@@ -21,7 +23,7 @@ const tableRelation = (name: string, { metadata }: Table): Relation => ({
     const own = [originOf(name, field.name)];
     return { name: field.name.toLowerCase(), copies: own, uses: [], pins: own };
   }),
-  tables: new Set([name]),
+  reads: [{ table: name, constants: {} }],
 });
 
 const traceModel = async (
@@ -65,24 +67,74 @@ const traceModel = async (
   if (columns && result.columns.length !== columns.length)
     throw new UntraceableError('an expression with several columns');
   return {
-    tables: [...result.tables].sort(),
+    tables: [...new Set(result.reads.map(({ table }) => table))].sort(),
     columns: result.columns.map((flow, at) => ({ ...flow, name: columns?.[at] ?? flow.name })),
     conditions: [...trace.conditions].sort(),
     matches: trace.matches,
+    constants: sharedConstants(result.reads),
   };
+};
+
+const tryTrace = async (deps: Deps, model: Pick<SqlModel, 'sql' | 'input'>): Promise<Lineage | undefined> => {
+  try {
+    return await traceModel(deps, model);
+  } catch (error) {
+    if (error instanceof UntraceableError || error instanceof QueryError) return undefined;
+    throw error;
+  }
 };
 
 /** Returns where each column of a SQL model comes from, without running it. Undefined if its SQL cannot be traced. */
 export const traceColumns = async (
   deps: Deps,
   model: Pick<SqlModel, 'sql' | 'input'>,
-): Promise<Lineage['columns'] | undefined> => {
-  try {
-    return (await traceModel(deps, model)).columns;
-  } catch (error) {
-    if (error instanceof UntraceableError || error instanceof QueryError) return undefined;
-    throw error;
+): Promise<Lineage['columns'] | undefined> => (await tryTrace(deps, model))?.columns;
+
+const withGuarded = async (lake: Lake, lineage: Lineage): Promise<Lineage> => {
+  const guarded: string[] = [];
+  for (const name of lineage.tables) {
+    const { properties = {} } = (await findTable(lake, name))?.metadata ?? {};
+    const hasRawRows = Object.keys(properties).some((key) => key.startsWith(rawRowsProperty));
+    if (personalProperty in properties || lineageProperty in properties || hasRawRows) guarded.push(name);
   }
+  return { ...lineage, guarded };
+};
+
+/** Whether a SQL model's table has all the lineage that this release records. */
+export const hasLineage = ({ metadata }: Table): boolean =>
+  recordedLineages(metadata.properties)[0]?.constants !== undefined;
+
+/** Gives a traced query's columns the names of a table's. Undefined unless they correspond one to one. */
+const matchColumns = (lineage: Lineage, { fields }: Schema): Lineage | undefined => {
+  const columns = fields.flatMap(({ name }) => {
+    const flow = lineage.columns.find((each) => each.name === name.toLowerCase());
+    return flow ? [{ ...flow, name }] : [];
+  });
+  return columns.length === fields.length && columns.length === lineage.columns.length
+    ? { ...lineage, columns }
+    : undefined;
+};
+
+/**
+ * Completes the lineage of a table that an earlier release built with this SQL, without running it. No build of the
+ * table may be in progress. Returns false if only a build can do that, because the columns cannot be matched by name.
+ */
+export const completeLineage = async (
+  deps: Deps,
+  model: Pick<SqlModel, 'table' | 'sql'>,
+): Promise<boolean> => {
+  const { metadata } = await loadTable(deps.lake, model.table);
+  const [recorded, ...earlier] = recordedLineages(metadata.properties);
+  const traced = await tryTrace(deps, model);
+
+  const matched = traced && matchColumns(traced, currentSchema(metadata));
+  const lineage = recorded
+    ? { ...recorded, constants: traced?.constants ?? {} }
+    : matched && (await withGuarded(deps.lake, matched));
+  if (!lineage) return false;
+
+  await setProperties(deps.lake, model.table, { [lineageProperty]: JSON.stringify([lineage, ...earlier]) });
+  return true;
 };
 
 /**
@@ -101,13 +153,7 @@ export const modelLineage = async (
       return unknownLineage(result.sources, 'DuckDB cannot parse its SQL, or it reads a file');
     throw error;
   });
-  const guarded: string[] = [];
-  for (const name of lineage.tables) {
-    const { properties = {} } = (await findTable(deps.lake, name))?.metadata ?? {};
-    const hasRawRows = Object.keys(properties).some((key) => key.startsWith(rawRowsProperty));
-    if (personalProperty in properties || lineageProperty in properties || hasRawRows) guarded.push(name);
-  }
-  return { ...lineage, guarded };
+  return withGuarded(deps.lake, lineage);
 };
 
 /**

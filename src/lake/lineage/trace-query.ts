@@ -13,7 +13,8 @@ import {
   type Scope,
   UntraceableError,
 } from './expressions.ts';
-import { type Flow, type Lineage, type Origin, parseOrigin } from './lineage.ts';
+import type { Flow, Lineage, Origin } from './lineage.ts';
+import { areaLiteral, type Constants, filterReads, type Read, readsTableOf } from './table-reads.ts';
 
 /** The state collected while tracing a query and the views that it reads. */
 export type Trace = {
@@ -38,7 +39,7 @@ const scopeOf = (place: Place, fields: readonly Field[], selected: readonly Flow
   selected,
   outer: place.outer,
   subquery: (node, outer) => queryRelation(node, { ...place, outer }),
-  otherTables: new Set(),
+  otherReads: [],
   windows: [],
 });
 
@@ -51,10 +52,8 @@ const addConditions = ({ trace }: Place, origins: readonly Origin[]): void => {
  * functions and subqueries read other rows, so a pin is kept only if every window is partitioned by it and no
  * subquery reads its table.
  */
-const survivingPins = (pins: readonly Origin[], { otherTables, windows }: Scope): Origin[] =>
-  pins.filter(
-    (pin) => !otherTables.has(parseOrigin(pin).table) && windows.every((window) => window.includes(pin)),
-  );
+const survivingPins = (pins: readonly Origin[], { otherReads, windows }: Scope): Origin[] =>
+  pins.filter((pin) => !readsTableOf(otherReads, pin) && windows.every((window) => window.includes(pin)));
 
 /**
  * Merges two relations' `pins` for a column that has its value in both. Pins are the source columns that
@@ -62,13 +61,13 @@ const survivingPins = (pins: readonly Origin[], { otherTables, windows }: Scope)
  * that table is kept only if both have it.
  */
 const sharedPins = (
-  [a, aTables]: readonly [readonly Origin[], ReadonlySet<string>],
-  [b, bTables]: readonly [readonly Origin[], ReadonlySet<string>],
+  [a, aReads]: readonly [readonly Origin[], readonly Read[]],
+  [b, bReads]: readonly [readonly Origin[], readonly Read[]],
 ): Origin[] =>
-  unique([...a, ...b]).filter((pin) => {
-    const { table } = parseOrigin(pin);
-    return (a.includes(pin) || !aTables.has(table)) && (b.includes(pin) || !bTables.has(table));
-  });
+  unique([...a, ...b]).filter(
+    (pin) =>
+      (a.includes(pin) || !readsTableOf(aReads, pin)) && (b.includes(pin) || !readsTableOf(bReads, pin)),
+  );
 
 /**
  * Adds the columns of a SQL condition, such as a WHERE clause, to the lineage. Returns the pairs of columns
@@ -85,6 +84,24 @@ const traceCondition = (condition: unknown, scope: Scope, place: Place): [Field,
   }
   addConditions(place, originsIn(condition, scope));
   return [];
+};
+
+/**
+ * Returns the constants that a WHERE clause imposes on source columns. Only `column = 'text'` counts, alone or under
+ * AND, on a column that is copied unchanged.
+ */
+const requiredConstants = (condition: unknown, scope: Scope): Constants => {
+  if (!isNode(condition)) return {};
+  if (condition.type === 'CONJUNCTION_AND')
+    return Object.fromEntries(
+      nodes(condition.children).flatMap((child) => Object.entries(requiredConstants(child, scope))),
+    );
+
+  const field = plainField(condition.left, scope) ?? plainField(condition.right, scope);
+  const value = areaLiteral(condition.right) ?? areaLiteral(condition.left);
+  const isCopy = field !== undefined && field.copies.length > 0 && field.uses.length === 0;
+  if (condition.type !== 'COMPARE_EQUAL' || !isCopy || value === undefined) return {};
+  return Object.fromEntries(field.pins.map((pin) => [pin, value]));
 };
 
 const usingPairs = (node: Node, left: From, right: From): [Field, Field][] =>
@@ -110,7 +127,7 @@ const joinFrom = (node: Node, place: Place): From => {
       const equal = other.fields.filter((each) =>
         pairs.some((pair) => pair.includes(field) && pair.includes(each)),
       );
-      const pins = sharedPins([field.pins, own.tables], [equal.flatMap(({ pins }) => pins), other.tables]);
+      const pins = sharedPins([field.pins, own.reads], [equal.flatMap(({ pins }) => pins), other.reads]);
       // In an outer join, a USING column has the value of either side.
       const twins = [field, ...using.flatMap(([a, b]) => (a === field ? [b] : []))];
       return {
@@ -124,7 +141,7 @@ const joinFrom = (node: Node, place: Place): From => {
   const showsRight = node.join_type !== 'SEMI' && node.join_type !== 'ANTI';
   return {
     fields: [...joined(left, right), ...(showsRight ? joined(right, left) : [])],
-    tables: new Set([...left.tables, ...right.tables, ...scope.otherTables]),
+    reads: [...left.reads, ...right.reads, ...scope.otherReads],
     mayShift: left.mayShift === true || right.mayShift === true,
   };
 };
@@ -144,7 +161,7 @@ const computedRelation = (expressions: unknown, columns: readonly string[], plac
   const uses = originsIn(expressions, scope);
   return {
     columns: columns.map((name) => ({ name, copies: [], uses, pins: [] })),
-    tables: scope.otherTables,
+    reads: scope.otherReads,
   };
 };
 
@@ -167,7 +184,7 @@ const sourceRelation = (node: Node, place: Place): Relation => {
       return computedRelation(node.function, aliases.length > 0 ? aliases : [own], place);
     }
     case 'EMPTY':
-      return { columns: [], tables: new Set() };
+      return { columns: [], reads: [] };
     default:
       throw new UntraceableError(text(node.type));
   }
@@ -225,7 +242,7 @@ const traceModifiers = (node: Node, scope: Scope, place: Place): boolean => {
   return true;
 };
 
-const finish = (node: Node, scope: Scope, tables: Iterable<string>, place: Place): Relation => {
+const finish = (node: Node, scope: Scope, reads: readonly Read[], place: Place): Relation => {
   const choosesRows = traceModifiers(node, scope, place) || isNode(node.sample);
   return {
     columns: scope.selected.map(({ name, copies, uses, pins }) => ({
@@ -234,7 +251,7 @@ const finish = (node: Node, scope: Scope, tables: Iterable<string>, place: Place
       uses: unique(uses),
       pins: choosesRows ? [] : survivingPins(pins, scope),
     })),
-    tables: new Set([...tables, ...scope.otherTables]),
+    reads: [...reads, ...scope.otherReads],
   };
 };
 
@@ -243,7 +260,7 @@ const finish = (node: Node, scope: Scope, tables: Iterable<string>, place: Place
  * aggregate is a group key, so it still equals the same source columns in every row of its group.
  */
 const selectRelation = (node: Node, place: Place): Relation => {
-  const { fields, tables, mayShift = false } = fromOf(node.from_table, place);
+  const { fields, reads, mayShift = false } = fromOf(node.from_table, place);
   const selected: Flow[] = [];
   const scope = scopeOf(place, fields, selected);
   for (const expression of nodes(node.select_list)) {
@@ -258,7 +275,8 @@ const selectRelation = (node: Node, place: Place): Relation => {
   const shifts = nodes(node.select_list).some((each) =>
     each.class === 'STAR' ? mayShift : /^un(nest|list)$/.test(lower(each.function_name)),
   );
-  return { ...finish(node, scope, tables, place), mayShift: shifts };
+  const filtered = filterReads(reads, requiredConstants(node.where_clause, scope));
+  return { ...finish(node, scope, filtered, place), mayShift: shifts };
 };
 
 const setRelation = (node: Node, place: Place): Relation => {
@@ -280,11 +298,11 @@ const setRelation = (node: Node, place: Place): Relation => {
       name: a?.name ?? b?.name ?? '',
       copies: [...(a?.copies ?? []), ...(b?.copies ?? [])],
       uses: [...(a?.uses ?? []), ...(b?.uses ?? [])],
-      pins: sharedPins([a?.pins ?? [], left.tables], [b?.pins ?? [], right.tables]),
+      pins: sharedPins([a?.pins ?? [], left.reads], [b?.pins ?? [], right.reads]),
     };
   });
   return {
-    ...finish(node, scopeOf(place, [], columns), [...left.tables, ...right.tables], place),
+    ...finish(node, scopeOf(place, [], columns), [...left.reads, ...right.reads], place),
     mayShift: left.mayShift === true || right.mayShift === true,
   };
 };

@@ -21,6 +21,7 @@ import {
   mergePersonal,
   ownPolicy,
   protectionOf,
+  restrictsRows,
   type Shown,
   type TablePolicy,
 } from './table-policy.ts';
@@ -58,7 +59,7 @@ export const lineagesOf = (
   const recorded = recordedLineages(properties);
   if (recorded.length > 0) return recorded.filter(({ through = Infinity }) => sequence <= through);
   const sources = policies.modelSources?.get(name);
-  return sources ? [unknownLineage(sources, 'it has not been built since the upgrade')] : [];
+  return sources ? [unknownLineage(sources, 'no worker has traced or built it since the upgrade')] : [];
 };
 
 /** The tables that a table is directly derived from. */
@@ -80,7 +81,7 @@ const isMaskedSource = ({ policy, facts }: Source): boolean =>
   facts ? facts.schema.fields.some(({ name }) => protectionOf(policy, name)) : hasMasks(policy);
 
 const isProtected = ({ policy, facts }: Source): boolean =>
-  isMaskedSource({ policy, facts }) || policy.area !== undefined || policy.closed !== undefined;
+  isMaskedSource({ policy, facts }) || restrictsRows(policy);
 
 const close = (policy: TablePolicy, closed: string): TablePolicy => ({
   ...policy,
@@ -195,14 +196,10 @@ const inheritMasks = (
   const hidden = { shown: 'hidden' } as const;
   // If the SQL model cannot inherit its source tables' masks, hide all its columns. Restricting it to
   // administrators is not enough, because they too need an access grant to see the sources' personal columns.
-  if (why)
-    return close(
-      withPersonal(
-        policy,
-        schema.fields.map(({ name }) => [name, hidden]),
-      ),
-      why,
-    );
+  if (why) {
+    const columns = schema.fields.map(({ name }) => [name, hidden] as const);
+    return { ...close(withPersonal(policy, columns), why), needsGrant: true };
+  }
   const isMasked = (origin: Origin): boolean => shownOf(sources, origin) !== undefined;
   const inherited = lineage.columns.flatMap(({ name, copies, uses }) => {
     const [computed, copied] = [uses.filter(isMasked), copies.filter(isMasked)];
@@ -229,13 +226,36 @@ const inheritMasks = (
   };
 };
 
-const inheritFilter = (policy: TablePolicy, lineage: Lineage, sources: Sources): TablePolicy => {
+/** Lets only one bank department (area) read a SQL model, because its rows come from that area's rows alone. */
+const confine = (policy: TablePolicy, area: string): TablePolicy => {
+  const { readers, onlyArea = area } = policy;
+  if (onlyArea !== area) return close(policy, `it mixes the rows of the areas ${onlyArea} and ${area}`);
+  if (typeof readers === 'object' && !readers.areas.includes(area))
+    return close(policy, `it has the rows of the area ${area}, which is not among its readers`);
+
+  return {
+    ...policy,
+    onlyArea,
+    readers: readers === 'admin' ? readers : { areas: [area] },
+    isOpenByDefault: false,
+    reasons: [...policy.reasons, `only for ${area}: it reads only that area's rows`],
+  };
+};
+
+const inheritFilter = (given: TablePolicy, lineage: Lineage, sources: Sources): TablePolicy => {
+  const policies = [...sources.values()].map((source) => source.policy);
   const closed = [...sources].find(([, source]) => source.policy.closed !== undefined);
-  if (closed) return close(policy, `its source ${closed[0]} is closed`);
+  if (closed) {
+    const needsGrant = [given, ...policies].some((each) => each.needsGrant);
+    return { ...close(given, `its source ${closed[0]} is closed`), needsGrant };
+  }
+
+  const policy = [...new Set(policies.flatMap(({ onlyArea }) => onlyArea ?? []))].reduce(confine, given);
   const filters = [...sources].flatMap(([table, { policy: source }]) =>
     source.area === undefined ? [] : [originOf(table, source.area)],
   );
   if (filters.length === 0) return policy;
+
   const listed = filters.map(named).join(', ');
   const column = lineage.columns.find(
     ({ name, pins }) => (policy.area ?? name) === name && filters.every((filter) => pins.includes(filter)),
@@ -246,6 +266,10 @@ const inheritFilter = (policy: TablePolicy, lineage: Lineage, sources: Sources):
       area: column.name,
       reasons: [...policy.reasons, `rows by ${column.name}: as ${listed}`],
     };
+
+  const areas = filters.flatMap((filter) => lineage.constants?.[filter] ?? []);
+  if (areas.length === filters.length) return [...new Set(areas)].reduce(confine, policy);
+
   const why =
     lineage.unknown ?? 'no column of the result keeps the areas apart; select, group and join by it';
   return close(policy, `rows are filtered by ${listed}, and ${why}`);

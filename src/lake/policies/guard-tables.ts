@@ -36,7 +36,8 @@ export const guardTables =
   async (read) => {
     const { table, schema, current, columns, properties, sequence, find } = read;
     const policy = await loadPolicy(policies, [table, { schema: current, properties, sequence }], find);
-    if (!reader.isOperator && !mayRead(policy, reader)) {
+    const areaReaders = policy.onlyArea === undefined ? 'lake' : { areas: [policy.onlyArea] };
+    if (!mayRead(reader.isOperator ? { readers: areaReaders } : policy, reader)) {
       const readers = policy.readers === 'admin' ? 'administrators of all areas' : 'other areas';
       throw new QueryError(
         `${table} is restricted to ${readers}${policy.closed ? ` (${policy.closed})` : ''}; \`GET /v1/tables\` lists the tables that you can read`,
@@ -50,6 +51,10 @@ export const guardTables =
     const seen = auditedColumns(policy, schema, current).filter(
       (name) => columns === 'all' || columns.has(name.toLowerCase()),
     );
+    if (policy.needsGrant && !clear && seen.some((name) => personal.has(name)))
+      throw new QueryError(
+        `${table} is closed (${policy.closed}); change its SQL, or request access to its personal data`,
+      );
     if (seen.length > 0)
       await record({ table, columns: seen, clear: clear || seen.some((name) => !personal.has(name)) });
     const masked = clear ? [] : schema.fields;

@@ -162,6 +162,98 @@ describe('a model over a masked and filtered table', () => {
   });
 });
 
+describe('a model that filters by a constant area', () => {
+  const mine = `FROM gold.envelopes WHERE area_id = 'CRD02'`;
+  const admin = token('*', 'admin');
+  let count = 0;
+
+  it.each([
+    [`SELECT count(*) AS id ${mine}`, [[1]]],
+    [
+      `SELECT id, requisitante_id FROM gold.envelopes e WHERE id > '' AND 'CRD02' = e.area_id`,
+      [['ord_2', '***.444.777-**']],
+    ],
+    [
+      `SELECT id, count(*) OVER () AS n, (SELECT min(id) ${mine}) AS m ${mine} LIMIT 1`,
+      [['ord_2', 1, 'ord_2']],
+    ],
+    [
+      `WITH a AS (SELECT area_id, count(*) AS id FROM gold.envelopes GROUP BY 1) SELECT id FROM a WHERE area_id = 'CRD02'`,
+      [[1]],
+    ],
+    [
+      `SELECT count(*) AS id FROM gold.envelopes a JOIN gold.envelopes b USING (area_id) WHERE a.area_id = 'CRD02'`,
+      [[1]],
+    ],
+  ])('is read by that area alone, with its masks: %s', async (sql, rows) => {
+    const table = `gold.area_${++count}`;
+    await build(table, sql);
+
+    expect(await ask(`FROM ${table}`)).toEqual(rows);
+    expect(await ask(`FROM ${table}`, builtIn, admin)).toEqual(rows);
+    expect(await ask(`FROM ${table}`, builtIn, token('CRD01'))).toBe('refused');
+  });
+
+  it.each([
+    `SELECT count(*) AS id ${mine} OR true`,
+    `SELECT count(*) AS id FROM gold.envelopes WHERE NOT area_id = 'CRD02'`,
+    `SELECT count(*) AS id FROM gold.envelopes WHERE area_id <= 'CRD02'`,
+    `SELECT count(*) AS id FROM gold.envelopes WHERE id = 'CRD02'`,
+    `SELECT count(*) AS id ${mine} COLLATE NOCASE`,
+    `SELECT count(*) AS id FROM (SELECT 'CRD02' AS area_id FROM gold.envelopes) WHERE area_id = 'CRD02'`,
+    `SELECT count(*) FILTER (area_id = 'CRD02') AS id, count(*) AS n FROM gold.envelopes`,
+    `SELECT id, (SELECT min(id) FROM gold.envelopes) AS m ${mine}`,
+    `SELECT id ${mine} UNION ALL SELECT id FROM gold.envelopes WHERE area_id = 'CRD01'`,
+    `SELECT b.id FROM gold.envelopes a, gold.envelopes b WHERE a.area_id = 'CRD02'`,
+    `SELECT e.id FROM gold.envelopes e LEFT JOIN silver.metas m ON e.area_id = 'CRD02'`,
+    `SELECT n AS id FROM (SELECT area_id, count(*) OVER () AS n FROM gold.envelopes) WHERE area_id = 'CRD02'`,
+    `SELECT id FROM (FROM gold.envelopes ORDER BY id LIMIT 2) WHERE area_id = 'CRD02'`,
+    `WITH e AS (FROM gold.envelopes) SELECT id FROM e WHERE area_id = 'CRD02' UNION SELECT id FROM e`,
+  ])("stays closed if another area's rows can affect it: %s", async (sql) => {
+    const table = `gold.area_${++count}`;
+    await build(table, sql);
+
+    expect(await ask(`FROM ${table}`)).toBe('refused');
+  });
+
+  it('keeps its declared readers', async () => {
+    await build('gold.diretoria', `SELECT id ${mine}`, { readers: 'admin' });
+    await build('gold.alheio', `SELECT id ${mine}`, { readers: { areas: ['CRD01'] } });
+
+    for (const table of ['gold.diretoria', 'gold.alheio'])
+      for (const area of ['CRD01', 'CRD02'])
+        expect(await ask(`FROM ${table}`, builtIn, token(area))).toBe('refused');
+  });
+
+  it('passes the restriction on to the models over it, and to credit models', async () => {
+    await build('gold.so_dois', `SELECT id ${mine}`);
+    await build('gold.so_um', `SELECT id FROM gold.envelopes WHERE area_id = 'CRD01'`);
+    await build('gold.copia', 'FROM gold.so_dois');
+    await build('gold.ambos', 'FROM gold.so_um UNION ALL FROM gold.so_dois');
+    const creditModel = { ...token('CRD01'), isOperator: true };
+
+    expect(await ask('FROM gold.copia')).toEqual([['ord_2']]);
+    expect(await ask('FROM gold.copia', builtIn, token('CRD01'))).toBe('refused');
+    expect(await ask('FROM gold.copia', builtIn, creditModel)).toBe('refused');
+    expect(await ask('FROM gold.ambos')).toBe('refused');
+  });
+
+  it("does not copy a filter's CPF into the table's metadata", async () => {
+    await build('gold.pessoa', `SELECT id ${mine} AND requisitante_id = '${cpfs.CRD02}'`);
+
+    const { properties } = (await loadTable(fixture.lake, 'gold.pessoa')).metadata;
+    expect(JSON.stringify(properties)).not.toContain(cpfs.CRD02);
+  });
+});
+
+it('a model that is closed by a mask gives an administrator without a grant an error, not nulls', async () => {
+  await build('gold.fechado', `SELECT id FROM gold.envelopes WHERE requisitante_id LIKE '111%'`);
+  await build('gold.depois', 'FROM gold.fechado');
+
+  for (const table of ['gold.fechado', 'gold.depois'])
+    await expect(ask(`FROM ${table}`, builtIn, token('*', 'admin'))).rejects.toThrow(`${table} is closed (`);
+});
+
 describe('a policy file', () => {
   const mask = { about: '', personal: { cpf: 'masked' } };
 

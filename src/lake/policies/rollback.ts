@@ -3,7 +3,7 @@ import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { type GovernedTable, governedTables, policyOfTable } from './decide.ts';
 import { entriesOf, type Policies } from './policies.ts';
-import { hasMasks, ownPolicy } from './table-policy.ts';
+import { hasMasks, ownPolicy, restrictsRows } from './table-policy.ts';
 
 /** Whether a model that reads these tables may inherit a mask or a row filter. */
 export const isAnyProtected = async (
@@ -14,7 +14,7 @@ export const isAnyProtected = async (
   for (const name of names) {
     const table = await findTable(lake, name);
     const policy = table && (await policyOfTable(lake, policies, table));
-    if (policy && (hasMasks(policy) || policy.area !== undefined || policy.closed !== undefined)) return true;
+    if (policy && (hasMasks(policy) || restrictsRows(policy))) return true;
   }
   return false;
 };
@@ -37,7 +37,7 @@ const isExposed = (policies: Policies, { name, table, policy }: GovernedTable): 
   const losesMask = [...policy.personal].some(
     ([column, { shown }]) => shown !== 'clear' && listed.get(column) !== shown,
   );
-  return losesMask || policy.area !== entry?.area || policy.closed !== undefined;
+  return losesMask || policy.area !== entry?.area || (policy.closed ?? policy.onlyArea) !== undefined;
 };
 
 /**

@@ -23,6 +23,8 @@ export type TablePolicy = {
    * its own departments.
    */
   readonly area: string | undefined;
+  /** If set, the table is a SQL model over the rows of this one area, and `readers` admits no other. */
+  readonly onlyArea?: string;
   /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
   /** The purposes for which access to the personal columns may be granted. */
@@ -37,6 +39,8 @@ export type TablePolicy = {
    * administrators can then read it, whatever its definition declares.
    */
   readonly closed?: string;
+  /** Whether the table is closed because of masks, so that even an administrator needs a grant to read it. */
+  readonly needsGrant?: boolean;
   /**
    * Whether the table stores rows of a masked or row-filtered table as unparsed text, as a quarantine table
    * does. Such rows cannot be masked.
@@ -156,6 +160,10 @@ export const protectionOf = (
 
 export const hasMasks = ({ personal }: Pick<TablePolicy, 'personal'>): boolean =>
   personal.values().some(({ shown }) => shown !== 'clear');
+
+/** Whether tables that are derived from this one inherit a restriction on their rows. */
+export const restrictsRows = ({ area, onlyArea, closed }: TablePolicy): boolean =>
+  area !== undefined || onlyArea !== undefined || closed !== undefined;
 
 /**
  * Returns the protected columns of a current or older schema, and how each is shown. Columns are matched by

@@ -10,6 +10,7 @@ import {
   guardTables,
   loadTable,
   readPolicies,
+  sourceProperty,
   staleModels,
   writeDataFiles,
 } from '../../lake/lake.ts';
@@ -17,6 +18,7 @@ import { configuredPolicies, type Policies } from '../../lake/policies/policies.
 import { reviewPolicies } from '../../lake/policies/review.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { definePipeline } from '../definition/define.ts';
+import { completeEarlierTables } from '../earlier-tables.ts';
 import { startStale } from '../jobs.ts';
 
 let database: TestDatabase;
@@ -150,6 +152,43 @@ it('a new table is restricted to administrators unless its definition names the 
   expect((await reviewPolicies(fixture.lake, policies)).open).toEqual([]);
   await fixture.run(table.pipeline);
   expect(await readable('CRD01')).toEqual(none);
+});
+
+it("completes an earlier release's lineage without a run, unless the SQL may not describe the stored rows", async () => {
+  const { lake } = fixture;
+  const mine = "FROM silver.antiga WHERE estado = 'a'";
+  const gold = [
+    { name: 'sem_linhagem', key: ['n'], sql: `SELECT count(*) AS n ${mine}` },
+    { name: 'sem_constantes', key: ['id'], sql: `SELECT id ${mine}` },
+    { name: 'sem_nome', key: ['id'], sql: `SELECT id, id + 1 ${mine}` },
+    { name: 'editada', key: ['id'], sql: 'SELECT id FROM silver.antiga' },
+  ];
+  const table = changingTable(fixture, 'antiga', { gold });
+  await table.take([record(1), record(2, 'b')]);
+  const property = async (name: string, key: string) =>
+    (await loadTable(lake, name)).metadata.properties[key];
+  const lineages = () =>
+    Array.fromAsync(gold, async ({ name }) =>
+      JSON.parse((await property(`gold.${name}`, 'lastro.lineage')) ?? 'null'),
+    );
+  const built = await lineages();
+  const layout = await property('silver.antiga', sourceProperty);
+
+  await setProperties(lake, 'silver.antiga', { [sourceProperty]: null });
+  for (const { name } of gold) await setProperties(lake, `gold.${name}`, { 'lastro.lineage': null });
+  const withoutConstants = JSON.stringify([{ ...built[1][0], constants: undefined }]);
+  await setProperties(lake, 'gold.sem_constantes', { 'lastro.lineage': withoutConstants });
+  const edited = gold.map((each) => (each.name === 'editada' ? { ...each, sql: `SELECT id ${mine}` } : each));
+  await completeEarlierTables({ lake, pool: database.pool }, [
+    definePipeline({ ...table.pipeline, gold: edited }),
+  ]);
+
+  expect(built[0][0].constants).toEqual({ 'silver.antiga:estado': 'a' });
+  expect(await lineages()).toEqual([built[0], built[1], null, null]);
+  expect(await property('silver.antiga', sourceProperty)).toBe(layout);
+  expect([...(await staleModels(database.pool)).keys()]).toEqual(
+    expect.arrayContaining(['gold.sem_nome', 'gold.editada']),
+  );
 });
 
 it('queues one refresh of a gold model per change to its inputs, and at most one every five minutes', async () => {

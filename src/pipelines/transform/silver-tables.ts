@@ -13,6 +13,7 @@ import {
   isReadableAs,
   isSameType,
   type Lake,
+  owningPipeline,
   type PartitionBy,
   type PrimitiveType,
   type SchemaChange,
@@ -212,6 +213,20 @@ const sourceLayoutOf = ({ source, silver }: Pipeline): SourceLayout => {
   };
 };
 
+const describeSource = async (lake: Lake, pipeline: Pipeline, table: Table): Promise<Table> => {
+  const layout = JSON.stringify(sourceLayoutOf(pipeline));
+  return table.metadata.properties[sourceProperty] === layout
+    ? table
+    : await setProperties(lake, silverTable(pipeline.name), { [sourceProperty]: layout });
+};
+
+/** Records where silver's columns are in bronze, on a table of a release that did not. */
+export const describeEarlierSource = async (lake: Lake, pipeline: Pipeline): Promise<void> => {
+  const table = await findTable(lake, silverTable(pipeline.name));
+  if (table && owningPipeline(table) === pipeline.name && !(sourceProperty in table.metadata.properties))
+    await describeSource(lake, pipeline, table);
+};
+
 /**
  * Declares silver's personal columns. The history, quarantine, change and bronze tables inherit them.
  * @throws ContractError
@@ -233,12 +248,7 @@ const withPersonal = async (
     const field = silver.columns[column]?.from;
     return [column, typeof each === 'object' && typeof field === 'string' ? { field, ...each } : each];
   });
-  const layout = JSON.stringify(sourceLayoutOf(pipeline));
-  const described =
-    table.metadata.properties[sourceProperty] === layout
-      ? table
-      : await setProperties(lake, silverTable(name), { [sourceProperty]: layout });
-  return declarePersonal(lake, described, Object.fromEntries(declared));
+  return declarePersonal(lake, await describeSource(lake, pipeline, table), Object.fromEntries(declared));
 };
 
 /**

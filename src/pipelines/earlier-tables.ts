@@ -1,0 +1,44 @@
+import type { Pool } from 'pg';
+import { builtHashes, completeLineage, findTable, hasLineage, type Lake, markModel } from '../lake/lake.ts';
+import { openDuckDb } from '../platform/duckdb/session.ts';
+import { runLease, runLeaseTtlMs } from '../platform/jobs/runs.ts';
+import { holderName, LeaseHeldError, withLease } from '../platform/ledger/leases.ts';
+import { goldQueryHash } from './definition/code-hash.ts';
+import type { Gold, Pipeline } from './definition/declaration.ts';
+import { goldTable } from './gold/gold.ts';
+import { goldKind } from './runs.ts';
+import { describeEarlierSource } from './transform/silver-tables.ts';
+
+type Deps = { readonly lake: Lake; readonly pool: Pool };
+
+/**
+ * Records on the pipelines' tables what an earlier release did not, so that they need no run after an upgrade: the
+ * origin of silver's columns, for erasure, and gold's lineage, for access policies. No rows are read or written.
+ */
+export const completeEarlierTables = async (deps: Deps, pipelines: readonly Pipeline[]): Promise<void> => {
+  for (const pipeline of pipelines) await describeEarlierSource(deps.lake, pipeline);
+
+  for (const gold of pipelines.flatMap((pipeline) => pipeline.gold ?? [])) {
+    const table = await findTable(deps.lake, goldTable(gold.name));
+    if (!table || hasLineage(table)) continue;
+
+    const name = runLease(goldKind, gold.name);
+    const lease = { pool: deps.pool, name, holder: holderName('gold'), ttlMs: runLeaseTtlMs };
+    await withLease(lease, () => traceGold(deps, gold)).catch((error: unknown) => {
+      // The build that holds the lease records the lineage.
+      if (!(error instanceof LeaseHeldError)) throw error;
+    });
+  }
+};
+
+/** Traces a gold table's SQL. If that may not describe the stored rows, a worker rebuilds the table instead. */
+const traceGold = async ({ lake, pool }: Deps, gold: Gold): Promise<void> => {
+  const table = goldTable(gold.name);
+  const built = (await builtHashes(pool, [table])).get(table);
+
+  await using session = await openDuckDb({ threads: 1 });
+  const isTraced =
+    built?.startsWith(goldQueryHash(gold)) === true &&
+    (await completeLineage({ lake, connection: session.connection }, { table, sql: gold.sql }));
+  if (!isTraced) await markModel(pool, table);
+};
