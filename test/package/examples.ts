@@ -4,9 +4,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { userEnv } from './install.ts';
 
+export type Example = { script: string; expected: string[] };
+
 /** The `sh` blocks of a page, each with the lines of the `text` block that follows it. */
-export const examplesOf = async (page) => {
-  const markdown = await readFile(join(import.meta.dirname, '../..', page), 'utf8');
+export const examplesIn = (markdown: string): Example[] => {
   const blocks = [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(([, language, text]) => ({
     language,
     text,
@@ -17,6 +18,9 @@ export const examplesOf = async (page) => {
     return [{ script: text, expected: output.split('\n').filter((line) => line.trim() !== '') }];
   });
 };
+
+export const examplesOf = async (page: string): Promise<Example[]> =>
+  examplesIn(await readFile(join(import.meta.dirname, '../..', page), 'utf8'));
 
 /**
  * Returns the first expected line that is missing from the output, matching in order. `…` matches anything,

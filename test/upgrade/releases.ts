@@ -15,6 +15,12 @@ export const releases = {
 
 export type Version = keyof typeof releases;
 
+/** A release and all later ones, oldest first. */
+export const releasesSince = (first: Version): Version[] => {
+  const versions = Object.keys(releases) as Version[];
+  return versions.slice(versions.indexOf(first));
+};
+
 const git = (...args: string[]): boolean =>
   spawnSync('git', args, { cwd: checkout, stdio: 'ignore', timeout: 120_000 }).status === 0;
 

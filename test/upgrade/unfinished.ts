@@ -113,7 +113,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
       assert.equal((await lastro.decided(work[name])).status, 'completed'),
     );
   // Skip reviews about an unknown spouse, which need an answer of the kind `relative` since 0.3.0; see
-  // docs/operations/upgrading.md.
+  // docs/operations/upgrading-earlier.md.
   const reviews = work.reviews.filter(
     ({ doubts }) => doubts.length > 0 && !doubts.some(({ text }) => /cônjuge/i.test(text ?? '')),
   );
@@ -138,7 +138,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
     for (const { request } of cases) keys.push(await place(lastro, request));
     for (const [index, { name, expect, request }] of cases.entries()) {
       // Since 0.4.0 a guarantor company needs the power `sign_guarantee`, which the sandbox partners of
-      // earlier releases grant to nobody; see docs/operations/upgrading.md.
+      // earlier releases grant to nobody; see docs/operations/upgrading-earlier.md.
       const lacksPower =
         ['0.1.0', '0.2.0', '0.3.0'].includes(version) &&
         request.guarantors?.some(({ type }) => type === 'company');

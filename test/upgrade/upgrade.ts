@@ -11,8 +11,9 @@ import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { differences, type Reads, readHome } from './read.ts';
-import { checkout, hasRelease, installRelease, releases, type Version } from './releases.ts';
+import { checkout, hasRelease, installRelease, releasesSince, type Version } from './releases.ts';
 import { rollBackRestrictions } from './restrictions.ts';
+import { controlScripts, upgradeScripts } from './second-day.ts';
 import { upgradeUnfinishedWork } from './unfinished.ts';
 
 const { values: options, positionals } = parseArgs({
@@ -87,19 +88,25 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
 
 type Scenario = { version: Version; run: (version: Version, folder: string) => Promise<void> };
 
-const forEachRelease = (prefix: string, run: Scenario['run']): Record<string, Scenario> =>
-  Object.fromEntries(
-    (Object.keys(releases) as Version[]).map((version) => [`${prefix}${version}`, { version, run }]),
-  );
+const forEachRelease = (
+  prefix: string,
+  run: Scenario['run'],
+  first: Version = '0.1.0',
+): Record<string, Scenario> =>
+  Object.fromEntries(releasesSince(first).map((version) => [`${prefix}${version}`, { version, run }]));
 
 const scenarios: Record<string, Scenario> = {
   ...forEachRelease('', upgradeHome),
   'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
   'corrected-0.4.0': { version: '0.4.0', run: upgradeCorrectedMandates },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
+  // Earlier releases lack the scripts' commands.
+  ...forEachRelease('scripts-', upgradeScripts, '0.3.0'),
+  ...forEachRelease('control-', controlScripts, '0.3.0'),
 };
 
-const names = positionals.length > 0 ? positionals : options.short ? ['0.1.0'] : Object.keys(scenarios);
+const short = ['0.1.0', `scripts-${releasesSince('0.1.0').at(-1)}`];
+const names = positionals.length > 0 ? positionals : options.short ? short : Object.keys(scenarios);
 const folder = mkdtempSync(join(tmpdir(), 'lastro-upgrade-'));
 // Under root, PostgreSQL runs as another user.
 chmodSync(folder, 0o755);

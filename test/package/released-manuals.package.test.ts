@@ -1,0 +1,76 @@
+// Runs the examples of released manuals on this package. They are read from the release's commit, so they cannot be
+// edited to suit a later release. `LASTRO_TEST_RELEASES=all` adds the releases before the latest.
+import { execFileSync } from 'node:child_process';
+import { basename } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { checkout, hasRelease, releases, releasesSince, type Version } from '../upgrade/releases.ts';
+import { type Example, examplesIn, examplesOf } from './examples.ts';
+import { guides, tutorial } from './guides.ts';
+import { expectToRun, expectToRunBesideUp, project } from './project.ts';
+
+/** Pages whose first example needs more than `lastro up`. */
+const notRunnable = ['partners.md', 'pipelines-sources.md', 'portal.md', 'report-files.md'];
+
+/** Lines of output that a later release reworded, and their current form. Wording is not stable; values are. */
+const reworded: Record<string, string> = {
+  'database backups and older snapshots of the lake keep the person until they expire; see docs/erasure.md':
+    'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
+};
+
+const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: checkout, maxBuffer: 64 << 20 });
+
+/** The tutorial runs whole, and of a guide the first example. */
+const tested = (page: string, examples: Example[]): Example[] =>
+  basename(page) === basename(tutorial) ? examples : examples.slice(0, 1);
+
+const releasedPages = (version: Version): { page: string; examples: Example[] }[] =>
+  String(git('ls-tree', '-r', '--name-only', releases[version], 'docs'))
+    .split('\n')
+    .filter((page) => page.endsWith('.md') && !notRunnable.includes(basename(page)))
+    .map((page) => ({
+      page,
+      examples: tested(page, examplesIn(String(git('show', `${releases[version]}:${page}`)))),
+    }))
+    .filter(({ examples }) => examples.some(({ expected }) => expected.length > 0));
+
+const current = await Array.fromAsync([tutorial, ...guides], async (page) =>
+  tested(page, await examplesOf(page)),
+);
+
+/** Whether the current manual's test already runs these commands, and expects at least these lines. */
+const isStillInManual = (examples: Example[]): boolean =>
+  current.some(
+    (now) =>
+      now.length === examples.length &&
+      examples.every(
+        ({ script, expected }, at) =>
+          script === now[at].script && expected.every((line) => now[at].expected.includes(line)),
+      ),
+  );
+
+// The examples of earlier manuals show no output.
+const versions = releasesSince('0.3.0').slice(process.env.LASTRO_TEST_RELEASES === 'all' ? 0 : -1);
+
+describe.each(versions)('the manual of %s', (version) => {
+  const pages = hasRelease(version) ? releasedPages(version) : undefined;
+
+  it('has examples', ({ skip }) => {
+    skip(!pages, 'this clone lacks the release and could not fetch it (git fetch --unshallow)');
+    expect(pages?.length).toBeGreaterThan(20);
+  });
+
+  for (const { page, examples } of pages?.filter(({ examples }) => !isStillInManual(examples)) ?? [])
+    it(`${page} runs as typed`, async () => {
+      const place = await project(`${version} ${page}`);
+      execFileSync('tar', ['-x'], {
+        cwd: place.folder,
+        input: git('archive', releases[version], 'examples'),
+      });
+      const wanted = examples.map(({ script, expected }) => ({
+        script,
+        expected: expected.map((line) => reworded[line] ?? line),
+      }));
+
+      await (basename(page) === basename(tutorial) ? expectToRun : expectToRunBesideUp)(place, wanted);
+    });
+});

@@ -1,0 +1,101 @@
+// Runs the first day of ordinary scripts on an old release, and their second day on this checkout, with no step between.
+import { once } from 'node:events';
+import { cpSync, mkdirSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { messageOf } from '../../src/shared/errors.ts';
+import { type Lastro, newSite, openLastro, type Site } from './driver.ts';
+import { checkout, installRelease, type Version } from './releases.ts';
+import { type Script, scripts } from './scripts.ts';
+
+const fees = Array.from({ length: 26 }, (_, at) => ({ id: at + 1, valor: (at + 1) * 10 }));
+
+/** Serves the fees whole, or in three pages with status 400 after the last. */
+const serveFees = async ({ ports }: Site): Promise<AsyncDisposable> => {
+  const server = createServer(({ url = '' }, response) => {
+    const { pathname, searchParams } = new URL(url, 'http://127.0.0.1');
+    const page = Number(searchParams.get('page'));
+    const status = pathname !== '/fees' || page > 3 ? 400 : 200;
+    response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
+    response.end(JSON.stringify({ data: page ? fees.slice((page - 1) * 10, page * 10) : fees }));
+  });
+  await once(server.listen(ports.sources, '127.0.0.1'), 'listening');
+  return server;
+};
+
+/** Starts an installation. Commands see more pipelines than the worker, so that it does not run the new ones first. */
+const start = async (
+  root: string,
+  site: Site,
+  folders: { worker: string; commands: string },
+): Promise<Lastro> => {
+  const lastro = openLastro(root, site);
+  site.env.LASTRO_PIPELINES = join(site.folder, folders.worker);
+  await lastro.serve(['up', '--json']);
+  site.env.LASTRO_PIPELINES = join(site.folder, folders.commands);
+  return lastro;
+};
+
+const runFirstDay = async (
+  root: string,
+  site: Site,
+  chosen: [string, Script][],
+): Promise<Map<string, unknown>> => {
+  await using lastro = await start(root, site, { worker: 'empty', commands: 'inputs/pipelines' });
+  const kept = new Map<string, unknown>();
+  for (const [name, { firstDay }] of chosen) kept.set(name, await firstDay?.(lastro));
+  return kept;
+};
+
+const runSecondDay = async (
+  title: string,
+  [root, site]: [string, Site],
+  chosen: [string, Script][],
+  kept: Map<string, unknown>,
+): Promise<void> => {
+  await using lastro = await start(root, site, {
+    worker: 'inputs/pipelines',
+    commands: 'inputs/new-pipelines',
+  });
+
+  let same = 0;
+  for (const [name, { secondDay, result }] of chosen) {
+    const found = await secondDay(lastro, kept.get(name)).catch(messageOf);
+    if (isDeepStrictEqual(found, result)) same++;
+    else
+      console.log(
+        `  DIFFERS ${name}\n    expected ${inspect(result)}\n    found ${inspect(found, { depth: 4 })}`,
+      );
+  }
+
+  console.log(`${title}: ${same} of ${chosen.length} scripts give their result`);
+  if (same < chosen.length) process.exitCode = 1;
+};
+
+const runScripts = async (version: Version, folder: string, isControl: boolean): Promise<void> => {
+  const old = installRelease(version);
+  const site = await newSite(folder);
+  Object.assign(site.env, {
+    FEES_URL: `http://127.0.0.1:${site.ports.sources}`,
+    LASTRO_MODELS: join(folder, 'models'),
+  });
+  for (const name of ['empty', 'models']) mkdirSync(join(folder, name));
+  cpSync(join(import.meta.dirname, 'fixtures'), join(folder, 'inputs'), { recursive: true });
+  cpSync(join(folder, 'inputs/pipelines'), join(folder, 'inputs/new-pipelines'), { recursive: true });
+  await using _ = await serveFees(site);
+
+  const all = Object.entries(scripts);
+  const working = all.filter(([, { brokenIn }]) => brokenIn !== version);
+  const kept = await runFirstDay(old, site, working);
+
+  if (isControl) await runSecondDay(`second day on ${version} itself`, [old, site], working, kept);
+  else await runSecondDay(`second day after ${version}`, [checkout, site], all, kept);
+};
+
+export const upgradeScripts = (version: Version, folder: string): Promise<void> =>
+  runScripts(version, folder, false);
+
+/** Shows that the kept results are what the release itself gives. */
+export const controlScripts = (version: Version, folder: string): Promise<void> =>
+  runScripts(version, folder, true);
