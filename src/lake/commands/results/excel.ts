@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
+import type { DuckDBConnection } from '@duckdb/node-api';
 import { ExpectedError } from '../../../platform/cli/errors.ts';
-import { quoteName } from '../../../platform/duckdb/session.ts';
+import { allRows, quoteName } from '../../../platform/duckdb/session.ts';
 import { writeCsv } from '../../../platform/files/writers/copy-formats.ts';
 import type { OutputColumn } from '../../../platform/files/writers/report-file.ts';
 import { ReportTooLargeError } from '../../../platform/files/writers/too-large.ts';
@@ -9,7 +10,7 @@ import type { QueryOptions } from '../../engines/engine.ts';
 import type { ExportDeps, Exported } from '../sql-export.ts';
 import { type ResultColumn, stageResult } from './staged-result.ts';
 
-type Written = Pick<OutputColumn, 'type' | 'cell'> & { readonly value: string };
+type Written = Pick<OutputColumn, 'type' | 'cell' | 'shows' | 'width'> & { readonly value: string };
 
 const isNumber = (type: string): boolean => /^(DECIMAL|DOUBLE|FLOAT)|INT(EGER)?$/.test(type);
 
@@ -29,6 +30,40 @@ const forWorkbook = ({ type, value }: ResultColumn): Written => {
   if (type.startsWith('TIMESTAMP')) return { ...text, cell: 'datetime' };
   if (type === 'DATE') return { ...text, cell: 'date' };
   return type === 'BOOLEAN' ? { ...text, cell: 'boolean' } : text;
+};
+
+const maxWidth = 80;
+
+/** Fractions from this size on are shown as amounts, with thousands separators and cents. */
+const largeAmount = 1e6;
+
+/** Gives a column the number format and the width that show its values and its title in full. */
+const fitted = async (
+  connection: DuckDBConnection,
+  relation: string,
+  column: ResultColumn,
+): Promise<Written> => {
+  const written = forWorkbook(column);
+  const { name, type, value } = column;
+  const size = isNumber(type) ? `max(abs(${value}::DOUBLE)) FILTER (isfinite(${value}::DOUBLE))` : '0';
+  const [found] = await allRows(
+    connection,
+    `SELECT max(length(${value}::VARCHAR)) AS length, ${size} AS size FROM ${relation}`,
+  );
+  const largest = Number(found?.['size']);
+
+  const isWhole = /INT(EGER)?$|,0\)$/.test(type);
+  const isAmount = written.cell === 'money' || (largest >= largeAmount && largest < 1e15);
+  const shows = !isNumber(type) ? undefined : isWhole ? 'whole' : isAmount ? 'cents' : undefined;
+
+  const length =
+    shows === 'cents'
+      ? `-${Math.round(largest).toLocaleString('en-US')}.00`.length
+      : Number(found?.['length']);
+  const title = written.type === 'timestamp' ? `${name} (Brasília)` : name;
+  // A width counts digits. Capitals are wider, and the filter's button covers the end of the title.
+  const width = Math.ceil(1.2 * Math.max(length, title.length + 2)) + 1;
+  return { ...written, shows, width: Math.min(maxWidth, width) };
 };
 
 const forCsv = ({ type, value }: ResultColumn): Written => {
@@ -56,12 +91,12 @@ export const exportForExcel = async (
   await using result = await stageResult(deps, sql, options);
   const { connection } = result.session;
 
-  const convert = format === 'xlsx' ? forWorkbook : forCsv;
-  const columns = result.columns.map((column) => ({
-    name: column.name,
-    title: column.name,
-    ...convert(column),
-  }));
+  const columns: (OutputColumn & Written)[] = [];
+  for (const column of result.columns) {
+    const written = format === 'xlsx' ? await fitted(connection, result.relation, column) : forCsv(column);
+    columns.push({ name: column.name, title: column.name, ...written });
+  }
+
   const values = columns.map(({ name, value }) => `${value} AS ${quoteName(name)}`);
   await connection.run(`CREATE VIEW result AS SELECT ${values.join(', ')} FROM ${result.relation}`);
 

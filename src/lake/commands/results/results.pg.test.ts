@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Loading, startLoading } from '../../../../test/files/loading.ts';
 import { readTable } from '../../../files/files.ts';
+import { openZip } from '../../../platform/files/zip.ts';
 
 let t: Loading;
 let sales: string;
@@ -31,6 +32,28 @@ describe('for Excel', () => {
       '9007199254740993',
       'São; João',
     ]);
+  });
+
+  it('a workbook shows large numbers in full, in columns as wide as their values', async () => {
+    const path = `${t.folder}/wide.xlsx`;
+    await sql(
+      `SELECT 256092302325.7602::DOUBLE AS pl, 123456789012345 AS n, 0.125::DOUBLE AS taxa, repeat('x', 60) AS nome`,
+      '--output',
+      path,
+    );
+
+    const { rows } = await readTable({ name: path, path });
+    expect(rows[0]?.cells.slice(0, 3)).toEqual([
+      { kind: 'number', text: '256092302325.76', places: 2 },
+      { kind: 'number', text: '123456789012345', places: 0 },
+      { kind: 'number', text: '0.125' },
+    ]);
+
+    using zip = await openZip({ name: path, path });
+    const part = zip.entries.find(({ name }) => name.endsWith('sheet1.xml'));
+    const sheet = (await Array.fromAsync(part?.chunks() ?? [])).join('');
+    expect(sheet.match(/(?<=width=")\d+/g)).toEqual(['24', '19', '9', '73']);
+    expect(sheet).toContain('<c r="B2" s="6">');
   });
 
   it('--excel writes Brazilian CSV, in which text is no formula', async () => {

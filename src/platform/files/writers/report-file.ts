@@ -8,6 +8,10 @@ export type OutputColumn = {
   readonly wraps?: boolean;
   /** What a text is in an XLSX file, if Excel can hold it unchanged. */
   readonly cell?: 'number' | 'money' | 'float' | 'date' | 'datetime' | 'boolean';
+  /** How an XLSX file shows a number. By default Excel shows twelve digits or more as a power of ten. */
+  readonly shows?: 'cents' | 'whole';
+  /** The column's width in an XLSX file, in characters. */
+  readonly width?: number;
 };
 
 /** Options of the CSV and JSON writers. */

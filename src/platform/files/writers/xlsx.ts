@@ -84,10 +84,10 @@ const rowXml = (columns: readonly OutputColumn[]): string =>
  * Returns SQL for a cell's XML. It includes the cell's address, which Excel does not need but some readers
  * do.
  */
-const cellXml = ({ name, type, wraps, cell: kind }: OutputColumn, address: string): string => {
+const cellXml = ({ name, type, wraps, cell: kind, shows }: OutputColumn, address: string): string => {
   const value = quoteName(name);
   const cell = `'<c r="${address}"`;
-  if (kind) return `coalesce(${typedCell(kind, value, cell)}, ${textCell(value, cell)})`;
+  if (kind) return `coalesce(${typedCell(kind, shows, value, cell)}, ${textCell(value, cell)})`;
 
   switch (type) {
     case 'timestamp': {
@@ -105,8 +105,15 @@ const cellXml = ({ name, type, wraps, cell: kind }: OutputColumn, address: strin
   }
 };
 
+const numberStyles = { cents: ' s="5"', whole: ' s="6"' };
+
 /** SQL for a number, date or boolean cell. It is null if Excel would lose whole digits or cents, or lacks the date. */
-const typedCell = (kind: NonNullable<OutputColumn['cell']>, value: string, cell: string): string => {
+const typedCell = (
+  kind: NonNullable<OutputColumn['cell']>,
+  shows: OutputColumn['shows'],
+  value: string,
+  cell: string,
+): string => {
   const stored = (attributes: string, number: string): string =>
     `${cell}${attributes}><v>' || ${number} || '</v></c>'`;
   if (kind === 'boolean') return stored(' t="b"', `${value}::BOOLEAN::INTEGER`);
@@ -118,7 +125,7 @@ const typedCell = (kind: NonNullable<OutputColumn['cell']>, value: string, cell:
   }
 
   const limit = { money: '1e13', number: '1e15', float: '1e308' }[kind];
-  return `CASE WHEN abs(${value}::DOUBLE) < ${limit} THEN ${stored(kind === 'money' ? ' s="5"' : '', value)} END`;
+  return `CASE WHEN abs(${value}::DOUBLE) < ${limit} THEN ${stored(shows ? numberStyles[shows] : '', value)} END`;
 };
 
 const textCell = (value: string, cell: string): string =>
@@ -173,8 +180,8 @@ const widths: Partial<Record<OutputColumn['type'], number>> = {
 const sheetHead = (columns: readonly OutputColumn[]): string =>
   `<?xml version="1.0" encoding="UTF-8" standalone="yes"?><worksheet xmlns="${main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>${columns
     .map(
-      ({ type, wraps }, at) =>
-        `<col min="${at + 1}" max="${at + 1}" width="${widths[type] ?? (wraps ? 32 : 24)}" customWidth="1"/>`,
+      ({ type, wraps, width }, at) =>
+        `<col min="${at + 1}" max="${at + 1}" width="${width ?? widths[type] ?? (wraps ? 32 : 24)}" customWidth="1"/>`,
     )
     .join('')}</cols><sheetData><row r="1">${columns
     .map(
@@ -195,5 +202,5 @@ const parts = {
   '_rels/.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
   'xl/workbook.xml': `${declaration}<workbook xmlns="${main}" xmlns:r="${office}"><sheets><sheet name="Relatório" sheetId="1" r:id="r1"/></sheets></workbook>`,
   'xl/_rels/workbook.xml.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/worksheet" Target="worksheets/sheet1.xml"/><Relationship Id="r2" Type="${office}/styles" Target="styles.xml"/></Relationships>`,
-  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="2"><numFmt numFmtId="165" formatCode="dd/mm/yyyy"/><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="6"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf><xf numFmtId="165" applyNumberFormat="1"/><xf numFmtId="4" applyNumberFormat="1"/></cellXfs></styleSheet>`,
+  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="2"><numFmt numFmtId="165" formatCode="dd/mm/yyyy"/><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="7"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf><xf numFmtId="165" applyNumberFormat="1"/><xf numFmtId="4" applyNumberFormat="1"/><xf numFmtId="1" applyNumberFormat="1"/></cellXfs></styleSheet>`,
 };
