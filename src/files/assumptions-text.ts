@@ -52,12 +52,22 @@ export const totalText = (check: TotalCheck): string => {
     : `the total on line ${line} DISAGREES: it ${sums}`;
 };
 
+/** If totals disagree: the first column that does in each row, without the zeros that agree. */
+const tellingChecks = (totals: readonly TotalCheck[]): readonly TotalCheck[] => {
+  const isFirstOfRow = (check: TotalCheck): boolean =>
+    check === totals.find(({ line, agrees }) => line === check.line && !agrees);
+
+  return totals.every(({ agrees }) => agrees)
+    ? totals
+    : totals.filter((check) => (check.agrees ? Number(check.stated) !== 0 : isFirstOfRow(check)));
+};
+
 /**
  * Returns one message line for each totals row of a file that was compared with the data rows, and for each
  * note from the file's parser.
  */
 export const checkedTexts = ({ totals = [], notes = [], sheets = [] }: Assumptions): string[] => [
-  ...totals.map(totalText),
+  ...tellingChecks(totals).map(totalText),
   ...notes,
   ...(sheets.length > 1 ? ['--sheet NAME reads another sheet'] : []),
 ];

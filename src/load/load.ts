@@ -22,7 +22,7 @@ import {
   countRows,
   inspectFiles,
   type Reading,
-  readPart,
+  readParts,
   recordedName,
   type Selection,
   selectFiles,
@@ -145,18 +145,17 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       const { session } = work;
       await session.connection.run('SET preserve_insertion_order = true');
       const reading = await inspectFiles(work, selection.fresh);
-      const { schema, inputs } = reading;
+      const { schema } = reading;
       await checkRetyping(work, reading);
       requirePersonalColumns(work.request.personal, schema.columns);
       const files: FileSummary[] = [];
       const preview: Record<string, string | null>[] = [];
-      for (const input of inputs) {
-        const part = await readPart(work, reading, input);
+      for await (const part of readParts(work, reading)) {
         files.push(fileSummary(part, await countRows(session, part), await rejectsOf(session, part)));
         const first = `SELECT COLUMNS(*)::VARCHAR FROM ${part.rows} LIMIT ${previewRows - preview.length}`;
         preview.push(...((await allRows(session.connection, first)) as typeof preview));
         const present = schema.columns.filter(({ name }) => part.names.includes(name));
-        if (input === inputs[0]) await noteUndeclared(work, part.rows, present);
+        if (files.length === 1) await noteUndeclared(work, part.rows, present);
       }
       return { ...summaryOf(work, selection, schema, files), preview };
     },
@@ -167,8 +166,7 @@ type Written = { readonly part: Part; readonly file: FileSummary; readonly data:
 const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<Written[]> => {
   const { deps, request, session } = work;
   const results: Written[] = [];
-  for (const input of reading.inputs) {
-    const part = await readPart(work, reading, input);
+  for await (const part of readParts(work, reading)) {
     if (!request.key) work.step(`writing ${part.input.file.name}`, 'statement');
     const data = request.key ? [] : await streamDataFiles({ lake: deps.lake, session }, table, part.rows);
     const rows = request.key ? await countRows(session, part) : sum(data.map(({ records }) => records));

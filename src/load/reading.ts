@@ -15,6 +15,7 @@ import { filesOf, hashOf, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
 import { copyFromPostgres } from './sources/postgres.ts';
 import type { Work } from './work.ts';
+import { openOverlapFilter } from './writing/overlap.ts';
 import { type Part, partOf } from './writing/relations.ts';
 import { planSchema, type Schema, zoneIn } from './writing/schema.ts';
 
@@ -118,7 +119,8 @@ export const selectFiles = async ({
     else fresh.push(file);
     if (!known.has(file.fingerprint) && !request.key) known.set(file.fingerprint, undefined);
   }
-  for (const { name, fingerprint } of request.replace || request.key ? [] : fresh) {
+  const mayRepeat = fresh.filter((file) => !('format' in file && file.format.identity));
+  for (const { name, fingerprint } of request.replace || request.key ? [] : mayRepeat) {
     const earlier = target.loaded.findLast(
       (file) =>
         recordedName(file.name) === recordedName(name) && sheetIn(file.fingerprint) === sheetIn(fingerprint),
@@ -210,18 +212,20 @@ export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: str
   );
 
 /**
- * Opens one input file as SQL relations of its valid and rejected rows, converted to the table's columns.
+ * Opens each input file in turn as SQL relations of its valid and rejected rows, converted to the table's columns.
  * @throws FileError
  */
-export const readPart = (
-  work: Work,
-  reading: Reading,
-  { input, recipe }: Reading['inputs'][number],
-): Promise<Part> =>
-  partOf(work, input, reading.schema, {
-    ...readingOptions(work, recipe, input.file, 'reading'),
-    zoneOf: (name) => zoneOf(work, reading, name),
-  });
+export async function* readParts(work: Work, reading: Reading): AsyncGenerator<Part> {
+  const withoutOverlap = openOverlapFilter(work);
+
+  for (const { input, recipe } of reading.inputs) {
+    const part = await partOf(work, input, reading.schema, {
+      ...readingOptions(work, recipe, input.file, 'reading'),
+      zoneOf: (name) => zoneOf(work, reading, name),
+    });
+    yield await withoutOverlap(part);
+  }
+}
 
 /**
  * Counts the valid rows of one file. In a load without a key, this evaluates every value, so that a dry run

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { ColumnType } from '../../platform/columns/rule.ts';
 
 export const layoutAdvice =
-  'describe its fields as the `layout` of a recipe, and pass that to lastro load --recipe';
+  'describe its fields as the `layout` of a recipe, as in examples/load/cnab240.yaml, and pass that to lastro load --recipe';
 
 /** `38-57` or `8`: positions from 1 with both ends included, as banks' manuals list them. */
 const positions = z.union([

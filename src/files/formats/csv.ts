@@ -28,6 +28,12 @@ const hasFixedWidths = (text: string, separator: string): boolean => {
   );
 };
 
+/** Whether the first line of a one-column file is a record. A title has no digits but years, unlike fixed-width fields. */
+const opensWithRecord = (text: string, isFixed: boolean): boolean => {
+  const [first = ''] = text.trimStart().split(/[\r\n]/, 1);
+  return /^\d{5}/.test(first) || (isFixed && /\d/.test(first.replace(/\b(19|20)\d\d\b/g, '')));
+};
+
 const openCsv = async (source: Source, options: RecordOptions): Promise<Records> => {
   const head = await headOf(source);
   const sample = openDecoder(source.name, options.encoding).write(head) || decodeAll(source, head, options);
@@ -68,6 +74,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   return {
     facts: () => ({ format: 'csv', encoding: decoder.encoding, separator: dialect.separator, ...remarks }),
     batches,
+    isHeadless: dialect.separator === '' && opensWithRecord(lines, isFixed),
     scan: {
       dialect: { ...dialect, lineEnding: lines[lines.lastIndexOf('\n') - 1] === '\r' ? '\r\n' : '\n' },
       lastRecords: async () => {

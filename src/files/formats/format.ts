@@ -30,6 +30,8 @@ export type FileFormat = {
    * True for a grid of cells, as saved from a spreadsheet. Uploads and `csvFile` accept only such formats.
    */
   readonly isGrid?: boolean;
+  /** For a format whose files often overlap: the columns by which a row is recognised in another file. */
+  readonly identity?: readonly string[];
   /** True if a file can have several sheets, which are loaded separately. */
   readonly hasSheets?: boolean;
   /**

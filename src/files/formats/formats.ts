@@ -1,6 +1,5 @@
 import { FileError } from '../../platform/files/file-error.ts';
 import { headOf, type Source } from '../../platform/files/source.ts';
-import { layoutAdvice } from '../fixed-width/layout.ts';
 import { openFixedWidth } from '../fixed-width/records.ts';
 import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
@@ -34,7 +33,12 @@ const formats: readonly FileFormat[] = [
   refused(/^SQLite format 3/, 'an SQLite database'),
   refused(/^(\{1:F\d\d|:20:.*\r?\n:2[15]:)/, 'a SWIFT message'),
   refused(/^!(Type:|Account\r?\n)/, 'a QIF statement'),
-  { ...refused(/^00COTAHIST/, 'a B3 COTAHIST file'), advice: layoutAdvice, takesLayout: true },
+  {
+    ...refused(/^00COTAHIST/, 'a B3 COTAHIST file'),
+    advice:
+      'load it with the layout that comes with Lastro: --recipe node_modules/lastro/examples/load/cotahist.yaml',
+    takesLayout: true,
+  },
   refused(
     /^(\xef\xbb\xbf)?\s*<(\?xml|!doctype|html|table|[a-z][\w:.-]*( xmlns|>\s*<))/i,
     'an HTML or XML document',

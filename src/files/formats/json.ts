@@ -82,27 +82,54 @@ async function* textsOf(
   yield [decoder.end(), true];
 }
 
+const maxSuggested = 3;
+
 /**
- * Finds the path of the document's first array of objects, skipping arrays under a key that is already a
- * column of the table.
+ * Says how to get rows from a document that has arrays, other than under a key that is already a column of the
+ * table. It judges by the part of the document that could be one row.
  */
-const findRecords = async (
+const recordsAdvice = async (
   source: Source,
   { encoding, knownHeader }: RecordOptions,
 ): Promise<string | undefined> => {
   const columns = new Set(knownHeader?.titles.map(titleKey));
-  let found: string | undefined;
-  const wants: Listener['wants'] = (path, hasObjects) => {
-    if (hasObjects && !columns.has(titleKey(path[0] ?? ''))) found ??= path.join('.');
-    return false;
-  };
-  const scan = openScanner(source.name, { wants, element: () => {} });
+  const lengths = new Map<string, number>();
+  let [path, length, hasArrays] = ['', 0, false];
+  const scan = openScanner(source.name, {
+    wants: (keys, hasObjects) => {
+      const isNew = !columns.has(titleKey(keys[0] ?? ''));
+      [path, hasArrays] = [keys.join('.'), hasArrays || isNew];
+      return hasObjects && isNew;
+    },
+    element: (text) => void lengths.set(path, (lengths.get(path) ?? 0) + text.length),
+  });
   for await (const [text, isLast] of textsOf(source, openDecoder(source.name, encoding))) {
     scan(text, isLast);
-    if (found !== undefined) break;
+    length += text.length;
+    if (length > tableLimits.rowLength) break;
   }
-  return found;
+
+  const [largest, ...others] = [...lengths].sort(([, a], [, b]) => b - a);
+  const asText = 'nested values are JSON text, which json_each unpacks in lastro sql';
+  if (!largest) return hasArrays ? `it has no array of records for --records, and ${asText}` : undefined;
+
+  const advice = `pass --records ${largest[0]} for a row per element of that array`;
+  if (others.length === 0) return advice;
+
+  const listed = others.slice(0, maxSuggested).map(([other]) => other);
+  const choice = `${advice}, the largest (others: ${listed.join(', ')}${others.length > maxSuggested ? ', …' : ''})`;
+  return 4 * largest[1] > length ? choice : `no array holds most of it, and ${asText}; or ${choice}`;
 };
+
+/** Adds the advice to the error of a document that is too large for one row. */
+async function* advised(source: Source, batches: Records['batches'], advice: string): AsyncGenerator<Row[]> {
+  try {
+    yield* batches;
+  } catch (error) {
+    if (!(error instanceof FileError && error.code === 'too-large')) throw error;
+    throw new FileError('too-large', source, `the document is too large for one row; ${advice}`);
+  }
+}
 
 /** Reads the elements of the array at `path` as rows. Without a path, the whole document is one row. */
 const openDocument = (
@@ -153,15 +180,19 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
   if (head.startsWith('[')) return openDocument(source, '', options);
   if (records !== undefined && records !== '.') return openDocument(source, records, options);
   const isLines = head === '' || /^\{.*[^[,\s][ \t]*[\r\n]\s*\{/.test(head);
-  const path = isLines || records === '.' ? undefined : await findRecords(source, options);
+  const advice = isLines || records === '.' ? undefined : await recordsAdvice(source, options);
   const opened =
     isLines || !/[\r\n]/.test(head)
       ? await openJsonLines(source, options)
       : openDocument(source, undefined, options);
-  if (path === undefined) return opened;
+  if (advice === undefined) return opened;
 
-  const notes = [`the document is one row; pass --records ${path} for a row per element of that array`];
-  return { ...opened, facts: () => ({ ...opened.facts(), notes }) };
+  const notes = [`the document is one row; ${advice}`];
+  return {
+    ...opened,
+    batches: advised(source, opened.batches, advice),
+    facts: () => ({ ...opened.facts(), notes }),
+  };
 };
 
 /**

@@ -81,7 +81,7 @@ const openTransactions = (name: string) => {
       throw new FileError(
         'unsupported-format',
         { name },
-        'the OFX file has no bank or card statement; export it again',
+        'the OFX file has no bank or card statement, and other kinds, such as investments, are not read; export those as .csv or .xlsx',
       );
   };
   return { add, end };
@@ -132,4 +132,6 @@ export const ofx: FileFormat = {
     (/\.ofx$/i.test(name) && start.includes('<')) ||
     /^(\xef\xbb\xbf)?\s*(OFXHEADER:|(<\?xml[^>]*>\s*)?<\??OFX)/i.test(start),
   open: openOfx,
+  // `fitid` alone will not do: some banks give all transactions the same one, or number each day's from 1.
+  identity: ['conta', 'data', 'valor', 'fitid'],
 };

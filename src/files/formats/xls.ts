@@ -66,9 +66,10 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
 };
 
 export const xls: FileFormat = {
-  label: 'an old .xls workbook or one with a password',
+  label: 'an .xls workbook',
   extensions: ['xls'],
   matches: ({ start }) => start.startsWith('\xd0\xcf\x11\xe0'),
   open: openSheet,
+  isGrid: true,
   hasSheets: true,
 };

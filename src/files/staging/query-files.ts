@@ -143,6 +143,11 @@ export const stageForQuery = async (
 
   await connection.run('SET preserve_insertion_order = true');
 
+  if (inputs.filter(({ format }) => format.identity).length > 1)
+    scratch.notice?.(
+      `${pattern}: rows that several files share are repeated here; lastro load stores them once`,
+    );
+
   const union = unionOf(files);
   const select = async (input: DataFile, file: Inspected): Promise<string> => {
     const keys = keysOf(file.columns);

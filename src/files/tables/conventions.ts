@@ -34,6 +34,37 @@ const provedChoices = <Choice extends string>(
   return choices.filter((_, at) => (totals[at] ?? 0) > (1 - minFit) * all);
 };
 
+/**
+ * The months, counted from year 0, of a column whose dates all have the same day if read in this order. Empty for
+ * any other column, and for fewer than three dates.
+ */
+export const monthsOfSeries = ({ twoWayDates, orders: { counts } }: Profile, order: DateOrder): number[] => {
+  const dates = [...twoWayDates].map((date) => {
+    const [year = 0, second = 0, first = 0] = date.split('-').map(Number);
+    return order === 'dmy' ? { year, month: second, day: first } : { year, month: first, day: second };
+  });
+
+  const isSeries = dates.length > 2 && dates.every(({ day }) => day === dates[0]?.day);
+  return isSeries && counts.dmy + counts.mdy === 0
+    ? dates.map(({ year, month }) => 12 * year + month - 1).sort((a, b) => a - b)
+    : [];
+};
+
+/**
+ * A column's evidence for a date order. A monthly or quarterly series that runs into a new year proves one: read in
+ * the other order, 11/1/2025, 12/1/2025 and 1/1/2026 would be two days of January, and then nothing for a year.
+ */
+export const orderEvidence = (profile: Profile): Evidence<DateOrder> => {
+  const crossesYear = (months: readonly number[]): boolean =>
+    months.slice(1).some((month, at) => {
+      const step = month - (months[at] ?? 0);
+      return step <= 3 && step > month % 12;
+    });
+
+  const order = orders.find((one) => crossesYear(monthsOfSeries(profile, one)));
+  return order ? { ...profile.orders, counts: { ...profile.orders.counts, [order]: 1 } } : profile.orders;
+};
+
 /** Evidence from a file's other columns and separator for choosing a decimal mark or a date order. */
 export type Context<Choice extends string> = {
   readonly choices: readonly Choice[];
@@ -127,7 +158,7 @@ export const contextsOf = (
   if (separator === ';' || numbers.some(({ profile }) => profile.flags.currency)) likelyMarks.add(',');
   if (likelyMarks.size === 0 && [',', '', ' '].includes(separator ?? 'sheet')) likelyMarks.add('.');
   const likelyOrders = provedChoices(
-    dates.map(({ profile }) => profile.orders),
+    dates.map(({ profile }) => orderEvidence(profile)),
     orders,
   );
   if (likelyOrders.length === 0 && (likelyMarks.has(',') || file.decimal === ',')) likelyOrders.push('dmy');
@@ -135,7 +166,7 @@ export const contextsOf = (
     contradicts(profile.marks, marks, known?.decimal),
   );
   const otherOrders = dates.filter(({ profile, known }) =>
-    contradicts(profile.orders, orders, known?.dateOrder),
+    contradicts(orderEvidence(profile), orders, known?.dateOrder),
   );
   const isResaved =
     otherMarks.length + otherOrders.length > 0 || (separator !== undefined && separator !== knownSeparator);

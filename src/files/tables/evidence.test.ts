@@ -167,6 +167,94 @@ describe('layouts', () => {
   });
 });
 
+describe('dates that can be read in both orders', () => {
+  const series = (dates: string, separator = ',') =>
+    read(`Período${separator}Valor\n${dates.replaceAll(' ', `${separator}1\n`)}${separator}1\n`);
+  const year = Array.from({ length: 12 }, (_, at) => `${at + 1}/1/2025`).join(' ');
+
+  it.each([
+    ['11/1/2025 12/1/2025 1/1/2026', ',', '2025-11-01'],
+    ['07/10/2025 10/10/2025 01/10/2026', ';', '2025-07-10'],
+    ['01/11/2025 01/12/2025 01/01/2026', ',', '2025-11-01'],
+    ['02/01/2024 03/01/2025 02/01/2026', ';', '2024-01-02'],
+    ['05/01/2026 06/01/2026 07/01/2026', ';', '2026-01-05'],
+  ])('%s, separated by %j, start on %s without a notice', async (dates, separator, first) => {
+    const { rows, notes } = await series(dates, separator);
+    expect([rows[0], notes]).toEqual([`${first}|1.00`, '']);
+  });
+
+  it('twelve dates are the months of a year, unless the file is written as in Brazil', async () => {
+    expect((await series(year)).rows.at(-1)).toBe('2025-12-01|1.00');
+    expect((await series(year, ';')).rows.at(-1)).toBe('2025-01-12|1.00');
+  });
+
+  it('a few days of one month are read day first, and the notice names the other reading', async () => {
+    const { rows, notes } = await series('3/1/2026 4/1/2026 5/1/2026');
+    expect(rows[0]).toBe('2026-01-03|1.00');
+    expect(notes).toContain('pass --date-order mdy');
+  });
+});
+
+describe('totals of groups that have no label', () => {
+  const south = ['PR;120,11', 'SC;230,12'];
+  const north = ['AM;310,25', 'PA;405,01', 'RR;0,00'];
+
+  it.each([
+    ['above', ['Brasil;1065,49', 'Sul;350,23', ...south, 'Norte;715,26', ...north], '2, 3, 6'],
+    ['below', [...south, 'Sul;350,23', ...north, 'Norte;715,26', 'Total;1065,49'], '4, 8'],
+  ])(
+    'rows %s their members are data and are named, and --skip-totals skips them',
+    async (_, lines, named) => {
+      const text = `Local;Saldo\n${lines.join('\n')}\n`;
+      expect((await read(text)).notes).toContain(`lines ${named} were read as data`);
+
+      const { rows, notes } = await read(text, { skipTotals: true });
+      expect(rows.map((row) => row.split('|')[0])).toEqual(['PR', 'SC', 'AM', 'PA', 'RR']);
+      expect(notes).not.toMatch(/DISAGREES|read as data/);
+    },
+  );
+
+  it('one row that equals the sum of its neighbours is a coincidence', async () => {
+    const text = `Local;Saldo\n${[...south, 'RS;350,23', ...north].join('\n')}\n`;
+    expect((await read(text)).notes).toBe('');
+    expect((await read(text, { skipTotals: true })).rows).toHaveLength(6);
+  });
+});
+
+describe('a file of one column', () => {
+  it.each([
+    ['A1ACC  DI x DOL0003\nA2ACC  DI x DOL0005\n', 2],
+    ['000001T1ACC\n000002T1ACC\n', 2],
+    ['Nome   2026\nAna    10\nBia    20\n', 2],
+    ['conta_202601\nA\nB\n', 2],
+  ])('%j has %i records', async (text, count) => {
+    expect((await read(text)).rows).toHaveLength(count);
+  });
+});
+
+describe('a JSON document', () => {
+  const records = (count: number) =>
+    Array.from({ length: count }, (_, id) => ({ id, nome: 'x'.repeat(100) }));
+  const notesOf = async (document: object) => (await read(JSON.stringify(document))).notes;
+
+  it('the notice names the largest array first', async () => {
+    expect(await notesOf({ links: records(1), data: { items: records(9) } })).toMatch(
+      /pass --records data\.items .*others: links/,
+    );
+  });
+
+  it('the notice says if the data is in no array of records', async () => {
+    expect(await notesOf({ 2025: [1, 2], 2026: [3] })).toContain('no array of records');
+    expect(await notesOf({ a: records(1), b: records(1), byYear: { 2026: 'x'.repeat(2_000) } })).toContain(
+      'no array holds most of it',
+    );
+  });
+
+  it('the refusal of a document that is too large for one row names --records', async () => {
+    await expect(notesOf({ items: records(50_000) })).rejects.toThrow('pass --records items');
+  });
+});
+
 describe('ordinary reports', () => {
   it.each([
     [

@@ -43,6 +43,8 @@ export type Layout = {
   readonly hasKeys: boolean;
   /** True if the first row is the total of those below it. */
   readonly opensWithTotal?: boolean;
+  /** The lines of unlabelled totals that are to be skipped. */
+  readonly totalLines?: readonly number[];
   readonly headerLine: number | null;
   /** The first line that can be data. */
   readonly firstLine: number;

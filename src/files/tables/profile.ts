@@ -48,6 +48,8 @@ export type Profile = {
   readonly spellings: Map<number, string>;
   readonly marks: Evidence<DecimalMark>;
   readonly orders: Evidence<DateOrder>;
+  /** The dates that can be read in both orders, as read day first, until a value rules one order out. */
+  readonly twoWayDates: Set<string>;
   readonly digits: Record<DecimalMark, Digits>;
   readonly flags: Partial<Record<Flag, true>>;
   /** The document type (CPF or CNPJ) that the column title names. */
@@ -91,6 +93,7 @@ export const emptyProfile = (title: string): Profile => ({
   spellings: new Map(),
   marks: { counts: { '.': 0, ',': 0 }, first: {} },
   orders: { counts: { dmy: 0, mdy: 0 }, first: {} },
+  twoWayDates: new Set(),
   digits: {
     '.': { whole: 0, scale: 0, minScale: Infinity },
     ',': { whole: 0, scale: 0, minScale: Infinity },
@@ -181,6 +184,8 @@ const addDate = (profile: Profile, text: string, line: number): boolean => {
   else profile.flags.zone = true;
   if (date.shortYear) profile.flags.shortYear = true;
   weigh(profile.orders, ['dmy', 'mdy'], date, { line, text });
+  const { dmy, mdy } = profile.orders.counts;
+  if (date.ordered && date.dmy && dmy + mdy === 0) profile.twoWayDates.add(date.dmy);
   count(profile, 'date', text, line);
   return true;
 };

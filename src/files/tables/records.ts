@@ -54,6 +54,8 @@ export type Records = AsyncDisposable & {
    * read.
    */
   readonly header?: readonly string[];
+  /** True if the first line is known to be data, although it may look like a title. */
+  readonly isHeadless?: boolean;
   /** The columns' types, for formats that define them. */
   readonly types?: readonly ColumnType[];
   readonly scan?: Scan;

@@ -66,6 +66,7 @@ const skipReason = (
   const { header, titles, headerLine, firstLine, offset, rawWidth } = layout;
   const { cells, line } = row;
   if (line < firstLine) return 'title';
+  if (layout.totalLines?.includes(line)) return 'total';
   if (row.hidden && !options.hiddenRows) return 'hidden';
   if (rawWidth === undefined && cells.slice(offset, offset + header.length).every(isEmpty)) return 'stray';
   if (headerLine === null || header.length < 2) return undefined;

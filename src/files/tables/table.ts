@@ -3,6 +3,7 @@ import type { Source } from '../../platform/files/source.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
 import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
+import { findGroupTotals, type GroupTotals, groupTotalsText } from './group-totals.ts';
 import { isValue } from './header.ts';
 import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
@@ -131,17 +132,16 @@ const opensWithTotal = async (
   return totals.some(({ line, agrees, stated }) => line === first.line && agrees && Number(stated) !== 0);
 };
 
-/**
- * Locates the header and data rows in a CSV file or sheet that may also have captions above them and total
- * rows.
- */
-const findTable = async (source: Source, records: Records, options: TableOptions): Promise<Contents> => {
+/** Reads the first batches. `sample` has their first visible rows with a value, and `isWhole` says if it has all. */
+const readStart = async (records: Records, options: TableOptions) => {
   const start: Row[][] = [];
   const sample: Row[] = [];
   const wanted = sampleRows + (options.headerLine || 0);
+
   for (let cells = 0; sample.length < wanted && (cells < sampleCells || sample.length < 3); ) {
     const { done, value } = await records.batches.next();
-    if (done) break;
+    if (done) return { start, sample, isWhole: true };
+
     const rows = value.filter((row) => row.cells.some((cell) => cell !== null));
     start.push(rows);
     for (const row of rows.slice(0, wanted)) {
@@ -149,13 +149,44 @@ const findTable = async (source: Source, records: Records, options: TableOptions
       if (!row.cells.every(isEmpty) && (options.hiddenRows || !row.hidden)) sample.push(row);
     }
   }
+  return { start, sample, isWhole: false };
+};
 
-  const found = findLayout(source.name, sample, records.facts().sheet !== undefined, options);
-  const layout = {
+const groupTotalsIn = (
+  layout: Layout,
+  rows: readonly Row[],
+  options: TableOptions,
+): GroupTotals | undefined => {
+  if (options.keepTotals || layout.header.length < 2) return undefined;
+
+  const filter = openRowFilter(layout, options);
+  return findGroupTotals(layout.header, [...filter.write(rows), ...filter.end()]);
+};
+
+/**
+ * Locates the header and data rows in a CSV file or sheet that may also have captions above them and total
+ * rows.
+ */
+const findTable = async (source: Source, records: Records, options: TableOptions): Promise<Contents> => {
+  const { start, sample, isWhole } = await readStart(records, options);
+  const headerLine = options.headerLine ?? (records.isHeadless && !options.knownHeader ? false : undefined);
+  const found = findLayout(source.name, sample, records.facts().sheet !== undefined, {
+    ...options,
+    headerLine,
+  });
+  const detected = {
     ...(options.repeatMerged === 'labels' ? withMergedKeys(found, sample, records.merged) : found),
     opensWithTotal: await opensWithTotal(source, found, sample, options),
   };
-  const mayBeData = options.headerLine === undefined && !options.knownHeader && layout.titles.some(isValue);
+
+  const groups = isWhole ? groupTotalsIn(detected, sample, options) : undefined;
+  const layout = options.skipTotals ? { ...detected, totalLines: groups?.lines } : detected;
+  const mayBeData = headerLine === undefined && !options.knownHeader && layout.titles.some(isValue);
+  const remarks = [
+    ...(mayBeData ? ['the header has numbers; if that line is data, pass --no-header'] : []),
+    ...(groups && !options.skipTotals ? [groupTotalsText(groups)] : []),
+  ];
+
   const labels =
     options.repeatMerged === 'labels' ? openLabelFiller(records.merged ?? [], layout) : undefined;
   let filter = openRowFilter(layout, options);
@@ -205,13 +236,16 @@ const findTable = async (source: Source, records: Records, options: TableOptions
       left: range.left - layout.offset,
       right: range.right - layout.offset,
     })),
-    assumptions: () => ({
-      ...records.facts(),
-      ...(mayBeData && { notes: ['the header has numbers; if that line is data, pass --no-header'] }),
-      ...labels?.facts(),
-      headerLine: layout.headerLine,
-      ...filter.findings(),
-    }),
+    assumptions: () => {
+      const facts = records.facts();
+      const notes = [...(facts.notes ?? []), ...(labels?.facts().notes ?? []), ...remarks];
+      return {
+        ...facts,
+        ...(notes.length > 0 && { notes }),
+        headerLine: layout.headerLine,
+        ...filter.findings(),
+      };
+    },
   };
 };
 

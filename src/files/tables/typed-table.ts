@@ -1,5 +1,6 @@
 import { distinctNames } from '../../platform/columns/names.ts';
-import { type Column, type ColumnOptions, decideColumns } from './columns.ts';
+import type { Column, ColumnOptions } from './columns.ts';
+import { decideColumns } from './inference.ts';
 import { addValue, emptyProfile, type Profile } from './profile.ts';
 import type { Row, RowProblem } from './rows.ts';
 import type { Table, TableOptions } from './table.ts';

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Loading, startLoading } from '../../../test/files/loading.ts';
+import { readTable } from '../../files/files.ts';
 
 let t: Loading;
 beforeAll(async () => {
@@ -23,6 +24,23 @@ it('an .xls workbook that xlwt wrote loads with its formats, merged cells and lo
   await expect(select('*', 'cut.xls', bytes.subarray(0, 5_000))).rejects.toThrow('damaged or incomplete');
 });
 
+it('an upload may be an .xls workbook', async () => {
+  const bytes = await bytesOf('test/fixtures/files/sql/carteira.xls');
+  expect((await readTable({ name: 'the file', bytes })).rows).toHaveLength(2);
+});
+
+it('a COTAHIST file loads with the recipe that its refusal names', async () => {
+  const quote = `${'012026030502ABCD4'.padEnd(56)}${'4150'.padStart(13, '0').padEnd(189, '0')}`;
+  const lines = ['00COTAHIST.2026', quote, '99COTAHIST.2026'].map((line) => `${line.padEnd(245)}\r\n`);
+  const file = await t.file('cotahist.txt', lines.join(''));
+  await expect(t.load(file, 'f.quotes')).rejects.toThrow('examples/load/cotahist.yaml');
+
+  await t.load(file, 'f.quotes', '--recipe', 'examples/load/cotahist.yaml');
+  expect(await t.rows('SELECT data_pregao, codigo_negociacao, preco_abertura FROM f.quotes')).toEqual([
+    ['2026-03-05', 'ABCD4', '41.50'],
+  ]);
+});
+
 describe('OFX', () => {
   const sgml = `OFXHEADER:100\n\n<OFX><STMTRS><BANKACCTFROM><BANKID>001<ACCTID>0042</BANKACCTFROM><BANKTRANLIST>
     <STMTTRN><DTPOSTED>20260305230000[-3:BRT]<TRNAMT>-1250,5<FITID>1<BANKACCTTO><ACCTID>9</BANKACCTTO><MEMO>Pão &amp; Cia < 2</STMTTRN>
@@ -39,6 +57,41 @@ describe('OFX', () => {
       ['001', '0042', '2026-03-05', '-1250.50', 'Pão & Cia < 2'],
       [null, '55', '2026-03-06', '1.25', 'a&b'],
     ]);
+  });
+
+  const statement = (name: string, ...entries: [day: number, fitid: string][]): Promise<string> => {
+    const list = entries.map(
+      ([day, id]) => `<STMTTRN><DTPOSTED>2026030${day}<TRNAMT>10<FITID>${id}</STMTTRN>`,
+    );
+    return t.file(name, `<OFX><STMTRS><ACCTID>1${list.join('')}</STMTRS></OFX>`);
+  };
+
+  it('statements that overlap store each transaction once, in any order, and equal ones of one file all count', async () => {
+    const first = await statement('overlap/a.ofx', [1, '0'], [2, '0'], [2, '7']);
+    const second = await statement('overlap/b.ofx', [2, '0'], [2, '0'], [2, '7'], [3, '0']);
+
+    await t.load(second, 'f.one_by_one');
+    expect((await t.load(first, 'f.one_by_one', '--dry-run')).rows).toBe(1);
+    const { rows, notices } = await t.load(first, 'f.one_by_one');
+    expect([rows, notices]).toEqual([1, [expect.stringContaining('left out 2 rows')]]);
+    await t.load(`${t.folder}/overlap`, 'f.together');
+
+    for (const table of ['f.one_by_one', 'f.together'])
+      expect((await t.rows(`SELECT day(data) || fitid FROM ${table} ORDER BY 1`)).join()).toBe(
+        '10,20,20,27,30',
+      );
+  });
+
+  it('after a rollback, --force restores the transactions that a later statement shared with it', async () => {
+    const { runId } = await t.load(await statement('c.ofx', [1, 'a'], [2, 'b']), 'f.undone');
+    const later = await statement('d.ofx', [2, 'b'], [3, 'c']);
+    await t.load(later, 'f.undone');
+    await t.lastro(['load', 'rollback', runId ?? '']);
+
+    await t.load(later, 'f.undone', '--force');
+    expect(await t.rows('SELECT fitid FROM f.undone ORDER BY 1')).toEqual([['b'], ['c']]);
+    expect((await t.load(later, 'f.undone', '--force')).rows).toBe(0);
+    expect((await t.load(later, 'f.undone', '--replace')).rows).toBe(2);
   });
 
   it('a statement that is cut off is refused', async () => {

@@ -14,7 +14,9 @@ const advice =
 export const checkTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileSummary[]): void => {
   for (const { name, assumptions, quarantined } of files) {
     const check = assumptions?.totals?.find(({ isUnexplained }) => isUnexplained);
-    if (check && !ignoreTotals && quarantined === 0)
-      throw new ExpectedError(`${name}: ${totalText(check)}, so nothing was loaded. ${advice}`, 1);
+    if (!check || ignoreTotals || quarantined > 0) continue;
+
+    const problem = `${name}: ${totalText(check)}, so nothing was loaded. ${advice}`;
+    throw new ExpectedError([problem, ...(assumptions?.notes ?? [])].join('\n  '), 1);
   }
 };

@@ -63,7 +63,7 @@ export const addSheetRoute = (app: App, deps: { db: Pool; clock: () => Date }): 
           ...uploadBody,
           response: { 200: sheetSchema.meta({ examples: [example] }) },
           operationId: 'readMandateSheet',
-          summary: 'Convert a CSV or XLSX file of representatives into records for a change',
+          summary: 'Convert a CSV, XLSX or XLS file of representatives into records for a change',
           description: 'Nothing is stored. Send `records` and `basedOn` to `POST /v1/mandates/changes`.',
         },
         { serialPerClient: true },

@@ -14,7 +14,7 @@ export const sheetRoutes: Routes = (app) => {
           body: sheetRequestSchema,
           response: { 200: orderSheetSchema },
           operationId: 'readOrderSheet',
-          summary: 'Read the orders in a CSV or XLSX file',
+          summary: 'Read the orders in a CSV, XLSX or XLS file',
           description:
             'Returns the rows, what was assumed about the file, and the cells that need correcting. Nothing is stored.',
         },

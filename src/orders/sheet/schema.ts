@@ -20,7 +20,7 @@ const columns = z
 
 export const sheetRequestSchema = z
   .strictObject({
-    content: z.base64().describe('A CSV or XLSX file, or pasted text, of at most 5 MiB.'),
+    content: z.base64().describe('A CSV, XLSX or XLS file, or pasted text, of at most 5 MiB.'),
     sheet: z.string().max(100).optional().describe('Default: the active sheet.'),
     headerLine: z.number().int().min(0).max(1_000).optional().describe('0: no header. Default: detected.'),
     separator: z.enum([';', ',', '\t', '|']).optional(),

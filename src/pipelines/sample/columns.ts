@@ -31,7 +31,7 @@ const fieldsOf = (
     return nested.length > 0 ? nested : [{ path: path.join('.'), values }];
   });
 
-const timeName = /(^|_)(created|updated|timestamp|date|time|at|em)$/;
+const namesTime = (name: string): boolean => hasWord(name.split('_').at(-1) ?? '', 'date', 'instant');
 
 const decimalFor = (texts: readonly string[]): SilverColumn => {
   const parts = texts.map((text) => text.replace('-', '').split('.'));
@@ -46,8 +46,8 @@ const decimalFor = (texts: readonly string[]): SilverColumn => {
 
 const numberColumn = (name: string, texts: readonly string[]): SilverColumn => {
   const all = (pattern: RegExp): boolean => texts.every((text) => pattern.test(text));
-  if (timeName.test(name) && all(/^[12]\d{9}$/)) return { type: 'timestamptz', format: 'epoch' };
-  if (timeName.test(name) && all(/^[12]\d{12}$/)) return { type: 'timestamptz', format: 'epoch_ms' };
+  if (namesTime(name) && all(/^[12]\d{9}$/)) return { type: 'timestamptz', format: 'epoch' };
+  if (namesTime(name) && all(/^[12]\d{12}$/)) return { type: 'timestamptz', format: 'epoch_ms' };
 
   // Unlike a loaded table, silver does not widen, so fees and rates need room for fractions from the start.
   if (hasWord(name, 'money', 'measure', 'rate') && !hasWord(name, 'code', 'quantity'))

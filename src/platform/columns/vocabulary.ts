@@ -19,6 +19,8 @@ const vocabulary = {
   document: 'cpf cnpj cep telefone celular',
   documentPart: 'basico base raiz ordem dv',
   date: 'data dt dia date vencimento emissao nascimento',
+  /** Ends the name of an instant, as in `created_at`. */
+  instant: 'created updated timestamp time at em',
   period: 'ano mes',
   /** Numbers that are often padded with zeros. */
   ordinal: 'dia mes hora minuto semana trimestre year month day hour minute week quarter',

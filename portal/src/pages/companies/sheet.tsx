@@ -88,7 +88,7 @@ export const SheetPage = () => {
       actions={
         <FileButton
           key={chosen?.id}
-          accept=".xlsx,.csv,.tsv,.txt"
+          accept=".xlsx,.xls,.csv,.tsv,.txt"
           onChange={(file) => {
             if (!file) return;
             choose({ file, id: crypto.randomUUID() });

@@ -13,7 +13,7 @@ type Failure = NonNullable<OrderSheet['failure']>['code'];
 const failures: Partial<Record<Failure, string>> = {
   'too-large': 'O arquivo é grande demais: o limite é de 5 MB. Salve só as linhas das ordens.',
   'unsupported-format':
-    'O arquivo não é .xlsx nem .csv, ou tem senha. Salve a planilha como .xlsx, sem senha.',
+    'O arquivo não é .xlsx, .xls nem .csv, ou tem senha. Salve a planilha como .xlsx, sem senha.',
   damaged: 'O arquivo está incompleto ou danificado. Abra a planilha e salve de novo.',
   encoding: 'Os acentos do arquivo não puderam ser lidos. Salve a planilha como .xlsx ou CSV UTF-8.',
   'no-sheet': 'A planilha não tem nenhuma aba visível.',

@@ -55,7 +55,7 @@ export const Rows = ({
     <Section
       title="Ordens"
       aside={
-        <FileButton accept=".xlsx,.csv,.tsv,.txt" resetRef={resetInput} onChange={open}>
+        <FileButton accept=".xlsx,.xls,.csv,.tsv,.txt" resetRef={resetInput} onChange={open}>
           {(props) => (
             <Button variant="default" size="xs" loading={reader.busy} {...props}>
               Abrir arquivo

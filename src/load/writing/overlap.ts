@@ -1,0 +1,64 @@
+// Statements are downloaded for periods that overlap. An append leaves out the rows that the table, or an earlier
+// file of the load, already has. Equal rows within one file are all real, so rows are matched by count.
+
+import { randomUUID } from 'node:crypto';
+import { loadTable, scan } from '../../lake/lake.ts';
+import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import type { Work } from '../work.ts';
+import type { Part } from './relations.ts';
+
+/** The table's names for the columns that identify a row of this file. Empty if its format has none. */
+const identityOf = ({ input, names }: Part): string[] => {
+  const titles = ('format' in input.file && input.file.format.identity) || [];
+  return names.filter((_, at) => titles.includes(input.columns[at]?.title ?? ''));
+};
+
+/** Returns a function that takes each file of a load in turn, and leaves out the rows that are already loaded. */
+export const openOverlapFilter = ({ deps, request, target, session, notices }: Work) => {
+  const earlier: string[] = [];
+
+  const store = async (query: string): Promise<string> => {
+    const name = quoteName(`rows_${randomUUID()}`);
+    await session.connection.run(`CREATE TABLE ${name} AS ${query}`);
+    return name;
+  };
+
+  const storedRows = async (identity: readonly string[]): Promise<string[]> => {
+    const hasColumns = identity.every((name) => target.columns.some((column) => column.name === name));
+    if (request.replace || !hasColumns) return [];
+
+    using existing = await scan(deps, await loadTable(deps.lake, request.table));
+    return [await store(`SELECT ${identity.map(quoteName).join(', ')} FROM ${existing.relation}`)];
+  };
+
+  return async (part: Part): Promise<Part> => {
+    const identity = identityOf(part);
+    if (identity.length === 0 || request.key) return part;
+    if (earlier.length === 0) earlier.push(...(await storedRows(identity)));
+
+    const keys = identity.map(quoteName);
+    const list = keys.join(', ');
+    const known = [
+      `SELECT ${list} FROM ${part.rows} WHERE false`,
+      ...earlier.map((rows) => `SELECT ${list} FROM ${rows}`),
+    ];
+    const marked = await store(`
+      SELECT n.*, row_number() OVER (PARTITION BY ${keys.map((key) => `n.${key}`).join(', ')} ORDER BY "__at")
+        <= coalesce("__count", 0) AS "__known"
+      FROM (SELECT *, row_number() OVER () AS "__at" FROM ${part.rows}) n
+      LEFT JOIN (SELECT ${list}, count(*) AS "__count" FROM (${known.join(' UNION ALL ')}) GROUP BY ALL) o
+        ON ${keys.map((key) => `n.${key} IS NOT DISTINCT FROM o.${key}`).join(' AND ')}
+      ORDER BY "__at"`);
+
+    const [found] = await allRows(session.connection, `SELECT count(*) AS n FROM ${marked} WHERE "__known"`);
+    const count = Number(found?.['n']);
+    if (count > 0)
+      notices.push(
+        `${part.input.file.name}: left out ${count} row${count > 1 ? 's' : ''} that an earlier file had, with the same ${identity.join(', ')}`,
+      );
+
+    const rows = `(SELECT * EXCLUDE ("__at", "__known") FROM ${marked} WHERE NOT "__known")`;
+    earlier.push(rows);
+    return { ...part, rows };
+  };
+};
