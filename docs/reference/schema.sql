@@ -440,6 +440,7 @@ CREATE TABLE documentos_assinados (
   confirmado_em timestamp with time zone,
   reescrito boolean NOT NULL DEFAULT false,
   aceites jsonb NOT NULL DEFAULT '[]'::jsonb,
+  recusa jsonb,
   PRIMARY KEY (envelope_id, hash_sha256),
   FOREIGN KEY (envelope_id, hash_sha256) REFERENCES papeis_assinados(envelope_id, hash_sha256) ON DELETE CASCADE
 );

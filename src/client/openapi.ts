@@ -3266,6 +3266,7 @@ export type SignedDocument = {
   rewritten: boolean;
   reviewable: number[];
   acceptances: { by: string; at: string; reason: string; evidence: string | null; signatures: number[] }[];
+  rejection: { by: string; at: string; reason: string } | null;
   otherOrders: (string | null)[];
   check: {
     status: 'valid' | 'invalid' | 'indeterminate';
@@ -3300,6 +3301,7 @@ export type SignedDocument = {
   standings: (
     | 'counts'
     | 'awaits_confirmation'
+    | 'rejected'
     | 'not_valid'
     | 'company_certificate'
     | 'seal'
@@ -3470,6 +3472,8 @@ export type OrderWithSignedDocument = {
 };
 
 export type DocumentAcceptance = { reason: string; evidence?: string; signatures?: number[] };
+
+export type DocumentRejection = { reason: string };
 
 export type SignatureCheck = {
   status: 'valid' | 'invalid' | 'indeterminate';
@@ -3972,6 +3976,10 @@ export type Api = {
   'POST /v1/orders/{orderKey}/signed-documents/{sha256}/confirm': { answer: OrderWithSignedDocument };
   'POST /v1/orders/{orderKey}/signed-documents/{sha256}/accept': {
     body: DocumentAcceptance;
+    answer: OrderWithSignedDocument;
+  };
+  'POST /v1/orders/{orderKey}/signed-documents/{sha256}/reject': {
+    body: DocumentRejection;
     answer: OrderWithSignedDocument;
   };
   'POST /v1/orders/{orderKey}/contract': { query: { name?: string }; body: Blob; answer: Order };

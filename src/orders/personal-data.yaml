@@ -26,7 +26,7 @@
       erased: documento nome referencia motivo_recusa informada_por
       plain: envelope_id pessoa_id papel_sha256
     papeis_assinados: { order: envelope_id, erased: nome enviado_por, plain: envelope_id hash_sha256 tipo_midia }
-    documentos_assinados: { order: envelope_id, erased: verificacao confirmado_por aceites, plain: envelope_id hash_sha256 }
+    documentos_assinados: { order: envelope_id, erased: verificacao confirmado_por aceites recusa, plain: envelope_id hash_sha256 }
     outras_decisoes:
       order: envelope_id
       erased: documentos entrada saida

@@ -84,6 +84,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: `${who} confirmou que o PDF é o contrato da ordem` };
     case 'document_accepted':
       return { at, text: `${who} revisou e aceitou o PDF assinado` };
+    case 'document_rejected':
+      return { at, text: `${who} recusou o PDF assinado` };
     case 'reminded':
       return { at, text: `${who} pediu um aviso` };
     default:

@@ -38,6 +38,7 @@ export const reasonWords = ({ code }: Pick<PdfSignature, 'code'>): string => upp
 
 const exclusions: Record<Exclude<PdfStanding, 'counts' | 'not_valid' | 'awaits_confirmation'>, string> = {
   ...rejectionWords,
+  rejected: 'o arquivo foi recusado na revisão',
   not_a_representative: 'não consta como representante',
   repeated: 'cada pessoa conta uma só vez',
   company_certificate: 'o certificado de uma empresa não mostra quem o usou',
@@ -77,17 +78,14 @@ export const coverWords = ({ covers = [] }: PdfSignature): string[] =>
 export const standingWords = (
   standing: PdfStanding,
   signature: PdfSignature,
-  { hasEnded = false } = {},
+  { isClosed = false } = {},
 ): { tone: Tone; label: string; text: string } => {
   const { code, status, doubts } = signature;
   const sound = doubts ? 'Assinatura aceita em revisão' : 'Assinatura válida';
   const isUnreviewed = standing === 'awaits_confirmation' || (standing === 'not_valid' && doubts);
 
-  if (hasEnded && isUnreviewed) {
-    const text = [
-      'Não conta: a ordem terminou sem a revisão deste arquivo.',
-      ...signatureDoubtWords(signature),
-    ];
+  if (isClosed && isUnreviewed) {
+    const text = ['Não conta: este arquivo não foi aceito em revisão.', ...signatureDoubtWords(signature)];
     return { tone: 'off', label: 'Não conta', text: text.join(' ') };
   }
   if (standing === 'counts')

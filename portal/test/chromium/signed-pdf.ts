@@ -168,6 +168,12 @@ export const signedPdfTests = (): void => {
       await page.getByText(/MARTA não contará.*anterior à criação da ordem/).waitFor();
       await button('Voltar').click();
 
+      await drop('PDF assinado', 'errado.pdf', sign(contractPdf(['Envelope 9C', ...lines])));
+      await button('Recusar').nth(1).click();
+      await page.getByLabel('Motivo', { exact: true }).fill('Outro envelope.');
+      await button('Recusar o documento').click();
+      await page.getByText('Recusado por Bruno Tavares').waitFor();
+
       await button('Enviar PDF assinado').click({ trial: true });
       await drop('PDF assinado', 'assinado.pdf', sign(original));
       await link('assinado.pdf').waitFor();

@@ -21,6 +21,7 @@ const byPerson: Readonly<Record<string, string>> = {
   document_received: 'enviou um PDF assinado',
   document_confirmed: 'confirmou que o PDF é o contrato da ordem',
   document_accepted: 'revisou e aceitou o PDF assinado',
+  document_rejected: 'recusou o PDF assinado',
   reminded: 'pediu um aviso',
 };
 

@@ -198,6 +198,31 @@ it("an open order is listed for its area's reviewers until its file is accepted 
   expect(await awaitedFor(second.orderKey)).toEqual([]);
 });
 
+it('a rejected file leaves the list and can no longer be accepted, while the order stays open for another', async () => {
+  const { orderKey, contract, send, post, accept } = await newOrder();
+  await send(contract, 'contract');
+  const rewritten = signPdf(signPdf(contractPdf([`CONTRATO ${contracts}`, 'Valor: R$ 90.000,00']), ana), bia);
+  await send(rewritten);
+
+  await post(rewritten, 'reject', { reason: 'O valor difere.' });
+  const { signedDocument, timeline } = await post(rewritten, 'reject', { reason: 'De novo.' });
+
+  expect(signedDocument).toMatchObject({
+    awaits: null,
+    standings: ['rejected', 'rejected'],
+    rejection: { reason: 'O valor difere.' },
+  });
+  expect(timeline.filter(({ type }) => type === 'document_rejected')).toHaveLength(1);
+  expect((await send(rewritten)).signedDocument.awaits).toBeNull();
+  expect(await awaitedFor(orderKey)).toEqual([]);
+  expect((await accept(rewritten)).reason).toBe('not_acceptable');
+
+  const right = signPdf(contract, ana);
+  await send(right);
+  expect((await post(right, 'reject', { reason })).reason).toBe('not_acceptable');
+  expect((await send(signPdf(right, bia))).signingState).toBe('signed');
+});
+
 it('a stray file no longer awaits a reviewer once its order has ended', async () => {
   const { orderKey, lines, contract, send, get } = await newOrder();
   const stray = signPdf(contractPdf(['Envelope 7F3A', ...lines]), platform);

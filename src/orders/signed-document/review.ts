@@ -16,14 +16,15 @@ import type { OrderView } from '../view/view.ts';
 import { readContractFile } from './contract.ts';
 import { dropRevoked, recheckStored } from './revoked.ts';
 import type { AcceptanceRequest } from './schema.ts';
-import { readSignable, reportStored, type SignedDocumentDeps } from './signed-document.ts';
-import { belongsToOrder, isSound, reviewableOf, showsTampering } from './standings.ts';
+import { periodOf, readSignable, reportStored, type SignedDocumentDeps } from './signed-document.ts';
+import { awaitedStepOf, belongsToOrder, isSound, reviewableOf, showsTampering } from './standings.ts';
 import {
   type AcceptedSignature,
   readVerdict,
   type StoredVerdict,
   writeAcceptance,
   writeConfirmation,
+  writeRejection,
 } from './store.ts';
 
 /** One of an order's signed files, and the caller who reviews it. */
@@ -39,6 +40,10 @@ const invalid = (pointer: string, message: string): Problem =>
   new Problem('validation-failed', 'Nothing was accepted; see violations.', {
     violations: [{ pointer, message }],
   });
+
+const assertNotRejected = ({ rejection }: StoredVerdict): void => {
+  if (rejection) throw conflict('not_acceptable', 'A reviewer rejected this file. Ask for a new one.');
+};
 
 /**
  * Commits a second person's decision on a file, together with the signatures that then count. They keep the
@@ -81,6 +86,7 @@ const review = async (
 export const confirmSignedDocument = (deps: SignedDocumentDeps, file: UnderReview): Promise<void> =>
   review(deps, file, async (tx, verdict, by) => {
     const { order, sha256 } = file;
+    assertNotRejected(verdict);
     if (verdict.isRewritten && !belongsToOrder(verdict))
       throw conflict(
         'needs_review',
@@ -133,6 +139,7 @@ export const acceptSignedDocument = (
   review(deps, file, async (tx, verdict, by) => {
     const { order, sha256 } = file;
     const { orderKey, contract } = order;
+    assertNotRejected(verdict);
     const signatures = chosenOf(verdict, request);
     const hasContract = (await listPapers(tx, orderKey)).some((paper) => paper.sha256 === contract?.sha256);
     if (verdict.isRewritten && !hasContract) throw contractMissing();
@@ -157,6 +164,30 @@ export const acceptSignedDocument = (
       detail,
       ...by,
     });
+  });
+
+/**
+ * Records that a file which awaits a reviewer will not be confirmed or accepted. Signatures that already count
+ * stay. Idempotent.
+ * @throws Problem as `confirmSignedDocument`
+ */
+export const rejectSignedDocument = (
+  deps: SignedDocumentDeps,
+  file: UnderReview,
+  reason: string,
+): Promise<void> =>
+  review(deps, file, async (tx, verdict, by) => {
+    const { order, sha256 } = file;
+    if (verdict.rejection) return;
+    if (!awaitedStepOf(verdict, periodOf(order)))
+      throw conflict(
+        'not_acceptable',
+        'The file awaits no review. To undo its signatures, withdraw the order.',
+      );
+
+    await writeRejection(tx, order.orderKey, sha256, { by: by.author, at: by.at.toISOString(), reason });
+    const event = { type: 'document_rejected', action: 'order.document_reject', detail: { sha256 } };
+    await recordEvent(tx, order, { ...event, ...by });
   });
 
 /** Reads a signed file of an order, and audits that as a download. @throws Problem `not-found` */

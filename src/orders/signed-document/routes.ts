@@ -23,11 +23,13 @@ import {
   compareWithContract,
   confirmSignedDocument,
   readSignedFile,
+  rejectSignedDocument,
 } from './review.ts';
 import {
   acceptanceSchema,
   comparisonSchema,
   orderWithDocumentSchema,
+  rejectionSchema,
   type SignedDocument,
   signedDocumentsSchema,
   waitingDocumentsSchema,
@@ -200,6 +202,27 @@ const addDecisions = (app: App, deps: SignedDocumentDeps): void => {
       const { orderKey, sha256 } = request.params;
       const { reader, order } = await open(deps, request, orderKey);
       await acceptSignedDocument(deps, { reader, order, sha256 }, request.body);
+      return orderWithDocument(deps, reader, orderKey, sha256);
+    },
+  );
+  app.post(
+    '/v1/orders/:orderKey/signed-documents/:sha256/reject',
+    operation(
+      'orders:review',
+      {
+        ...decision,
+        body: rejectionSchema,
+        operationId: 'rejectSignedDocument',
+        summary: 'Reject a signed PDF that awaits a reviewer',
+        description:
+          "It can then no longer be confirmed or accepted. The order stays open, and signatures that already count stay. It takes a person other than the order's creator.",
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => {
+      const { orderKey, sha256 } = request.params;
+      const { reader, order } = await open(deps, request, orderKey);
+      await rejectSignedDocument(deps, { reader, order, sha256 }, request.body.reason);
       return orderWithDocument(deps, reader, orderKey, sha256);
     },
   );

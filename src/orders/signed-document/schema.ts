@@ -19,7 +19,13 @@ export const omissions = [
 ] as const;
 export type Omission = (typeof omissions)[number];
 
-const standings = new Set(['counts', 'awaits_confirmation', ...omissions, ...rejectionReasons] as const);
+const standings = new Set([
+  'counts',
+  'awaits_confirmation',
+  'rejected',
+  ...omissions,
+  ...rejectionReasons,
+] as const);
 
 const awaitedStep = z.enum(['acceptance', 'confirmation']);
 
@@ -51,6 +57,9 @@ const signedDocumentSchema = z
         signatures: z.array(z.int()).describe('Indexes in `check.signatures`.'),
       }),
     ),
+    rejection: z
+      .object({ by: z.string(), at: z.string().describe('RFC 3339, UTC.'), reason: z.string() })
+      .nullable(),
     otherOrders: z
       .array(z.string().nullable())
       .describe(
@@ -74,6 +83,7 @@ const example: SignedDocument = {
   rewritten: false,
   reviewable: [],
   acceptances: [],
+  rejection: null,
   otherOrders: [],
   check: pdfCheckExample,
   standings: ['counts'],
@@ -123,6 +133,10 @@ export const acceptanceSchema = z
   });
 
 export type AcceptanceRequest = z.output<typeof acceptanceSchema>;
+
+export const rejectionSchema = z
+  .strictObject({ reason: statement })
+  .meta({ title: 'DocumentRejection', examples: [{ reason: 'O valor difere do contrato.' }] });
 
 const difference = z.object({
   page: z.int().describe('In the signed file, from 1.'),

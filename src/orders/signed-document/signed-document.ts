@@ -26,12 +26,21 @@ import {
   provenTimeOf,
   reportableOf,
   reviewableOf,
+  type SigningPeriod,
   signingTimeOf,
   standingsOf,
 } from './standings.ts';
 import { readContract, readVerdict, readVerdicts, writeVerdict } from './store.ts';
 
 export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
+
+export const periodOf = ({
+  createdAt,
+  signing,
+}: Pick<OrderView, 'createdAt' | 'signing'>): SigningPeriod => ({
+  createdAt: new Date(createdAt),
+  deadline: signing?.deadline ? new Date(signing.deadline) : null,
+});
 
 /** @throws Problem `conflict` unless the order awaits signatures or is signed */
 export const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Promise<SigningRow> => {
@@ -159,10 +168,7 @@ export const listSignedDocuments = async (
   const files = new Map(
     (await listPapers(db, orderKey)).map(({ signers: _, ...file }) => [file.sha256, file]),
   );
-  const period = {
-    createdAt: new Date(createdAt),
-    deadline: signing?.deadline ? new Date(signing.deadline) : null,
-  };
+  const period = periodOf({ createdAt, signing });
   const items: SignedDocument[] = [];
   for (const verdict of verdicts) {
     const { sha256, receivedAt, check, matches, confirmedBy } = verdict;
@@ -188,6 +194,7 @@ export const listSignedDocuments = async (
         ...one,
         signatures: one.signatures.map(({ index }) => index),
       })),
+      rejection: verdict.rejection,
       otherOrders: [...others.values()],
       check,
       standings: standingsOf(verdict, period, signing?.signatures ?? []),

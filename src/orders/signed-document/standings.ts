@@ -27,8 +27,8 @@ export const isReliable = (
 };
 
 /** The indexes of a file's signatures that wait for a reviewer to accept them. */
-export const reviewableOf = ({ check, accepted }: StoredVerdict): number[] =>
-  check.signatures.some(showsTampering)
+export const reviewableOf = ({ check, accepted, rejection }: StoredVerdict): number[] =>
+  rejection || check.signatures.some(showsTampering)
     ? []
     : check.signatures.flatMap((one, index) =>
         one.doubts && !one.ignored && !isReliable(one, accepted) ? [index] : [],
@@ -95,7 +95,7 @@ export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean
 /** Returns what a file of an open order needs from a reviewer, if anything. */
 export const awaitedStepOf = (verdict: StoredVerdict, period: SigningPeriod): SignedDocument['awaits'] => {
   if (reviewableOf(verdict).length > 0) return 'acceptance';
-  if (belongsToOrder(verdict)) return null;
+  if (belongsToOrder(verdict) || verdict.rejection) return null;
   if (verdict.isRewritten) return 'acceptance';
   return reportableOf(verdict, period).length > 0 ? 'confirmation' : null;
 };
@@ -109,7 +109,7 @@ export const standingsOf = (
   verdict.check.signatures.map((signer) => {
     const omission = omissionIn(verdict, signer, period);
     if (omission) return omission;
-    if (!belongsToOrder(verdict)) return 'awaits_confirmation';
+    if (!belongsToOrder(verdict)) return verdict.rejection ? 'rejected' : 'awaits_confirmation';
     const at = signingTimeOf(signer, verdict.receivedAt);
     const found = reported.find(({ document, signedAt }) => document === signer.cpf && signedAt === at);
     return found ? (found.reason ?? 'counts') : 'unconfirmed';

@@ -10,14 +10,15 @@ export type AcceptedSignature = Pick<
   index: number;
 };
 
-export type Acceptance = {
+/** A reviewer's decision on a file. */
+type Review = {
   /** The reviewer's user id. When read, their name if it is known. */
   by: string;
   at: string;
   reason: string;
-  evidence: string | null;
-  signatures: AcceptedSignature[];
 };
+
+export type Acceptance = Review & { evidence: string | null; signatures: AcceptedSignature[] };
 
 /** A row of `documentos_assinados`. */
 export type StoredVerdict = {
@@ -32,6 +33,7 @@ export type StoredVerdict = {
   confirmedBy: string | null;
   isRewritten: boolean;
   acceptances: Acceptance[];
+  rejection: Review | null;
   /** The signatures accepted in any of the order's files, since a later file repeats the earlier signatures. */
   accepted: AcceptedSignature[];
 };
@@ -47,8 +49,10 @@ export const readVerdictsByOrder = async (
        coalesce(u.nome, confirmado_por) AS "confirmedBy", reescrito AS "isRewritten",
        to_json(ARRAY(SELECT a || jsonb_build_object('by', coalesce(r.nome, a->>'by'))
          FROM jsonb_array_elements(aceites) a LEFT JOIN usuarios_portal r ON r.usuario_id = a->>'by'
-         ORDER BY a->>'at')) AS acceptances
+         ORDER BY a->>'at')) AS acceptances,
+       recusa || jsonb_build_object('by', coalesce(n.nome, recusa->>'by')) AS rejection
      FROM documentos_assinados d LEFT JOIN usuarios_portal u ON u.usuario_id = d.confirmado_por
+       LEFT JOIN usuarios_portal n ON n.usuario_id = d.recusa->>'by'
      WHERE envelope_id = ANY ($1) ORDER BY recebido_em, hash_sha256`,
     [orderKeys],
   );
@@ -88,7 +92,7 @@ export const writeVerdict = async (
     check,
     matches,
     isRewritten,
-  }: Omit<StoredVerdict, 'confirmedBy' | 'acceptances' | 'accepted'>,
+  }: Omit<StoredVerdict, 'confirmedBy' | 'acceptances' | 'rejection' | 'accepted'>,
 ): Promise<void> => {
   await tx.query(
     `INSERT INTO documentos_assinados (envelope_id, hash_sha256, recebido_em, verificacao, confere, reescrito)
@@ -126,6 +130,19 @@ export const writeAcceptance = async (
     'UPDATE documentos_assinados SET aceites = aceites || $3::jsonb WHERE (envelope_id, hash_sha256) = ($1, $2)',
     [orderKey, sha256, JSON.stringify([acceptance])],
   );
+};
+
+export const writeRejection = async (
+  tx: Tx,
+  orderKey: string,
+  sha256: string,
+  rejection: Review,
+): Promise<void> => {
+  await tx.query('UPDATE documentos_assinados SET recusa = $3 WHERE (envelope_id, hash_sha256) = ($1, $2)', [
+    orderKey,
+    sha256,
+    JSON.stringify(rejection),
+  ]);
 };
 
 type Contract = { sha256: string; length: number };

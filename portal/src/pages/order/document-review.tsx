@@ -12,6 +12,7 @@ import { Notice } from '../../parts/notice.tsx';
 import { TextDifferences } from '../../parts/signed-pdf/text-differences.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { coverWords, doubtWords, reviewWarnings, signatureDoubtWords } from '../../words/signed-pdf.ts';
+import { RejectDocument } from './reject-document.tsx';
 
 type Props = { order: Order; item: SignedDocument; hasContract: boolean };
 type Review = { signatures: number[]; reason: string; evidence: string };
@@ -35,10 +36,15 @@ export const DocumentReview = (props: Props) => {
           ? 'Revise o documento e decida se o aceita.'
           : 'Quem revisa ordens, e não criou esta, pode aceitar o documento.'}
       </p>
-      {mayReview && !lacksContract && (
-        <Button variant="default" size="xs" onClick={() => setOpen(true)}>
-          Revisar o documento
-        </Button>
+      {mayReview && (
+        <div className="actions">
+          {!lacksContract && (
+            <Button variant="default" size="xs" onClick={() => setOpen(true)}>
+              Revisar o documento
+            </Button>
+          )}
+          <RejectDocument order={order} item={item} />
+        </div>
       )}
       {isOpen && <ReviewDialog {...props} close={() => setOpen(false)} />}
     </Notice>

@@ -14,6 +14,7 @@ import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { doubtWords, hasOnlySeals, onlySealsWords } from '../../words/signed-pdf.ts';
 import { DocumentReview, ReviewWarnings } from './document-review.tsx';
+import { RejectDocument } from './reject-document.tsx';
 
 const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${orderKey}/papers/${sha256}`;
 
@@ -162,7 +163,11 @@ const Received = ({
           </>
         )}
         <small>{[item.uploadedBy, shortInstant(item.receivedAt), match].filter(Boolean).join(' · ')}</small>
-        <PdfSigners check={item.check} standings={item.standings} hasEnded={!isOpen} />
+        <PdfSigners
+          check={item.check}
+          standings={item.standings}
+          isClosed={!isOpen || item.rejection !== null}
+        />
       </div>
       {item.acceptances.map(({ by, at, reason, evidence }) => (
         <div key={at}>
@@ -171,7 +176,13 @@ const Received = ({
           {evidence && <p className="soft">Prova da identidade: {evidence}</p>}
         </div>
       ))}
-      {isOpen && !item.awaits && hasOnlySeals(item) && (
+      {item.rejection && (
+        <div>
+          Recusado por {item.rejection.by} <small>{shortInstant(item.rejection.at)}</small>
+          <p className="soft">Motivo: {item.rejection.reason}</p>
+        </div>
+      )}
+      {isOpen && !item.awaits && !item.rejection && hasOnlySeals(item) && (
         <Notice tone="warn" title="Falta registrar quem assinou">
           <p>{onlySealsWords}</p>
         </Notice>
@@ -199,9 +210,12 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
         {mayConfirm ? 'Abra-o e confira.' : 'Quem revisa ordens, e não criou esta, precisa conferi-lo.'}
       </p>
       {mayConfirm && (
-        <Button variant="default" size="xs" onClick={() => setAsking(true)}>
-          Confirmar o documento
-        </Button>
+        <div className="actions">
+          <Button variant="default" size="xs" onClick={() => setAsking(true)}>
+            Confirmar o documento
+          </Button>
+          <RejectDocument order={order} item={item} />
+        </div>
       )}
       {isAsking && (
         <Dialog

@@ -23,17 +23,17 @@ const whenWords = ({ signedAt, claimedAt, timeSource }: Check['signatures'][numb
 export const PdfSigners = ({
   check,
   standings,
-  hasEnded,
+  isClosed,
 }: {
   check: Check;
   standings: readonly PdfStanding[];
-  /** Whether the file's order has ended. */
-  hasEnded?: boolean;
+  /** Whether the file can no longer be accepted: it was rejected, or its order has ended. */
+  isClosed?: boolean;
 }) => {
   const rows = check.signatures.map((signature, place) => ({
     signature,
     place,
-    ...standingWords(standings[place] ?? 'unconfirmed', signature, { hasEnded }),
+    ...standingWords(standings[place] ?? 'unconfirmed', signature, { isClosed }),
   }));
   return (
     <div>
