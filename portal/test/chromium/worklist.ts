@@ -80,7 +80,9 @@ export const workListTests = (): void => {
       expect(await inaccessible()).toEqual([]);
 
       await page.getByLabel('Ver como estava em').fill(date(inDays(-30)));
-      await page.getByRole('row', { name: /ou sem valor.*Marta Viana e Olga Brito/ }).waitFor();
+      await page
+        .getByRole('row', { name: /ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/ })
+        .waitFor();
       expect(await inaccessible()).toEqual([]);
       await button('Declaração de poderes').click();
       expect(await downloaded('Baixar PDF')).toBe(`poderes-${cnpj}-${inDays(-30)}.pdf`);
