@@ -105,9 +105,6 @@ export const catalogueSql = `
   CREATE FUNCTION sys.serverproperty(text) RETURNS text LANGUAGE sql RETURN CASE $1 WHEN 'ProductVersion' THEN '14.0.1000.169'
     WHEN 'ResourceLastUpdateDateTime' THEN '2017-08-22' END;
   CREATE FUNCTION sys.db_name() RETURNS text LANGUAGE sql RETURN current_database();
-  CREATE FUNCTION sys.databasepropertyex(text, text) RETURNS text LANGUAGE sql 
-    RETURN (SELECT CASE $2 WHEN 'Collation' THEN '${defaultCollation}'
-      WHEN 'Updateability' THEN CASE WHEN is_read_only OR is_replica THEN 'READ_ONLY' ELSE 'READ_WRITE' END END FROM sys.state);
   -- The UTC offset in minutes of a datetimeoffset, which is stored as text: '2026-12-17 10:00:00 -03:00'.
   CREATE FUNCTION sys.offset_minutes(text) RETURNS integer LANGUAGE sql IMMUTABLE
     RETURN extract(epoch FROM right($1, 6)::interval) / 60;
@@ -136,6 +133,10 @@ export const catalogueSql = `
  */
 export const catalogueAdditionsSql = `
   ALTER TABLE sys.state ADD IF NOT EXISTS ansi_nulls boolean DEFAULT true, ADD IF NOT EXISTS compatibility_level integer DEFAULT 140;
+  ALTER TABLE sys.state ADD IF NOT EXISTS caveats text;
+  CREATE OR REPLACE FUNCTION sys.databasepropertyex(text, text) RETURNS text LANGUAGE sql 
+    RETURN (SELECT CASE $2 WHEN 'Collation' THEN '${defaultCollation}' WHEN 'StandInCaveats' THEN caveats
+      WHEN 'Updateability' THEN CASE WHEN is_read_only OR is_replica THEN 'READ_ONLY' ELSE 'READ_WRITE' END END FROM sys.state);
   ALTER TABLE sys.default_constraints ADD IF NOT EXISTS name text, ADD IF NOT EXISTS object_id integer DEFAULT nextval('sys.object_ids');
   ALTER TABLE sys.check_constraints ADD IF NOT EXISTS object_id integer DEFAULT nextval('sys.object_ids');
   ALTER TABLE sys.indexes ADD IF NOT EXISTS key_id integer DEFAULT nextval('sys.object_ids');

@@ -3,9 +3,11 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { catalogueAdditionsSql, catalogueSql, typeNumbers } from './catalogue.ts';
 import { StandInError } from './errors.ts';
 import { type Lease, runSelect } from './queries.ts';
+import type { DateFormat } from './scripts/dates.ts';
 import { lookupsSql } from './scripts/evaluate.ts';
-import { loadScript, runScript } from './scripts/run-script.ts';
-import type { Skipped } from './scripts/skipped.ts';
+import { type LoadedScript, loadScript, runScript } from './scripts/run-script.ts';
+import { newSession, type ScriptSession } from './scripts/session.ts';
+import { skippedSentence } from './scripts/skipped.ts';
 import { beginTransactionResponse, type ResultSet, type Session, serveTds } from './server.ts';
 
 /** A stand-in of SQL Server 2017 that keeps its rows in PostgreSQL. */
@@ -14,8 +16,8 @@ export type SqlServerStandIn = {
   readonly url: string;
   /** Runs T-SQL: tables, keys, views, rows. `GO` ends a batch. Stops at the first error. */
   readonly run: (script: string) => Promise<void>;
-  /** Runs a user's script to its end, and returns the statements that failed or are not emulated. */
-  readonly load: (script: string) => Promise<Skipped[]>;
+  /** Runs a user's script to its end. What it skipped or had to guess is also reported to `lastro migrate`. */
+  readonly load: (script: string, dateFormat?: DateFormat) => Promise<LoadedScript>;
   /** The backing PostgreSQL database, for changing the rows in schema `dbo` directly. */
   readonly pool: pg.Pool;
   readonly close: () => Promise<void>;
@@ -50,6 +52,24 @@ const openSessions = (pool: pg.Pool) => {
       return { client, end, isSnapshot: snapshot !== undefined };
     },
   };
+};
+
+/** Updates the row counts of sys.partitions, which SQL Server keeps current. */
+const countRows = async (pool: pg.Pool): Promise<void> => {
+  const { rows } = await pool.query<{ name: string }>(
+    'SELECT object_id::oid::regclass::text AS name FROM sys.tables',
+  );
+  if (rows.length > 0) await pool.query(`ANALYZE ${rows.map(({ name }) => name).join(', ')}`);
+};
+
+const load = async (pool: pg.Pool, script: string, dateFormat?: DateFormat): Promise<LoadedScript> => {
+  const loaded = await loadScript(pool, script, dateFormat);
+  const { skipped, notices } = loaded;
+
+  const caveats = skipped.length > 0 ? [skippedSentence(skipped), ...notices] : notices;
+  await pool.query('UPDATE sys.state SET caveats = $1', [caveats.join('\n')]);
+  await countRows(pool);
+  return loaded;
 };
 
 export type StandInOptions = {
@@ -87,6 +107,7 @@ export const startSqlServer = async ({
 
   const run = (script: string): Promise<void> => runScript(pool, script);
   const sessions = openSessions(pool);
+  const options = new WeakMap<Session, ScriptSession>();
   const server = await serveTds({
     port,
     answer: async (sql, session) => {
@@ -102,7 +123,8 @@ export const startSqlServer = async ({
       // Ignore the `SET ANSI_NULLS …` batch that a driver sends on connecting. It must not override the
       // options that a T-SQL script has set on the stand-in.
       if (/^set ansi_nulls/i.test(sql)) return undefined;
-      await run(sql);
+      if (!options.has(session)) options.set(session, newSession());
+      await runScript(pool, sql, options.get(session));
       return undefined;
     },
   });
@@ -110,7 +132,7 @@ export const startSqlServer = async ({
   return {
     url: `sqlserver://sa:sandbox@127.0.0.1:${server.port}/${database}?encrypt=false`,
     run,
-    load: (script) => loadScript(pool, script),
+    load: (script, dateFormat) => load(pool, script, dateFormat),
     pool,
     close: async () => {
       await server.close();

@@ -5,6 +5,7 @@ import { addConstraint, createIndex, disableIndex, switchConstraint, trackChange
 import { parseAdditions, parseColumn, parseCreateTable, pathAt } from './create-table.ts';
 import { translate, treeOf } from './dialect.ts';
 import { StandInError, UnsupportedError } from './errors.ts';
+import { advanceIdentity, insertRows, reseed } from './identities.ts';
 import { nameSql, objectId, pathSql, registerObject } from './storage.ts';
 import { addColumn, alterColumn, createTable, createView, setDefault } from './tables.ts';
 
@@ -107,7 +108,9 @@ const insert: Handler = async (db, [table = '', rest = '']) => {
      WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attidentity = '' AND attgenerated = ''`,
     [pathSql(pathOf(table))],
   );
-  await db.query(
+  await insertRows(
+    db,
+    pathOf(table),
     `INSERT INTO ${pathSql(pathOf(table))} ${rest.startsWith('(') ? '' : `(${rows[0]?.list})`} ${translate(rest)}`,
   );
 };
@@ -173,6 +176,26 @@ const handlers: readonly (readonly [RegExp, Handler])[] = [
       createView(db, { path: pathOf(name), names: namesOf(names), body, statement: text }),
   ],
   [statement('insert (?:into )?@\\s*((?:\\(|values|select).*)'), insert],
+  [
+    statement('merge (?:into )?@(.*)'),
+    async (db, [table = '', rest = '']) => {
+      await db.query(
+        `MERGE INTO ${pathSql(pathOf(table))} ${translate(rest.replace(/\bby target\b/gi, ''))}`,
+      );
+      await advanceIdentity(db, pathOf(table));
+    },
+  ],
+  [
+    statement('truncate table @'),
+    (db, [table = '']) => db.query(`TRUNCATE ${pathSql(pathOf(table))} RESTART IDENTITY`),
+  ],
+  [
+    statement("dbcc checkident\\s*\\(\\s*(?:N?')?@'?\\s*(?:,\\s*(\\w+)\\s*(?:,\\s*(-?\\d+)\\s*)?)?\\)"),
+    async (db, [table = '', mode = '', value]) => {
+      if (value !== undefined) await reseed(db, pathOf(table), BigInt(value));
+      else if (!/noreseed/i.test(mode)) await advanceIdentity(db, pathOf(table));
+    },
+  ],
   [statement('create trigger @ on @'), trigger],
   [
     statement(
@@ -257,7 +280,7 @@ export const runStatement = async (db: Db, text: string): Promise<void> => {
   }
 
   // Other DDL might run in PostgreSQL, but the emulated catalog would not show its effect.
-  if (!/^(insert|update|delete|merge|truncate|with|alter sequence)\b/i.test(text))
+  if (!/^(insert|update|delete|with|alter sequence)\b/i.test(text))
     throw new UnsupportedError('the statement is not emulated');
   await db.query(translate(text.replace(/^delete (?!from\b)/i, 'DELETE FROM ')));
 };

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { describePortError, listenError } from '../../src/entry/ports.ts';
 import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
@@ -9,7 +9,8 @@ import { integerOption } from '../../src/platform/cli/numbers.ts';
 import { decodeText } from '../../src/platform/files/text-file.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
-import { skippedText } from './scripts/skipped.ts';
+import { type DateFormat, dateFormats } from './scripts/dates.ts';
+import { linesText, skippedText } from './scripts/skipped.ts';
 
 const examples = `
 Examples:
@@ -50,25 +51,48 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
     .description('run a SQL Server 2017 emulator with the objects of a script, until interrupted')
     .argument('<script>', 'T-SQL file with tables, views and rows')
     .option('--port <number>', 'port to listen on', integerOption(1, 65_535), 1433)
+    .addOption(
+      new Option(
+        '--dateformat <order>',
+        'order of dates such as 10/02/1995, until the script sets one (default: what its dates prove, or mdy)',
+      ).choices(dateFormats),
+    )
     .option(...jsonOption)
     .addHelpText('after', examples)
-    .action(async (script: string, { port, json }: { port: number; json?: boolean }) => {
-      const bytes = await readFile(script).catch((error: NodeJS.ErrnoException) => {
-        throw new ExpectedError(`Cannot read ${script}: ${error.message}`);
-      });
-      const text = decodeText(bytes, script);
+    .action(
+      async (
+        script: string,
+        { port, dateformat, json }: { port: number; dateformat?: DateFormat; json?: boolean },
+      ) => {
+        const bytes = await readFile(script).catch((error: NodeJS.ErrnoException) => {
+          throw new ExpectedError(`Cannot read ${script}: ${error.message}`);
+        });
+        const text = decodeText(bytes, script);
 
-      const { startSqlServer } = await import('./database.ts');
-      await emulateSqlServer(
-        context,
-        { database: 'sandbox_sqlserver', port },
-        (url) => startSqlServer({ url, port }),
-        async (server) => {
-          const skipped = await server.load(text);
-          if (skipped.length > 0) context.stderr.write(skippedText(script, skipped));
+        const { startSqlServer } = await import('./database.ts');
+        await emulateSqlServer(
+          context,
+          { database: 'sandbox_sqlserver', port },
+          (url) => startSqlServer({ url, port }),
+          async (server) => {
+            const { skipped, notices, contradictions } = await server.load(text, dateformat);
+            if (contradictions.length > 0)
+              throw new ExpectedError(
+                `${script} has both month-first and day-first dates; the day-first ones are in ${linesText(contradictions)}. Put SET DATEFORMAT before each part, or pass --dateformat dmy or mdy to skip the statements that do not fit.`,
+                1,
+              );
 
-          await writeOutput(context, json, { url: server.url, skipped }, `MIGRATE_SOURCE='${server.url}'`);
-        },
-      );
-    });
+            if (skipped.length > 0) context.stderr.write(skippedText(script, skipped));
+            for (const notice of notices) context.stderr.write(`${notice}\n`);
+
+            await writeOutput(
+              context,
+              json,
+              { url: server.url, skipped, notices },
+              `MIGRATE_SOURCE='${server.url}'`,
+            );
+          },
+        );
+      },
+    );
 };

@@ -11,6 +11,7 @@ beforeAll(async () => {
 afterAll(() => fixture.close());
 
 const model = () => withSqlServer(fixture.server.url, undefined, readModel);
+const skippedBy = async (script: string) => (await fixture.server.load(script)).skipped;
 const rowsOf = async (table: string) => (await fixture.server.pool.query(`TABLE ${table} ORDER BY 1`)).rows;
 
 it.for([
@@ -23,7 +24,7 @@ it.for([
 ])('creates a table once under IF %s', async (condition) => {
   const guarded = `IF ${condition} BEGIN CREATE TABLE dbo.Caixa (Id int) END ELSE INSERT Caixa VALUES (1)\n`;
 
-  expect(await fixture.server.load(`DROP TABLE IF EXISTS Caixa\n${guarded}${guarded}`)).toEqual([]);
+  expect(await skippedBy(`DROP TABLE IF EXISTS Caixa\n${guarded}${guarded}`)).toEqual([]);
   expect(await rowsOf('caixa')).toEqual([{ id: 1 }]);
 });
 
@@ -56,7 +57,7 @@ it('applies the migrations of an idempotent Entity Framework script once', async
     COMMIT;
     GO\n`;
 
-  expect(await fixture.server.load(script + script)).toEqual([]);
+  expect(await skippedBy(script + script)).toEqual([]);
 
   expect(await rowsOf('loja.produto')).toEqual([{ id: 1, titulo: "d'água", pai: null, ativo: 1 }]);
   expect((await model()).tables.find(({ name }) => name === 'Produto')).toMatchObject({
@@ -72,7 +73,7 @@ it('applies the migrations of an idempotent Entity Framework script once', async
 });
 
 it('reads TRY blocks, dynamic definitions, and statements without semicolons', async () => {
-  const skipped = await fixture.server.load(`BEGIN TRY
+  const skipped = await skippedBy(`BEGIN TRY
       CREATE TABLE Nota (Texto varchar(20)) INSERT Nota SELECT 'a' UNION ALL SELECT 'b' SELECT * FROM Nota
       UPDATE Nota SET Texto = CASE Texto WHEN 'a' THEN 'a\nGO\n' ELSE 'c' END SET NOCOUNT ON
     END TRY BEGIN CATCH DELETE Nota END CATCH
@@ -96,7 +97,7 @@ it('serves timestamps as SSMS and Entity Framework write them', async () => {
 });
 
 it('lists what it skips by line, without passwords, and goes on', async () => {
-  const skipped = await fixture.server.load(`CREATE LOGIN ana WITH PASSWORD = 'segredo'
+  const skipped = await skippedBy(`CREATE LOGIN ana WITH PASSWORD = 'segredo'
     GO
     IF HOST_NAME() = 'x'
       CREATE TABLE Talvez (Id int)

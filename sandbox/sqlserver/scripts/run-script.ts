@@ -2,9 +2,20 @@ import type pg from 'pg';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { isWord, treeOf } from '../dialect.ts';
+import { UnsupportedError } from '../errors.ts';
 import { isSetting, runStatement } from '../run-statement.ts';
+import { withIsoDates } from './date-constants.ts';
+import { type DateFormat, DateOrderError, isDayFirst } from './dates.ts';
 import { assign, evaluate, substitute, type Variables } from './evaluate.ts';
-import { type Skipped, skippedOf } from './skipped.ts';
+import {
+  isNeutralSet,
+  newSession,
+  noteDate,
+  type ScriptSession,
+  setDateFormat,
+  singleSets,
+} from './session.ts';
+import { linesText, type Skipped, skippedOf } from './skipped.ts';
 import {
   batchesOf,
   type ControlStatement,
@@ -15,6 +26,7 @@ import {
 
 type ScriptDeps = {
   readonly pool: pg.Pool;
+  readonly session: ScriptSession;
   /** Called for a statement that is not attempted. */
   readonly onSkip: (statement: SimpleStatement, reason: string) => void;
   /** Called for a statement that failed and was rolled back. The script continues unless this throws. */
@@ -25,7 +37,7 @@ type Batch = ScriptDeps & { readonly variables: Variables; hasReturned: boolean 
 
 /** Statements that change nothing that a migration reads. */
 const harmless = [
-  /^(use|set(?! noexec on)|print|raiserror|declare|begin|commit|checkpoint|open|fetch|close|deallocate)\b/i,
+  /^(use|print|raiserror|declare|begin|commit|checkpoint|open|fetch|close|deallocate)\b/i,
   /^(go$|:setvar|:on error)/i,
   /^(create|alter|drop|update) (database|statistics)\b/i,
   /^exec(ute)? \S*sp_(\w+extendedproperty|fulltext_database|db_vardecimal_storage_format|dboption)\b/i,
@@ -40,7 +52,7 @@ const unsupported: readonly (readonly [RegExp, reason: string])[] = [
   [/^(bulk|:r|restore)\b/i, 'other files are not read'],
   [/^rollback\b/i, 'each statement is committed on its own'],
   [
-    /^(dbcc|select|set noexec|go|goto|backup|(create|alter|drop) (xml schema|fulltext))\b/i,
+    /^(dbcc(?! checkident)|select|go|goto|backup|(create|alter|drop) (xml schema|fulltext))\b/i,
     'the statement is not emulated',
   ],
 ];
@@ -48,7 +60,7 @@ const unsupported: readonly (readonly [RegExp, reason: string])[] = [
 const isHarmless = (text: string): boolean =>
   /^select\b/i.test(text)
     ? !treeOf(text).some((node) => isWord(node, 'into'))
-    : harmless.some((pattern) => pattern.test(text)) && !isSetting(text);
+    : isNeutralSet(text) || (harmless.some((pattern) => pattern.test(text)) && !isSetting(text));
 
 const isAssignment = (text: string): boolean => /^(declare|set|select( top ?\S+)?) @/i.test(text);
 
@@ -68,9 +80,33 @@ const runDynamic = async (batch: Batch, statement: SimpleStatement, expression: 
   await runBatch(batch, parseBatch(constant.slice(2, -1).replaceAll("''", "'"), statement.line));
 };
 
+/** Runs a SET of session options. One that could change values and is not emulated counts as a failure. */
+const runSet = async (batch: Batch, statement: SimpleStatement): Promise<void> => {
+  for (const text of singleSets(substitute(statement.text, batch.variables) ?? statement.text)) {
+    if (isSetting(text)) await runStatement(batch.pool, text);
+    else if (!isNeutralSet(text) && !setDateFormat(batch.session, text))
+      batch.onError(
+        { ...statement, text },
+        new UnsupportedError('the option is not emulated, and may change the values of later statements'),
+      );
+  }
+};
+
+const runChange = ({ pool, session }: Batch, sql: string, line: number): Promise<void> =>
+  transaction(pool, async (tx) => {
+    const { reading } = session;
+    // PostgreSQL itself reads the constants whose type only it can infer, such as those of INSERT … SELECT.
+    if (isDayFirst(reading.format)) await tx.query("SET LOCAL datestyle = 'ISO, DMY'");
+    await runStatement(
+      tx,
+      await withIsoDates(tx, sql, { reading, onRead: (date) => noteDate(session, line, date) }),
+    );
+  });
+
 const runSimple = async (batch: Batch, statement: SimpleStatement): Promise<void> => {
   const { text } = statement;
   if (isAssignment(text)) return assign(batch.pool, text, batch.variables);
+  if (/^set\b/i.test(text)) return runSet(batch, statement);
   if (/^(fetch|exec.* out(put)?)\b/is.test(text)) batch.variables.clear();
   batch.hasReturned = /^return\b/i.test(text);
   if (batch.hasReturned || isHarmless(text)) return;
@@ -84,9 +120,7 @@ const runSimple = async (batch: Batch, statement: SimpleStatement): Promise<void
   const sql = /^(insert|update|delete)\b/i.test(text) ? substitute(text, batch.variables) : text;
   if (sql === undefined) return batch.onSkip(statement, 'the value of a variable is unknown');
 
-  await transaction(batch.pool, (tx) => runStatement(tx, sql)).catch((error) =>
-    batch.onError(statement, error),
-  );
+  await runChange(batch, sql, statement.line).catch((error) => batch.onError(statement, error));
 };
 
 const runControl = async (batch: Batch, statement: ControlStatement): Promise<void> => {
@@ -116,19 +150,40 @@ const runBatch = (deps: ScriptDeps, statements: readonly Statement[]): Promise<v
   runAll({ ...deps, variables: new Map(), hasReturned: false }, statements);
 
 /** Runs a script until its first error. Statements that only a real server needs are ignored. */
-export const runScript = async (pool: pg.Pool, script: string): Promise<void> => {
+export const runScript = async (pool: pg.Pool, script: string, session = newSession()): Promise<void> => {
   const onError: ScriptDeps['onError'] = (_, error) => {
     throw error;
   };
-  for (const statements of batchesOf(script)) await runBatch({ pool, onSkip: () => {}, onError }, statements);
+  for (const statements of batchesOf(script))
+    await runBatch({ pool, session, onSkip: () => {}, onError }, statements);
 };
 
-/** Runs a script to its end, and returns the statements that failed or are not emulated. */
-export const loadScript = async (pool: pg.Pool, script: string): Promise<Skipped[]> => {
-  const skipped: Skipped[] = [];
-  const onSkip: ScriptDeps['onSkip'] = (statement, reason) => skipped.push(skippedOf(statement, reason));
-  const onError: ScriptDeps['onError'] = (statement, error) => onSkip(statement, messageOf(error));
+export type LoadedScript = {
+  /** The statements that failed or are not emulated. */
+  readonly skipped: Skipped[];
+  /** Sentences about dates that could have meant another day. */
+  readonly notices: string[];
+  /** The lines whose dates contradict a format that neither the script nor the user chose. */
+  readonly contradictions: number[];
+};
 
-  for (const statements of batchesOf(script)) await runBatch({ pool, onSkip, onError }, statements);
-  return skipped;
+/** Runs a script to its end. `dateFormat` applies until the script sets one. */
+export const loadScript = async (
+  pool: pg.Pool,
+  script: string,
+  dateFormat?: DateFormat,
+): Promise<LoadedScript> => {
+  const session = newSession(script, dateFormat);
+  const skipped: Skipped[] = [];
+  const contradictions: number[] = [];
+  const onSkip: ScriptDeps['onSkip'] = (statement, reason) => skipped.push(skippedOf(statement, reason));
+  const onError: ScriptDeps['onError'] = (statement, error) => {
+    if (error instanceof DateOrderError && session.origin === 'default') contradictions.push(statement.line);
+    onSkip(statement, messageOf(error));
+  };
+
+  for (const statements of batchesOf(script)) await runBatch({ pool, session, onSkip, onError }, statements);
+
+  const notices = [...session.doubts].map(([doubt, lines]) => `${doubt}: ${linesText(lines)}.`);
+  return { skipped, notices, contradictions };
 };

@@ -13,14 +13,34 @@ export const skippedOf = ({ line, text }: SimpleStatement, reason: string): Skip
   reason,
 });
 
+const maxListed = 5;
+
+const listText = (items: readonly (string | number)[], separator: string): string =>
+  items.slice(0, maxListed).join(separator) +
+  (items.length > maxListed ? ` and ${items.length - maxListed} more` : '');
+
+export const linesText = (lines: readonly number[]): string => `line ${listText(lines, ', ')}`;
+
+const linesOf = (skipped: readonly Skipped[]): string => linesText(skipped.map(({ line }) => line));
+
 /** Lists skipped statements by line. Repeats, such as the rows of one table, share an entry. */
 export const skippedText = (file: string, skipped: readonly Skipped[]): string => {
   const groups = Map.groupBy(skipped, ({ statement, reason }) => `${statement}: ${reason}`);
-  const entries = [...groups].map(([words, own]) => {
-    const lines = own.slice(0, 5).map(({ line }) => line);
-    const more = own.length > lines.length ? ` and ${own.length - lines.length} more` : '';
-    return `  line ${lines.join(', ')}${more}: ${words}\n`;
-  });
+  const entries = [...groups].map(([words, own]) => `  ${linesOf(own)}: ${words}\n`);
 
   return `Skipped ${skipped.length} statement(s) of ${file}. A certificate covers only what is served.\n${entries.join('')}`;
+};
+
+const isAboutAccess = ({ statement }: Skipped): number =>
+  Number(/^(\w+ (login|user|role|authorization)|grant|deny|revoke)\b/i.test(statement));
+
+/** One sentence on the skipped statements, for a certificate. It omits the reasons, which may quote values. */
+export const skippedSentence = (skipped: readonly Skipped[]): string => {
+  const sorted = skipped.toSorted((one, other) => isAboutAccess(one) - isAboutAccess(other));
+  const groups = Map.groupBy(sorted, ({ statement }) =>
+    statement.replace(/\s+(values|set|where|select)\b.*/i, ''),
+  );
+  const entries = [...groups].map(([statement, own]) => `${statement} (${linesOf(own)})`);
+
+  return `The source is incomplete: the stand-in skipped ${skipped.length} statement(s) of its script: ${listText(entries, '; ')}.`;
 };

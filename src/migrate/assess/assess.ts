@@ -16,6 +16,8 @@ export type Assessment = {
   readonly views: number;
   /** Estimated total row count. */
   readonly rows: number;
+  /** What the stand-in skipped or guessed in its script. */
+  readonly caveats?: readonly string[];
   readonly findings: readonly Finding[];
   /** Every object of the source database, and whether it is migrated, needs manual work or is left behind. */
   readonly inventory: readonly Pick<Item, 'kind' | 'name' | 'status'>[];
@@ -54,6 +56,7 @@ export const assess = async (
     ...{ server: model.server, database: model.database },
     ...{ tables: design.plan.tables.length, views: design.plan.views.length },
     rows: design.tables.reduce((sum, { source }) => sum + source.rows, 0),
+    ...(model.caveats?.length ? { caveats: model.caveats } : {}),
     findings,
     inventory: design.items.map(({ kind, name, status }) => ({
       ...{ kind, name },

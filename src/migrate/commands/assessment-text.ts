@@ -72,6 +72,7 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
 
   return [
     `${database} on ${server}: ${tables} tables, ${views} views, about ${rows} rows${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
+    ...(assessment.caveats ?? []).map((caveat) => `Warning: ${caveat}`),
     inventoryText(assessment),
     rehearsal
       ? `Rehearsed ${rehearsal.statements} statements on the target and evaluated ${rehearsal.expressions} expressions and ${rehearsal.views} views in both databases.`

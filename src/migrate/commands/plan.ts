@@ -100,5 +100,6 @@ export const planCommand = (
     const unmoved = items.filter(({ status }) => status !== 'moved').length;
     const text = `Wrote ${Object.keys(files).length} files to ${into}: ${plan.tables.length} tables, ${plan.views.length} views. Objects not moved: ${unmoved} (see model.md).${code}
 Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
+    for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);
   });

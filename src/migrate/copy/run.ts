@@ -24,7 +24,7 @@ import { recordCreated, requireTables } from '../state/objects.ts';
 import type { Changes } from './changed-rows.ts';
 import { isTracked, trackingVersion } from './changes.ts';
 import type { CopyDeps } from './copy-table.ts';
-import { type Counters, counterStatements, readCounters } from './counters.ts';
+import { type Counters, counterStatements, readCounters, skipTakenIdentities } from './counters.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import { changeJournal, readJournal, recordStage, sizeOf } from './journal.ts';
 import { stagingPrefix } from './stage.ts';
@@ -233,6 +233,7 @@ export const copyAll = async (
   const counters = await readCounters(server, model);
   for (const { sql } of counterStatements(plan, counters))
     await changeTarget(target, (tx) => runFile(tx, 'identities and sequences', sql));
+  await changeTarget(target, (tx) => skipTakenIdentities(tx, plan, counters));
   if (!conflict) await transform(target, files.transform);
   await stage('transform', 'to');
   await advance(held, 'settle', { also: (tx) => recordWindow(tx, run, { name: plan.name, version }) });

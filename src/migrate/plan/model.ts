@@ -7,6 +7,8 @@ export type SourceModel = {
   readonly database: string;
   readonly collation: string;
   readonly state: SourceState;
+  /** Sentences in which the stand-in says what it skipped or guessed in its script. A real server has none. */
+  readonly caveats?: readonly string[];
   readonly access: SourceAccess;
   readonly tables: readonly SourceTable[];
   readonly views: readonly SourceView[];

@@ -2,6 +2,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { newId } from '../../shared/ids.ts';
+import type { Counters } from '../copy/counters.ts';
 import type { MigrateDeps } from '../copy/deps.ts';
 import { sizeOf } from '../copy/journal.ts';
 import { countLosses } from '../losses.ts';
@@ -9,6 +10,7 @@ import { byName, type SourceModel } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { sourceName } from '../sqlserver/address.ts';
 import { type Certificate, signCertificate } from './certificate.ts';
+import { collisionsOf } from './collisions.ts';
 import type { Evidence } from './evidence.ts';
 import { leftBehindOf } from './left-behind.ts';
 import { constraintsOf, identitiesOf, sequencesOf } from './target-facts.ts';
@@ -27,6 +29,7 @@ type Facts = {
   readonly plan: Plan;
   readonly model: SourceModel;
   readonly evidence: Evidence;
+  readonly counters: Counters;
   readonly freeze?: Freeze;
 };
 
@@ -119,7 +122,11 @@ export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promis
     identities: await identitiesOf(deps.target, plan),
     sequences: await sequencesOf(deps.target, plan),
     leftBehind: await leftBehindOf(deps.target, plan, model),
-    notProven: notProvenOf(facts),
+    notProven: [
+      ...(model.caveats ?? []),
+      ...(await collisionsOf(deps.target, plan, facts.counters)),
+      ...notProvenOf(facts),
+    ],
     freeze: freeze
       ? { from: freeze.from.toISOString(), to: now.toISOString(), readOnly: freeze.readOnly }
       : null,

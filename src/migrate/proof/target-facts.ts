@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { identityCounters } from '../copy/counters.ts';
 import { quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { Certificate } from './certificate.ts';
@@ -19,7 +20,8 @@ export const constraintsOf = async (pool: Pool, { tables }: Plan): Promise<Certi
   };
 };
 
-const nextOf = async (pool: Pool, sequence: string): Promise<string> => {
+/** The value that a sequence of the target generates next. */
+export const nextOf = async (pool: Pool, sequence: string): Promise<string> => {
   const { rows } = await pool.query<{ next: string }>(
     `SELECT CASE WHEN seqcycle AND next > seqmax THEN seqmin WHEN seqcycle AND next < seqmin THEN seqmax ELSE next END::text AS next
      FROM ${sequence}, pg_sequence, LATERAL (SELECT last_value::numeric + is_called::integer * seqincrement AS next) AS stepped
@@ -40,17 +42,9 @@ export const sequencesOf = async (
 };
 
 /** The next value of every identity. */
-export const identitiesOf = async (pool: Pool, { tables }: Plan): Promise<Certificate['identities']> => {
-  const found: { column: string; next: string }[] = [];
-  for (const { target, identity } of tables) {
-    if (identity === undefined) continue;
-    const { rows: names } = await pool.query<{ sequence: string }>(
-      'SELECT pg_get_serial_sequence($1, $2) AS sequence',
-      [quotedPath(target), identity],
-    );
-    const sequence = names[0]?.sequence;
-    if (!sequence) continue;
-    found.push({ column: `${target}.${identity}`, next: await nextOf(pool, sequence) });
-  }
+export const identitiesOf = async (pool: Pool, plan: Plan): Promise<Certificate['identities']> => {
+  const found: Certificate['identities'] = [];
+  for (const { table, column, sequence } of await identityCounters(pool, plan))
+    found.push({ column: `${table}.${column}`, next: await nextOf(pool, sequence) });
   return found;
 };

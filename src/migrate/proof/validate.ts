@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { countChanges } from '../copy/changes.ts';
+import { readCounters } from '../copy/counters.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
 import { changeJournal, readJournal, recordStage, recordTrackingVersion } from '../copy/journal.ts';
 import { readPlannedModel } from '../copy/run.ts';
@@ -119,7 +120,7 @@ export const validateMigration = (deps: ValidateDeps, request: MigrateRequest): 
       const model = await readPlannedModel(server, plan);
       const evidence = await examine(deps, held, { server, plan });
       await requireEqual(held, server, evidence);
-      return issueCertificate(deps, { plan, model, evidence });
+      return issueCertificate(deps, { plan, model, evidence, counters: await readCounters(server, model) });
     });
     await advance(held, 'prove', { also: (tx) => storeCertificate(tx, proven) });
     return proven;

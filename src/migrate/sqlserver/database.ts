@@ -8,17 +8,26 @@ import { isTrue, select } from './select.ts';
 export const majorVersion = (version: string): number =>
   version.includes('Azure') ? Number.POSITIVE_INFINITY : Number(/(\d+)\.\d+\.\d+/.exec(version)?.[1] ?? 0);
 
-const property = (name: string): string => `CONVERT(nvarchar(128), DATABASEPROPERTYEX(DB_NAME(), '${name}'))`;
+/** SQL Server returns NULL for a property that it does not know. */
+const property = (name: string): string =>
+  `CONVERT(nvarchar(4000), DATABASEPROPERTYEX(DB_NAME(), '${name}'))`;
 
 /** Name, version and current state of the database. */
 export const readDatabase = async (
   server: SqlServer,
-): Promise<{ server: string; database: string; collation: string; state: SourceState }> => {
+): Promise<{
+  server: string;
+  database: string;
+  collation: string;
+  state: SourceState;
+  caveats: string[];
+}> => {
   const [row] = await select(
     server,
     {
       ...{ version: '@@VERSION', database: 'DB_NAME()', offset: 'DATEPART(tz, SYSDATETIMEOFFSET())' },
       ...{ collation: property('Collation'), updateability: property('Updateability') },
+      caveats: property('StandInCaveats'),
       ...{ setReadOnly: 'd.is_read_only', standby: 'd.is_in_standby', snapshotOf: 'd.source_database_id' },
       ...{ snapshot: 'd.snapshot_isolation_state', level: 'd.compatibility_level' },
     },
@@ -31,6 +40,7 @@ export const readDatabase = async (
     server: row?.version.split('\n')[0] ?? '',
     database: row?.database ?? '',
     collation: row?.collation ?? '',
+    caveats: row?.caveats ? row.caveats.split('\n') : [],
     state: {
       isReadOnly,
       isReplica: isSecondary || isTrue(row?.standby) || Boolean(row?.snapshotOf),

@@ -112,7 +112,7 @@ const proveLastChanges = async (
   await requireEqual(held, server, evidence);
   const readOnly = copied.model.state.isReadOnly && model.state.isReadOnly;
   const freeze = { from, readOnly, isRehearsal: request.switch === undefined };
-  const proven = await issueCertificate(deps, { plan, model, evidence, freeze });
+  const proven = await issueCertificate(deps, { plan, model, evidence, counters: copied.counters, freeze });
   const tables = Object.fromEntries(
     evidence.tables.map(({ table, root, ranges }) => [table.source, { root, ranges }]),
   );

@@ -1,0 +1,94 @@
+import {
+  type DateFormat,
+  type DateReading,
+  dateFormats,
+  isDayFirst,
+  provenOrders,
+  type ReadDate,
+  readingOf,
+} from './dates.ts';
+
+/** What a connection's SET statements have changed. */
+export type ScriptSession = {
+  reading: DateReading;
+  /** Where the date format comes from: SQL Server's default, the script's constants, the user, or a SET. */
+  origin: 'default' | 'evidence' | 'option' | 'set';
+  /** The lines with a date that was read in a way that its author may not have meant, by the remark about it. */
+  readonly doubts: Map<string, number[]>;
+};
+
+/** Opens a session. Unless `format` is given, it reads dates day first if some in `script` must be and none cannot. */
+export const newSession = (script = '', format?: DateFormat): ScriptSession => {
+  const orders = provenOrders(script);
+  const isEvident = (orders.has('dmy') || orders.has('ydm')) && !orders.has('mdy');
+  const chosen = format ?? (isEvident ? 'dmy' : 'mdy');
+  const isYearDayMonth = chosen === 'ydm' || (isDayFirst(chosen) && orders.has('ydm') && !orders.has('ymd'));
+
+  return {
+    reading: { format: chosen, isYearDayMonth },
+    origin: format ? 'option' : isEvident ? 'evidence' : 'default',
+    doubts: new Map(),
+  };
+};
+
+const doubtOf = ({ origin }: ScriptSession, { order }: ReadDate): string | undefined => {
+  if (order === 'ydm')
+    return "Constants such as '2026-03-04' in datetime columns were read as year, day, month, as a day-first SQL Server does";
+  if (order === 'ymd') return undefined;
+  if (origin === 'evidence')
+    return 'Dates were read day first, since others in the script can only be read so (--dateformat overrides this)';
+  return origin === 'default'
+    ? 'Dates were read month first, as a us_english server does. If they are day first, start the stand-in with --dateformat dmy'
+    : undefined;
+};
+
+/** Records a date that the session has read, if it could also have meant another day. */
+export const noteDate = (session: ScriptSession, line: number, date: ReadDate): void => {
+  const doubt = date.isAmbiguous ? doubtOf(session, date) : undefined;
+  if (doubt === undefined) return;
+
+  const lines = session.doubts.get(doubt) ?? [];
+  if (lines.at(-1) !== line) lines.push(line);
+  session.doubts.set(doubt, lines);
+};
+
+/** The date formats of common languages, by their names and aliases in sys.syslanguages. */
+const languageFormats: readonly (readonly [RegExp, DateFormat])[] = [
+  [/^(us_english|english)$/, 'mdy'],
+  [/^(brazilian|portuguese|português( \(brasil\))?|spanish|español|british( english)?)$/, 'dmy'],
+  [/^(french|français|german|deutsch|italian|italiano|dutch|nederlands|russian|русский)$/, 'dmy'],
+  [/^(japanese|korean|swedish|svenska|(simplified|traditional) chinese)$/, 'ymd'],
+];
+
+/** Applies SET DATEFORMAT or SET LANGUAGE. Returns false for other statements, and for values that are not emulated. */
+export const setDateFormat = (session: ScriptSession, text: string): boolean => {
+  const [, option, given = ''] =
+    /^set (dateformat|language) ?(?:n?'|[["])?(.*?)['\]"]?$/.exec(text.toLowerCase()) ?? [];
+  const format =
+    option === 'language'
+      ? languageFormats.find(([names]) => names.test(given))?.[1]
+      : dateFormats.find((each) => each === given);
+  if (!format) return false;
+
+  session.reading = readingOf(format);
+  session.origin = 'set';
+  return true;
+};
+
+/** Options that change no stored value, or are set to what the stand-in does anyway. */
+const neutralOptions = [
+  /^(nocount|xact_abort|arithabort|arithignore|quoted_identifier|cursor_close_on_commit) (on|off)$/,
+  /^(ansi_warnings|concat_null_yields_null|ansi_null_dflt_on) on$/,
+  /^(numeric_roundabort|ansi_null_dflt_off|implicit_transactions|noexec|parseonly|fmtonly) off$/,
+  /^(identity_insert|statistics|transaction isolation|lock_timeout|deadlock_priority|textsize)\b/,
+  /^(rowcount 0|datefirst 7)$/,
+];
+
+export const isNeutralSet = (text: string): boolean =>
+  /^set /i.test(text) && neutralOptions.some((pattern) => pattern.test(text.slice(4).toLowerCase()));
+
+/** Splits `SET ANSI_NULLS, ANSI_PADDING ON` into one statement for each option. */
+export const singleSets = (text: string): string[] => {
+  const [, options, state] = /^set (\w+(?: ?, ?\w+)+) (on|off)$/i.exec(text) ?? [];
+  return options?.split(',').map((option) => `SET ${option.trim()} ${state}`) ?? [text];
+};
