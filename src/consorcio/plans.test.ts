@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { availability } from './availability.ts';
 import { type Plan, plansFor, yearlyChange } from './plans.ts';
 
 const plan = (grupo: string, credito: bigint, more: Partial<Plan> = {}): Plan => ({
@@ -53,4 +54,18 @@ describe('the yearly change of an index', () => {
     expect(yearlyChange(months(11), 'IPCA')).toBe(0n);
     expect(yearlyChange(months(30), 'INCC')).toBe(0n);
   });
+});
+
+it('a refusal names the ranges on sale in the segment, and within the term', () => {
+  const offers = [
+    plan('A', 20_000_000n),
+    plan('B', 10_000_000n, { prazo: 100 }),
+    plan('FULL', 90_000_000n, { vagas: 0 }),
+  ];
+
+  expect(availability(offers, { segmento: 'imovel', credito: 50_000_000n, prazo: 120 })).toBe(
+    ' Available in Imóvel: credits of R$ 100000.00 to R$ 200000.00, instalments of R$ 1200.00, terms of 100 to 200 months.' +
+      ' Within 120 months: credits of R$ 100000.00, instalments of R$ 1200.00, terms of 100 months.' +
+      ' Try another amount, term or segment. On sale: Imóvel.',
+  );
 });

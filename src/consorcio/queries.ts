@@ -1,4 +1,5 @@
 import { Problem } from '../platform/http/problem.ts';
+import { availability } from './availability.ts';
 import type { ConsorcioDatabase } from './database/database.ts';
 import { type Plan, type PlanCriteria, plansFor, yearlyChange } from './plans.ts';
 import { quotaView } from './quota.ts';
@@ -21,13 +22,6 @@ type SimulationRequest = Omit<PlanCriteria, 'parcelaReduzida'> & {
   readonly parcelaReduzida?: { readonly percentual: bigint; readonly mes?: number | undefined } | undefined;
 };
 
-const noPlan = (plans: readonly Plan[]): Problem => {
-  const segments = [...new Set(plansFor(plans, {}).map(({ plan }) => plan.segmento))].sort();
-  const advice =
-    segments.length > 0 ? ` Try another amount, term or segment. On sale: ${segments.join(', ')}.` : '';
-  return new Problem('not-found', `No group currently offers a matching plan.${advice}`);
-};
-
 const requireBeforeLast = ({ prazo }: Plan, pointer: string, month: number | undefined): void => {
   if (month === undefined || month < prazo) return;
   throw new Problem('validation-failed', 'The request is not valid; see violations.', {
@@ -44,8 +38,13 @@ export const simulateFor = async (
   { reajusteAnual, lance, parcelaReduzida, ...criteria }: SimulationRequest,
 ) => {
   const [plans, months] = await Promise.all([base.plans(), base.indexMonths()]);
-  const [best] = plansFor(plans, { ...criteria, parcelaReduzida: parcelaReduzida?.percentual });
-  if (!best) throw noPlan(plans);
+  const wanted = { ...criteria, parcelaReduzida: parcelaReduzida?.percentual };
+  const [best] = plansFor(plans, wanted);
+  if (!best)
+    throw new Problem(
+      'not-found',
+      `No group currently offers a matching plan.${availability(plans, wanted)}`,
+    );
 
   const { plan } = best;
   requireBeforeLast(plan, '/lance/mes', lance?.mes);
