@@ -41,6 +41,7 @@ Examples:
   lastro model promote giro 2 --reason …      make it the champion
   lastro model rollback giro --reason …       make the previous champion active again
   lastro model cut-off giro 570 --reason …    approve from 570 points
+  lastro model reword giro                    change its reasons, but no score
   lastro model score giro --from credito.novas --table credito.notas
   lastro model reproduce giro 2               train it again and compare the bytes
   lastro model list                           list the models and their champions
@@ -80,6 +81,12 @@ const addTraining = (model: Command, context: CliContext): void => {
     .addOption(new Option(...reason).default('asked for at a terminal', 'a generic note'))
     .option(...jsonOption)
     .action(async (name, options) => (await training()).trainCommand(context, name, options));
+  model
+    .command('reword')
+    .description("make a version with the champion's scores and the definition's current reasons")
+    .argument('<name>', 'model name')
+    .option(...jsonOption)
+    .action(async (name, options) => (await training()).rewordCommand(context, name, options));
   model
     .command('monitor')
     .description('compare live decisions and actual defaults with the predictions, and store the metrics')

@@ -1,27 +1,14 @@
-import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { openOnce } from '../platform/concurrency.ts';
 import type { Config } from '../platform/config.ts';
 import { type Principal, requirePerson } from '../platform/http/auth.ts';
-import { idempotencyHeader } from '../platform/http/idempotency.ts';
-import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
-import { storableText } from '../platform/http/text-schema.ts';
 import type { Log } from '../platform/log.ts';
 import { type Db, type Tx, transaction } from '../platform/postgres/pool.ts';
-import { applicationSchema } from './decisions/application.ts';
-import { type LookupDeps, withholdUnreadable } from './decisions/by-customer.ts';
-import {
-  type Caller,
-  type DecisionDeps,
-  type DecisionPage,
-  decideApplication,
-  findDecision,
-  listDecisions,
-} from './decisions/decisions.ts';
-import { answerReview, requestReview } from './decisions/review.ts';
-import { type DecisionView, decisionPageSchema, decisionSchema } from './decisions/view.ts';
+import type { LookupDeps } from './decisions/by-customer.ts';
+import type { DecisionDeps } from './decisions/decisions.ts';
+import { addDecisions, addReviews } from './decisions/routes.ts';
 import { openLakeReading } from './dependencies.ts';
 import { openFeatureLookup } from './features/lookup.ts';
 import {
@@ -35,6 +22,7 @@ import {
   visibleVersions,
 } from './models.ts';
 import { reportPolicy, validationReport } from './report/validation-report.ts';
+import { modelParams, operation, words } from './route-schemas.ts';
 import {
   CutOffUnitError,
   NoChampionError,
@@ -44,22 +32,6 @@ import {
 } from './versions/changes.ts';
 import { currentRoles, formerChampion, ObjectionsError, promote } from './versions/roles.ts';
 import type { Version } from './versions/versions.ts';
-
-const operation = operationsOf('credit models');
-const modelParams = z.object({ model: storableText(61) });
-const decisionParams = z.object({ decisionId: storableText(64) });
-const page = {
-  cursor: storableText(64).optional().describe('The `next` of the previous page.'),
-  limit: z.coerce.number().int().min(1).max(200).default(50),
-};
-const words = storableText(2_000).trim().min(1);
-
-const callerOf = (request: FastifyRequest): Caller => ({
-  principal: principalOf(request),
-  requestId: request.id,
-});
-
-type RouteDeps = DecisionDeps & LookupDeps;
 
 const openLookup = (
   app: Parameters<Routes>[0],
@@ -72,14 +44,6 @@ const openLookup = (
     closers.defer(lookup.close);
     return lookup;
   });
-};
-
-const shown = async (deps: RouteDeps, decision: Promise<DecisionView>): Promise<DecisionView> =>
-  (await withholdUnreadable(deps, [await decision]))[0] as DecisionView;
-
-const shownPage = async (deps: RouteDeps, found: Promise<DecisionPage>): Promise<DecisionPage> => {
-  const { items, next } = await found;
-  return { items: await withholdUnreadable(deps, items), next };
 };
 
 export type ModelRoutesDeps = DecisionDeps & { readonly config: Config; readonly log: Log };
@@ -302,102 +266,5 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
         promote(deps, tx, version, { by, at, reason, from }),
       );
     },
-  );
-};
-
-const addDecisions = (app: Parameters<Routes>[0], deps: RouteDeps): void => {
-  app.post(
-    '/v1/models/:model/decisions',
-    operation('models:decide', {
-      params: modelParams,
-      body: applicationSchema,
-      response: { 201: decisionSchema },
-      operationId: 'decideCredit',
-      creates: true,
-      problems: ['conflict'],
-      summary: 'Decide a credit application',
-      description:
-        'The evidence is stored before the response. With `Idempotency-Key`, the same body within 24 hours returns the first response.',
-    }),
-    async (request, reply) => {
-      const { body, location, replayed } = await decideApplication(deps, callerOf(request), {
-        model: request.params.model,
-        application: request.body,
-        idempotencyKey: idempotencyHeader(request.headers),
-      });
-      if (replayed) void reply.header('idempotent-replayed', 'true');
-      void reply.header('location', location).type('application/json');
-      return reply
-        .code(201)
-        .serializer((text: string) => text)
-        .send(body as never);
-    },
-  );
-  app.get(
-    '/v1/models/:model/decisions',
-    operation('models:read', {
-      params: modelParams,
-      operationId: 'listCreditDecisions',
-      response: { 200: decisionPageSchema },
-      querystring: z.strictObject({ applicationId: storableText(100).optional(), ...page }),
-      summary: 'List the decisions of a model, newest first',
-    }),
-    (request) =>
-      shownPage(
-        deps,
-        listDecisions(deps.db, principalOf(request), { ...request.query, model: request.params.model }),
-      ),
-  );
-  app.get(
-    '/v1/decisions/:decisionId',
-    operation('models:read', {
-      params: decisionParams,
-      operationId: 'getCreditDecision',
-      response: { 200: decisionSchema },
-      summary: 'Get a decision with its reason codes',
-    }),
-    (request) => shown(deps, findDecision(deps.db, principalOf(request), request.params.decisionId)),
-  );
-};
-
-const addReviews = (app: Parameters<Routes>[0], deps: RouteDeps): void => {
-  app.get(
-    '/v1/decision-reviews',
-    operation('models:write', {
-      operationId: 'listDecisionReviews',
-      response: { 200: decisionPageSchema },
-      querystring: z.strictObject(page),
-      summary: 'List decisions that await human review',
-    }),
-    (request) =>
-      shownPage(deps, listDecisions(deps.db, principalOf(request), { ...request.query, awaitsReview: true })),
-  );
-  app.post(
-    '/v1/decisions/:decisionId/review',
-    operation('models:decide', {
-      params: decisionParams,
-      operationId: 'requestDecisionReview',
-      response: { 200: decisionSchema },
-      body: z
-        .strictObject({ request: words })
-        .meta({ title: 'ReviewRequest', examples: [{ request: 'Os atrasos foram contestados.' }] }),
-      summary: 'Request a human review, due within ten days',
-    }),
-    (request) => shown(deps, requestReview(deps, callerOf(request), request.params.decisionId, request.body)),
-  );
-  app.post(
-    '/v1/decisions/:decisionId/review/answer',
-    operation('models:write', {
-      params: decisionParams,
-      operationId: 'answerDecisionReview',
-      response: { 200: decisionSchema },
-      body: z.strictObject({ outcome: z.enum(['upheld', 'changed']), answer: words }).meta({
-        title: 'ReviewAnswer',
-        examples: [{ outcome: 'changed', answer: 'Atrasos baixados pelo bureau.' }],
-      }),
-      problems: ['conflict'],
-      summary: 'Submit the outcome of a human review',
-    }),
-    (request) => shown(deps, answerReview(deps, callerOf(request), request.params.decisionId, request.body)),
   );
 };

@@ -27,19 +27,22 @@ type Input = z.output<typeof input>;
 
 const asOfOption = ({ asOf }: Input): string[] => (asOf === undefined ? [] : ['--as-of', asOf]);
 
-/** Trains a new version. */
-export const trainRun: RunKind<Input> = {
+/** Trains a new version, or rewords the champion. */
+export const trainRun: RunKind<Input & { rewords?: number | undefined }> = {
   name: trainKind,
-  input,
+  input: input.extend({ rewords: z.int().optional() }),
   subject: ({ model }) => model,
-  command: (one) => [
-    'model',
-    'train',
-    one.model,
-    '--json',
-    ...asOfOption(one),
-    ...(one.reason === undefined ? [] : ['--reason', one.reason]),
-  ],
+  command: (one) =>
+    one.rewords !== undefined
+      ? ['model', 'reword', one.model, '--json']
+      : [
+          'model',
+          'train',
+          one.model,
+          '--json',
+          ...asOfOption(one),
+          ...(one.reason === undefined ? [] : ['--reason', one.reason]),
+        ],
   failure: (model) => `Training of credit model ${model} failed`,
   docs,
 };

@@ -16,7 +16,7 @@ export type ChangeOptions = Overruling & { reason: string; json?: boolean };
 const requester = (reason: string): Requester => ({ by: runOrigin().startedBy, reason, at: new Date() });
 
 const awaitsSecondPerson =
-  'requested; it takes effect when a second person runs the same command or approves it in the portal';
+  'requested; it takes effect when a second person runs the same command or approves it in the portal; repeating it yourself does not count';
 
 /** Runs `lastro model promote`, which makes a version the champion. */
 export const promoteCommand = async (

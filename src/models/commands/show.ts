@@ -3,7 +3,7 @@ import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { findDecision } from '../decisions/decisions.ts';
 import { loadModels } from '../definition/registry.ts';
-import { judge, type Verdict, verdictJson } from '../gate/objections.ts';
+import { judge, noticeTexts, type Verdict, verdictJson } from '../gate/objections.ts';
 import { objectionLine, objectionText } from '../gate/wording.ts';
 import { readMonitoringResult } from '../monitoring/monitor.ts';
 import { binLabel } from '../scorecard/scorecard.ts';
@@ -39,7 +39,7 @@ const figures = ({ auc, aucError, ks }: Pick<Evaluation, 'auc' | 'aucError' | 'k
 /** Formats a short summary of a version and its evaluation. */
 export const showVersion = (
   { model, number, versionId, asOf, evaluation }: Version,
-  { objections, notices }: Pick<Verdict, 'objections' | 'notices'>,
+  { objections, notices, settled }: Verdict,
 ): string => {
   const { people, bad, unripe, outOfTime, recent } = evaluation;
   return [
@@ -51,7 +51,7 @@ export const showVersion = (
       ? [`  back-test: ${Math.round(recent.expected)} defaults predicted, ${recent.real} actual`]
       : []),
     ...objections.map((objection) => `  objection: ${objectionLine(objection)}`),
-    ...notices.map((notice) => `  notice: ${objectionText(notice)}`),
+    ...noticeTexts({ notices, settled }).map((notice) => `  notice: ${notice}`),
   ].join('\n');
 };
 

@@ -11,6 +11,7 @@ import { NoChampionError } from '../versions/changes.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
+import { monitoringText, nothingMeasured } from './monitoring-text.ts';
 import { showVersion } from './show.ts';
 
 const requireDay = (text: string | undefined): void => {
@@ -64,9 +65,37 @@ export const trainCommand = async (
   });
 };
 
+/** Runs `lastro model reword`, which gives the champion's scores the definition's current wording, as a new version. */
+export const rewordCommand = (
+  context: CliContext,
+  name: string,
+  { json }: { json?: boolean },
+): Promise<void> =>
+  withOpened(openModelDeps(context), async (deps) => {
+    const model = modelNamed(deps.catalogue, name);
+    const { champion } = await currentRoles(deps.pool, name);
+    if (champion === undefined) throw new NoChampionError(name);
+
+    const rewords = await findVersion(deps.pool, name, String(champion));
+    const reason = `rewording of version ${champion}`;
+    const { version, isNew } = await trainModel(deps, model, { reason, rewords, signal: context.signal });
+    const verdict = await judge(deps.pool, version);
+
+    const outcome =
+      version.number === champion
+        ? 'unchanged: the champion already has this wording'
+        : `it scores exactly as version ${champion}; next: lastro model promote ${name} ${version.number} --reason …`;
+    await writeOutput(
+      context,
+      json,
+      { ...version, ...verdictJson(verdict), isNew },
+      `${showVersion(version, verdict)}\n${outcome}`,
+    );
+  });
+
 export type MonitorCommandOptions = { asOf?: string; check?: boolean; json?: boolean };
 
-/** Runs `lastro model monitor`, which measures the champion and prints its alerts. */
+/** Runs `lastro model monitor`, which measures the champion and prints its alerts and figures. */
 export const monitorCommand = async (
   context: CliContext,
   name: string,
@@ -82,10 +111,6 @@ export const monitorCommand = async (
       return;
     }
     const { alerts, measured } = watch.report;
-    const nothing =
-      'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';
-    const summary = alerts.length > 0 ? `${alerts.length} alerts` : measured ? 'no alerts' : nothing;
-    const words = alerts.map((alert) => `${alert.severity} ${alert.month}: ${alert.words}`);
     const critical = alerts.filter(({ severity }) => severity === 'critical').map((alert) => alert.words);
     await reportOutcome(
       {
@@ -95,14 +120,9 @@ export const monitorCommand = async (
       { id: `lastro:model:${name}`, part: 'Lastro models', title: `Credit model ${name} needs attention` },
       { error: critical.length > 0 ? critical.join('; ') : undefined, docs: 'docs/data/models.md' },
     );
-    const lines = [
-      `${name}, version ${watch.number}, as of ${watch.report.asOf}: ${summary}`,
-      ...words.map((line) => `  ${line}`),
-      ...(watch.retrain === null ? [] : [`  a new version should be trained: ${watch.retrain}`]),
-    ];
-    await writeOutput(context, json, watch, lines.join('\n'));
+    await writeOutput(context, json, watch, monitoringText(name, watch));
     if (check && critical.length > 0) throw new ExpectedError(`${name}: ${critical.join('; ')}`, 1);
-    if (check && !measured) throw new ExpectedError(`${name}: ${nothing}`, 1);
+    if (check && !measured) throw new ExpectedError(`${name}: ${nothingMeasured}`, 1);
   });
 };
 

@@ -50,7 +50,7 @@ const variable = z.strictObject({
   justification: text.optional(),
 });
 
-/** A credit model's definition; see `docs/data/models.md`. Types are erased before a file runs, so this schema validates it. */
+/** A credit model's definition; see `docs/reference/models.md`. Types are erased before a file runs, so this schema validates it. */
 export const declarationSchema = z.strictObject({
   name,
   about: text,

@@ -6,6 +6,7 @@ import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
+import { isRewording } from '../versions/rewording.ts';
 import { roleHistory } from '../versions/roles.ts';
 import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
@@ -52,6 +53,8 @@ export const objectionsTo = ({
 
 export type Verdict = {
   readonly objections: Objection[];
+  /** Objections that were overruled for the champion, of which this version is a rewording. They stay overruled. */
+  readonly settled: Objection[];
   /** Findings that do not prevent a promotion. */
   readonly notices: Objection[];
   /** The champion that the version would replace, if there is one. */
@@ -67,8 +70,7 @@ export type Verdict = {
  */
 const comparisonWording = /than the champion|no good or no bad/;
 
-/** Evaluates the gate now, against the current champion. It reads only the database. */
-export const judge = async (db: Db, version: Version, { isAutomatic = false } = {}): Promise<Verdict> => {
+const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<Omit<Verdict, 'settled'>> => {
   const { model, number, evaluation, trainedAt } = version;
   const champions = (await roleHistory(db, model)).filter(({ role }) => role === 'champion');
   const current = champions.find(({ to }) => to === null)?.number;
@@ -100,9 +102,36 @@ export const judge = async (db: Db, version: Version, { isAutomatic = false } = 
   return { objections: [...objections, ...compared], notices, champion, pairing, lacksComparison };
 };
 
+/** Evaluates the gate now, against the current champion. It reads only the database. */
+export const judge = async (db: Db, version: Version, { isAutomatic = false } = {}): Promise<Verdict> => {
+  const verdict = await examine(db, version, isAutomatic);
+  const { objections, champion } = verdict;
+  if (champion === undefined || objections.length === 0 || !(await isRewording(db, version, champion)))
+    return { ...verdict, settled: [] };
+
+  const overruled = (await roleHistory(db, version.model))
+    .filter(({ role, number }) => role === 'champion' && number === champion)
+    .flatMap((each) => each.overruled);
+  // Earlier releases stored only an objection's text.
+  const keyOf = (each: Objection): string => (each.code === 'recorded' ? each.text : objectionId(each));
+  const isSettled = (objection: Objection): boolean =>
+    overruled.some((each) => [keyOf(objection), objectionText(objection)].includes(keyOf(each)));
+  return {
+    ...verdict,
+    objections: objections.filter((each) => !isSettled(each)),
+    settled: objections.filter(isSettled),
+  };
+};
+
+/** The notices of a verdict in English, followed by its settled objections. */
+export const noticeTexts = ({ notices, settled }: Pick<Verdict, 'notices' | 'settled'>): string[] => [
+  ...notices.map(objectionText),
+  ...settled.map((each) => `already overruled for the champion, which scores alike: ${objectionText(each)}`),
+];
+
 /** A verdict as the command line and the API return it. */
-export const verdictJson = ({ objections, notices }: Verdict) => ({
+export const verdictJson = ({ objections, notices, settled }: Verdict) => ({
   objections: objections.map(objectionText),
   objectionIds: objections.map(objectionId),
-  notices: notices.map(objectionText),
+  notices: noticeTexts({ notices, settled }),
 });

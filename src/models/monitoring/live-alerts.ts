@@ -3,7 +3,7 @@ import type { Live, ModelAlert } from './report.ts';
 import { formatInteger, percent } from './wording.ts';
 
 /** The minimum number of recent credit decisions needed to judge whether their distribution has drifted. */
-const minDecisions = 30;
+export const minDecisions = 30;
 
 /** Days without a decision before an alert fires. Three, so that a weekend does not trigger it. */
 const minSilentDays = 3;

@@ -205,7 +205,16 @@ export const validationReport = async (db: Db, version: Version, now: Date): Pro
   const promotions = (await roleHistory(db, model)).filter((each) => each.number === number);
 
   const sections: [string, Html][] = [
-    ['Conclusão', conclusion(verdict, version.evaluation, artefact, validation, promotions)],
+    [
+      'Conclusão',
+      conclusion(
+        { ...verdict, objections: [...verdict.objections, ...verdict.settled] },
+        version.evaluation,
+        artefact,
+        validation,
+        promotions,
+      ),
+    ],
     ['Dados', data(version, artefact, declaration, moment)],
     ['Variáveis', variables(version, artefact, declaration)],
     ['Coeficientes', coefficients(artefact, version.evaluation)],

@@ -16,6 +16,7 @@ import { judge, objectionsTo } from '../gate/objections.ts';
 import { objectionText } from '../gate/wording.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
 import { withInheritedCutOff } from '../versions/cut-off.ts';
+import { changesBeyondWording, scoreAlike } from '../versions/rewording.ts';
 import { addChallenger, currentRoles, lockRoles, promote, type Role } from '../versions/roles.ts';
 import {
   listVersions,
@@ -40,6 +41,8 @@ export type TrainOptions = {
   readonly asOf?: string | undefined;
   /** The reason for training, recorded in the audit trail. */
   readonly reason: string;
+  /** A version to repeat, on its own data, with the definition's wording. The result gets no role. */
+  readonly rewords?: Version | undefined;
   readonly signal?: AbortSignal;
 };
 
@@ -93,8 +96,8 @@ const assignRole = async (
 ): Promise<Role | null> => {
   await lockRoles(tx, version.model);
   const isAutomatic = declaration.promote === 'gate';
-  const { objections, champion } = await judge(tx, version, { isAutomatic });
-  if (objections.length > 0) return null;
+  const { objections, settled, champion } = await judge(tx, version, { isAutomatic });
+  if (objections.length > 0 || settled.length > 0) return null;
 
   if (isAutomatic && !(await needsTwoPeople(tx, version))) {
     await promote(deps, tx, version, given);
@@ -105,6 +108,55 @@ const assignRole = async (
   return 'challenger';
 };
 
+type Fit = { readonly moment: TrainingAsOf; readonly fitted: FittedVersion };
+
+/** Trains a stored version again, with its as-of date, table snapshots and algorithm. */
+const refit = async (
+  deps: TrainDeps,
+  version: Version,
+  declaration: ModelDeclaration,
+  signal?: AbortSignal,
+): Promise<Fit> => {
+  const { moment } = await readProvenance(deps.pool, version);
+  const artefact = await loadArtefact(deps.pool, version.model, version.number);
+  const options = { moment, imported: importedModelOf(artefact), algorithm: artefact.algorithm ?? 1, signal };
+  return { moment, fitted: await fitVersion(deps, declaration, options) };
+};
+
+/** @throws ExpectedError if the definition changes more than the wording, or the scores would change */
+const fitRewording = async (
+  deps: TrainDeps,
+  original: Version,
+  declaration: ModelDeclaration,
+  signal: AbortSignal,
+): Promise<Fit> => {
+  const { model, number } = original;
+  const changed = changesBeyondWording((await readProvenance(deps.pool, original)).declaration, declaration);
+  if (changed.length > 0)
+    throw new ExpectedError(
+      `The definition changes more than the wording of version ${number}: ${changed.join(', ')}. Undo that, or run \`lastro model train ${model}\`.`,
+      1,
+    );
+
+  const fit = await refit(deps, original, declaration, signal);
+  if (scoreAlike(fit.fitted.artefact, await loadArtefact(deps.pool, model, number))) return fit;
+  throw new ExpectedError(
+    `Version ${number} does not give the same scores when trained again, so it cannot be reworded. Run \`lastro model train ${model}\`.`,
+    1,
+  );
+};
+
+const fitAnew = async (
+  deps: TrainDeps,
+  asOf: string,
+  declaration: ModelDeclaration,
+  signal: AbortSignal,
+): Promise<Fit> => {
+  const moment = { asOf, snapshots: await currentSnapshots(deps, declaration) };
+  const imported = await readImportedModel(declaration);
+  return { moment, fitted: await fitVersion(deps, declaration, { moment, imported, signal }) };
+};
+
 /**
  * Trains a version and stores it with the snapshots of its data. If it passes the gate it becomes the challenger, or
  * the champion if the definition leaves that to the gate. The same definition, day and snapshots give the same version.
@@ -113,30 +165,25 @@ const assignRole = async (
 export const trainModel = (
   deps: TrainDeps,
   declaration: ModelDeclaration,
-  { asOf, reason, signal }: TrainOptions,
+  { asOf, reason, rewords, signal }: TrainOptions,
 ) => {
   const { pool, lake, clock } = deps;
   const { name: model } = declaration;
-  const input = { model, asOf };
+  const input = { model, asOf, rewords: rewords?.number };
   return runUnderLease(
     { pool, clock, signal },
     { kind: trainKind, subject: model, source: 'lake', input },
     async (run) => {
-      const moment = {
-        asOf: asOf ?? dayInBrazil(clock()),
-        snapshots: await currentSnapshots(deps, declaration),
-      };
-      run.note(`training as of ${moment.asOf}`);
-      const fitted = await fitVersion(deps, declaration, {
-        moment,
-        imported: await readImportedModel(declaration),
-        signal: run.signal,
-      });
+      const day = rewords?.asOf ?? asOf ?? dayInBrazil(clock());
+      run.note(`training as of ${day}`);
+      const { moment, fitted } = await (rewords
+        ? fitRewording(deps, rewords, declaration, run.signal)
+        : fitAnew(deps, day, declaration, run.signal));
       const { champion } = await currentRoles(pool, model);
       const validation = await validate(deps, declaration, await scoresOf(deps, fitted.artefact));
       const pairings = await compareWithOthers(deps, fitted, { declaration, moment }, champion);
       const objections = objectionsTo({
-        isAutomatic: declaration.promote === 'gate',
+        isAutomatic: declaration.promote === 'gate' && !rewords,
         artefact: await withInheritedCutOff(pool, fitted.artefact, champion),
         declaration,
         evaluation: fitted.evaluation,
@@ -173,7 +220,7 @@ export const trainModel = (
             detail: { versionId, reason, objections },
           });
           await notifyArea(deps, tx, { type: 'model.trained', areaId, at: run.at, model, version: number });
-          role = await assignRole(deps, tx, { version, declaration }, given);
+          if (!rewords) role = await assignRole(deps, tx, { version, declaration }, given);
         }
         await run.finish(tx, {
           counts: { version: version.number, people: fitted.evaluation.people },
@@ -190,10 +237,9 @@ export const trainModel = (
  * Returns the stored and the new hash, which are equal if the result is byte-identical.
  */
 export const reproduceVersion = async (deps: TrainDeps, version: Version, signal?: AbortSignal) => {
-  const { declaration, moment } = await readProvenance(deps.pool, version);
-  const artefact = await loadArtefact(deps.pool, version.model, version.number);
-  const options = { moment, imported: importedModelOf(artefact), algorithm: artefact.algorithm ?? 1, signal };
-  return { expected: version.versionId, found: (await fitVersion(deps, declaration, options)).versionId };
+  const { declaration } = await readProvenance(deps.pool, version);
+  const { fitted } = await refit(deps, version, declaration, signal);
+  return { expected: version.versionId, found: fitted.versionId };
 };
 
 /** Computes the validation counts of a version that was stored without them, from its snapshots. */

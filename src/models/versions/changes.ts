@@ -78,17 +78,18 @@ export const requestPromotion = async (
   await lockRoles(tx, model);
   if ((await currentRoles(tx, model)).champion === number) return 'applied';
 
-  const { objections } = await judge(tx, version);
+  const { objections, settled } = await judge(tx, version);
   const standing = despiteObjections
     ? []
     : objections.filter((each) => !overrule.includes(objectionId(each)));
   if (standing.length > 0) throw new ObjectionsError(model, number, standing);
 
   const { from: cutOff, maxProbability = null } = (await loadWithCutOff(tx, model, number)).approve;
-  const terms = { value: number, cutOff, maxProbability, overruled: objections };
+  const overruled = [...objections, ...settled];
+  const terms = { value: number, cutOff, maxProbability, overruled };
   const reason = await authorize(tx, version, { change: 'promote', ...terms }, request);
   if (reason === undefined) return 'requested';
-  await promote(deps, tx, version, { by, at, reason, overruled: objections });
+  await promote(deps, tx, version, { by, at, reason, overruled });
   return 'applied';
 };
 

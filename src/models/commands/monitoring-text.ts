@@ -1,0 +1,70 @@
+import { minDecisions } from '../monitoring/live-alerts.ts';
+import type { MonitoringResult } from '../monitoring/monitor.ts';
+import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
+
+export const nothingMeasured =
+  'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';
+
+const newestMonths = 3;
+
+const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
+
+const figure = (value: number | null): string => value?.toFixed(3) ?? 'unknown';
+
+const psiText = ({ psi, psiLimit }: { psi: number | null; psiLimit: number }): string =>
+  `PSI ${figure(psi)} (limit ${figure(psiLimit)})`;
+
+const monthText = (figures: MonthFigures): string => {
+  const { month, applications, approvalRate, expected, real } = figures;
+  const outcomes =
+    expected && real
+      ? `AUC ${figure(real.auc)} (predicted ${figure(expected.auc)}), defaults ${percent(real.defaultRate)} (predicted ${percent(expected.defaultRate)})`
+      : 'outcomes not known yet';
+  return `${month.slice(0, 7)}: ${applications} applications, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
+};
+
+const driftLines = (drift: readonly Drift[]): string[] =>
+  drift
+    .toSorted((one, other) => other.psi - one.psi)
+    .slice(0, 1)
+    .map((each) => `  most shifted of ${drift.length} variables: ${each.variable}, ${psiText(each)}`);
+
+/** The newest months, and the newest ones with outcomes, which may be a year older. */
+const lakeLines = ({ figures, drift }: Report): string[] => {
+  if (figures.length === 0) return ['lake: no dated applications, and no rows loaded since training'];
+
+  const shown = [...figures.filter(({ real }) => real).slice(-newestMonths), ...figures.slice(-newestMonths)];
+  return [...figures.filter((each) => shown.includes(each)).map(monthText), ...driftLines(drift)];
+};
+
+const liveLines = (recent: Live['recent'] | undefined): string[] => {
+  if (!recent) return ['live: no recent decisions'];
+
+  const { decisions, days, approvalRate, expectedApprovalRate: expected, referralRate, drift } = recent;
+  const count = `live: ${decisions} decision(s) in ${days} day(s)`;
+  if (decisions < minDecisions) return [`${count}, too few to measure (${minDecisions} are needed)`];
+
+  const approved = `${percent(approvalRate)} approved${expected === null ? '' : ` (predicted ${percent(expected)})`}`;
+  return [
+    `${count}, ${approved}, ${percent(referralRate)} referred, ${psiText(recent)}`,
+    ...driftLines(drift),
+  ];
+};
+
+const summaryOf = ({ alerts, measured, figures, live }: Report): string => {
+  if (alerts.length > 0) return `${alerts.length} alerts`;
+  if (!measured) return nothingMeasured;
+  return figures.length === 0 && (live?.recent?.decisions ?? 0) < minDecisions
+    ? 'too little to measure'
+    : 'no alerts';
+};
+
+/** Formats a monitoring run: its alerts, then the figures behind them. */
+export const monitoringText = (model: string, { number, report, retrain }: MonitoringResult): string => {
+  const lines = [
+    ...report.alerts.map(({ severity, month, words }) => `${severity} ${month}: ${words}`),
+    ...(retrain === null ? [] : [`a new version should be trained: ${retrain}`]),
+    ...(report.measured ? [...lakeLines(report), ...liveLines(report.live?.recent)] : []),
+  ];
+  return [`${model}, version ${number}, as of ${report.asOf}: ${summaryOf(report)}`, ...lines].join('\n  ');
+};
