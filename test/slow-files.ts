@@ -63,6 +63,7 @@ export const slowFiles: readonly string[] = [
   'src/models/monitoring/monitoring.pg.test.ts',
   'src/models/portfolio.pg.test.ts',
   'src/models/training/training.pg.test.ts',
+  'src/models/versions/rewording.pg.test.ts',
   'src/orders/changes/limits.pg.test.ts',
   'src/orders/changes/stored.pg.test.ts',
   'src/orders/document/document.pg.test.ts',

@@ -57,10 +57,28 @@ const typeIn = (nodes: readonly Node[]): string =>
     .toLowerCase()
     .replace(/^\[(.*)\]/, '$1');
 
+const dayMs = 86_400_000;
+
+/** Decodes a date in the binary form in which SSMS scripted it until 2012. */
+const binaryDate = (bytes: Buffer, type: string): string | undefined => {
+  const after = (year: string, ms: number): string =>
+    new Date(Date.parse(`${year}-01-01T00:00:00Z`) + ms).toISOString().slice(0, -1);
+
+  if (type === 'date' && bytes.length === 4)
+    return after('0001', bytes.readUIntLE(0, 3) * dayMs).slice(0, 10);
+  if (type === 'datetime' && bytes.length === 8)
+    return after('1900', bytes.readInt32BE(0) * dayMs + Math.round((bytes.readUInt32BE(4) * 10) / 3));
+  return type === 'smalldatetime' && bytes.length === 4
+    ? after('1900', bytes.readUInt16BE(0) * dayMs + bytes.readUInt16BE(2) * 60_000)
+    : undefined;
+};
+
 const cast = (value: string, type: string): string => {
   const [, hex] = /^'\\x(\w*)'::bytea$/.exec(value) ?? [];
   if (hex !== undefined && type.startsWith('nvarchar'))
     return `'${Buffer.from(hex, 'hex').toString('utf16le').replaceAll("'", "''")}'`;
+  const date = hex === undefined ? undefined : binaryDate(Buffer.from(hex, 'hex'), type);
+  if (date !== undefined) return `CAST('${date}' AS ${storageType(type)})`;
   // The `date…` types are stored as text, with a space before the time and before the UTC offset.
   const spaced = /^date/.test(type)
     ? value.replace(/^('[\d-]+)T([\d:.]+)/, '$1 $2 ').replace(" '", "'")

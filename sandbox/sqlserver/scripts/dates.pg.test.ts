@@ -29,6 +29,9 @@ it.for([
   ['date', "SET DATEFORMAT dmy INSERT T (Dia) SELECT '10/02/1995'"],
   ['date', "INSERT T (Dia) VALUES (CONVERT(date, '10/02/1995', 103))"],
   ['datetime2', `SET DATEFORMAT dmy ${insert('19900101')} UPDATE T SET Dia = '10/02/1995'`],
+  ['date', 'INSERT T (Dia) VALUES (CAST(0x0D1D0B00 AS Date))'],
+  ['datetime', 'INSERT T (Dia) VALUES (CAST(0x000087B2008C1360 AS DateTime))'],
+  ['smalldatetime', 'INSERT T (Dia) VALUES (CAST(0x87B201FE AS SmallDateTime))'],
 ] as const)('a %s is the 10th of February in %s', async ([type, script]) => {
   expect(await load(type, script)).toMatchObject({ days: ['1995-02-10'], skipped: [], notices: [] });
 });

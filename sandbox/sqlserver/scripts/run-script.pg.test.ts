@@ -118,3 +118,14 @@ it('lists what it skips by line, without passwords, and goes on', async () => {
 `);
   expect(await rowsOf('fim')).toEqual([]);
 });
+
+it('converts strings to bits and integers to binary values, as SQL Server does', async () => {
+  const script = `CREATE TABLE Flags (Ativo bit, Curto binary, Longo binary(2), Nota varchar(5))
+    INSERT Flags VALUES ('True', 1, 258, 'true'), (N'false', 0, 1, NULL)`;
+
+  expect(await skippedBy(script)).toEqual([]);
+  expect(await rowsOf('flags')).toEqual([
+    { ativo: 0, curto: Buffer.of(0), longo: Buffer.of(0, 1), nota: null },
+    { ativo: 1, curto: Buffer.of(1), longo: Buffer.of(1, 2), nota: 'true' },
+  ]);
+});

@@ -4,7 +4,7 @@ import { messageOf } from '../../../src/shared/errors.ts';
 import { isWord, treeOf } from '../dialect.ts';
 import { UnsupportedError } from '../errors.ts';
 import { isSetting, runStatement } from '../run-statement.ts';
-import { withIsoDates } from './date-constants.ts';
+import { withTypedConstants } from './constants.ts';
 import { type DateFormat, DateOrderError, isDayFirst } from './dates.ts';
 import { assign, evaluate, substitute, type Variables } from './evaluate.ts';
 import {
@@ -99,7 +99,7 @@ const runChange = ({ pool, session }: Batch, sql: string, line: number): Promise
     if (isDayFirst(reading.format)) await tx.query("SET LOCAL datestyle = 'ISO, DMY'");
     await runStatement(
       tx,
-      await withIsoDates(tx, sql, { reading, onRead: (date) => noteDate(session, line, date) }),
+      await withTypedConstants(tx, sql, { reading, onRead: (date) => noteDate(session, line, date) }),
     );
   });
 

@@ -77,9 +77,9 @@ export const setDateFormat = (session: ScriptSession, text: string): boolean => 
 
 /** Options that change no stored value, or are set to what the stand-in does anyway. */
 const neutralOptions = [
-  /^(nocount|xact_abort|arithabort|arithignore|quoted_identifier|cursor_close_on_commit) (on|off)$/,
-  /^(ansi_warnings|concat_null_yields_null|ansi_null_dflt_on) on$/,
-  /^(numeric_roundabort|ansi_null_dflt_off|implicit_transactions|noexec|parseonly|fmtonly) off$/,
+  /^(nocount|xact_abort|arithabort|arithignore|quoted_identifier|cursor_close_on_commit|implicit_transactions) (on|off)$/,
+  /^(ansi_warnings|concat_null_yields_null|ansi_null_dflt_on|ansi_defaults) on$/,
+  /^(numeric_roundabort|ansi_null_dflt_off|noexec|parseonly|fmtonly) off$/,
   /^(identity_insert|statistics|transaction isolation|lock_timeout|deadlock_priority|textsize)\b/,
   /^(rowcount 0|datefirst 7)$/,
 ];

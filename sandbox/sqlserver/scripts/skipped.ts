@@ -31,14 +31,16 @@ export const skippedText = (file: string, skipped: readonly Skipped[]): string =
   return `Skipped ${skipped.length} statement(s) of ${file}. A certificate covers only what is served.\n${entries.join('')}`;
 };
 
-const isAboutAccess = ({ statement }: Skipped): number =>
-  Number(/^(\w+ (login|user|role|authorization)|grant|deny|revoke)\b/i.test(statement));
+const isAboutAccess = ({ statement }: Skipped): boolean =>
+  /^(\w+ (login|user|role|authorization)|grant|deny|revoke)\b/i.test(statement);
 
 /** One sentence on the skipped statements, for a certificate. It omits the reasons, which may quote values. */
 export const skippedSentence = (skipped: readonly Skipped[]): string => {
-  const sorted = skipped.toSorted((one, other) => isAboutAccess(one) - isAboutAccess(other));
-  const groups = Map.groupBy(sorted, ({ statement }) =>
-    statement.replace(/\s+(values|set|where|select)\b.*/i, ''),
+  const sorted = skipped.toSorted((one, other) => Number(isAboutAccess(one)) - Number(isAboutAccess(other)));
+  const groups = Map.groupBy(sorted, (each) =>
+    isAboutAccess(each)
+      ? 'users and permissions'
+      : each.statement.replace(/\s+(values|set|where|select)\b.*/i, ''),
   );
   const entries = [...groups].map(([statement, own]) => `${statement} (${linesOf(own)})`);
 

@@ -20,7 +20,7 @@ const promoteAs = (person: string, version: string, ...flags: string[]) => {
 
 beforeAll(async () => {
   desk = await openModelDesk({ portfolio: false });
-  await desk.load('c.r', fileOf(1_000, 1));
+  await desk.load('c.r', fileOf(700, 1));
   await desk.text('new', 'r', '--from', 'c.r', '--target', 'mau');
   await desk.model('train', 'r');
 

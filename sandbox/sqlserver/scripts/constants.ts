@@ -5,7 +5,7 @@ import { isWord, type Node, sourceText, splitAtCommas, treeOf } from '../dialect
 import { pathSql } from '../storage.ts';
 import { type DateFormat, type DateReading, type ReadDate, readDate } from './dates.ts';
 
-// Finds the string constants that a statement converts to dates, and rewrites them so that PostgreSQL reads them
+// Finds the constants that a statement converts to dates, bits or binary values, and rewrites them so that PostgreSQL reads them
 // as SQL Server would.
 
 type Column = { readonly name: string; readonly type: string; readonly isListed: boolean };
@@ -35,6 +35,13 @@ const typeOf = ({ columns }: Context, node: Node | undefined): string =>
 /** Rewrites a value of `type`. */
 const value = (context: Context, nodes: readonly Node[], type: string): string => {
   const [only, more] = solid(nodes);
+  const constant = only && !more ? sourceText(only) : '';
+  if (type === 'bit' && /^N?'(true|false)'$/i.test(constant)) return /true/i.test(constant) ? ' 1 ' : ' 0 ';
+  if (/^binary\b/.test(type) && /^\d{1,9}$/.test(constant)) {
+    // An integer is padded or cut on the left.
+    const digits = 2 * Number(/\d+/.exec(type)?.[0] ?? 1);
+    return ` 0x${Number(constant).toString(16).padStart(digits, '0').slice(-digits)} `;
+  }
   if (only?.kind !== 'text' || more || !/^(small)?date/.test(type)) return rewrite(context, nodes);
 
   const date = readDate(only.text.replace(/^N?'|'$/gi, ''), type, context.reading);
@@ -96,16 +103,16 @@ const rewrite = (context: Context, nodes: readonly Node[]): string => {
 };
 
 /**
- * Rewrites the date constants of an INSERT, UPDATE, DELETE or MERGE as `yyyy-mm-dd`.
+ * Rewrites the constants of an INSERT, UPDATE, DELETE or MERGE that SQL Server converts implicitly.
  * @throws DateOrderError
  */
-export const withIsoDates = async (
+export const withTypedConstants = async (
   db: Db,
   sql: string,
   options: Omit<Context, 'columns'>,
 ): Promise<string> => {
   const [head] = /^(insert|update|delete|merge)\s+((into|from)\s+)?/i.exec(sql) ?? [];
-  if (head === undefined || !/'\s*\d+[/.-]\d+[/.-]\d/.test(sql)) return sql;
+  if (head === undefined) return sql;
 
   const { rows: columns } = await db.query<Column>(
     `SELECT attname AS name, declared AS type, attidentity = '' AND attgenerated = '' AS "isListed"
@@ -113,5 +120,7 @@ export const withIsoDates = async (
      WHERE attrelid = to_regclass($1) ORDER BY attnum`,
     [pathSql(pathAt(treeOf(sql.slice(head.length, head.length + 400)), 0).path)],
   );
-  return rewrite({ ...options, columns }, treeOf(sql));
+  const mayConvert =
+    /'(\s*\d+[/.-]\d+[/.-]\d|true'|false')/i.test(sql) || columns.some(({ type }) => /^binary\b/.test(type));
+  return mayConvert ? rewrite({ ...options, columns }, treeOf(sql)) : sql;
 };
