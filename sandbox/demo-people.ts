@@ -19,6 +19,7 @@ export type DemoPerson = {
 const operator = [
   'orders:read',
   'orders:write',
+  'orders:contacts',
   'mandates:read',
   'mandates:write',
   'quorum:decide',

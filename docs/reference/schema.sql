@@ -590,6 +590,7 @@ CREATE TRIGGER envelopes_released_files BEFORE DELETE ON envelopes FOR EACH ROW 
 CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW WHEN (new.desfecho_assinatura IS NOT NULL) EXECUTE FUNCTION encerrar_suspensao();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
+CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
 
 CREATE TABLE envelopes_a_exportar (

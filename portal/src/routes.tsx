@@ -71,6 +71,7 @@ const page = <Path extends string, Name extends string = never>(
 
 const start = createRoute({ getParentRoute: () => root, path: '/', component: Start });
 
+const today = lazyRouteComponent(() => import('./pages/today/today.tsx'), 'TodayPage');
 const orders = lazyRouteComponent(() => import('./pages/orders/orders.tsx'), 'OrdersPage');
 const newOrder = lazyRouteComponent(() => import('./pages/new-order/new-order.tsx'), 'NewOrderPage');
 const orderSheet = lazyRouteComponent(() => import('./pages/order-sheet/order-sheet.tsx'), 'OrderSheetPage');
@@ -99,8 +100,9 @@ const admin = lazyRouteComponent(() => import('./pages/admin/admin.tsx'), 'Admin
 
 const tree = root.addChildren([
   start,
+  page('/hoje', 'orders:read', today),
   page('/ordens', 'orders:read', orders, 'visao', 'busca', 'area', 'motivo', 'de', 'ate', 'ordem', 'pagina'),
-  page('/ordens/nova', 'orders:write', newOrder, 'cnpj', 'como'),
+  page('/ordens/nova', 'orders:write', newOrder, 'cnpj', 'como', 'refazer'),
   page('/ordens/planilha', 'orders:write', orderSheet),
   page('/ordens/$orderKey', 'orders:read', order),
   page('/revisao', 'orders:review', reviews),

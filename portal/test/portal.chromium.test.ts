@@ -5,6 +5,7 @@ import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
+import { followUpTests } from './chromium/following-up.ts';
 import { formatTests } from './chromium/formats.ts';
 import { grantTests } from './chromium/grants.ts';
 import { groundTests } from './chromium/grounds.ts';
@@ -47,6 +48,7 @@ describe.skipIf(missing !== undefined)(
     failureTests();
     reportTests();
     reviewTests();
+    followUpTests();
     signedPdfTests();
     journeyTests();
     dutyByKeyboardTests();

@@ -185,6 +185,7 @@ export type PartyPresentation = {
   lastValidDay: string | null;
   validity: string | null;
   role: string;
+  spouseNote?: string;
   reviews: string[];
   grounds?: PowerGround[];
 };
@@ -422,6 +423,17 @@ export type NewOrder = {
   requester: { type: 'company'; document: string } | { type: 'person'; document: string };
   requestedBy?: string | null;
   guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[] | null;
+  guarantorDetails?:
+    | {
+        document: string;
+        name?: string | null;
+        birthDate?: string | null;
+        email?: string | null;
+        maritalStatus?: 'unmarried' | 'married' | 'married_separate_property' | null;
+        spouse?: { document: string; name: string; email: string } | null;
+        spouseSigns?: boolean | null;
+      }[]
+    | null;
   representatives?:
     | {
         document: string;
@@ -679,6 +691,15 @@ export type ReviewQuestion =
       } | null;
       fact: string;
       text: string;
+      declared?: {
+        document: string;
+        name?: string;
+        birthDate?: string;
+        email?: string;
+        maritalStatus?: 'unmarried' | 'married' | 'married_separate_property';
+        spouse?: { document: string; name: string; email: string };
+        spouseSigns?: boolean;
+      };
     }
   | {
       kind: 'term';
@@ -793,7 +814,7 @@ export type AreaStandards = {
   active: boolean;
   platforms: { key: string; name: string }[];
   signatureMethods: { key: string; name: string }[];
-  powers: { key: string; name: string; consultsPowers: boolean }[];
+  powers: { key: string; name: string; consultsPowers: boolean; guarantee: 'fianca' | 'aval' }[];
   requesterTypes: ('company' | 'person')[];
   amount: { required: boolean; minCents: number | null; maxCents: number | null };
   guarantors: { min: number; max: number };
@@ -804,6 +825,8 @@ export type AreaStandards = {
 export type SignerContacts = {
   items: { id: string; document: string; name: string | null; email: string | null; phone: string | null }[];
 };
+
+export type StoredRequest = { request: Record<string, unknown> };
 
 export type Withdrawal = { reason: string };
 
@@ -1133,6 +1156,17 @@ export type NewOrders = {
     requester: { type: 'company'; document: string } | { type: 'person'; document: string };
     requestedBy?: string | null;
     guarantors?: ({ type: 'company'; document: string } | { type: 'person'; document: string })[] | null;
+    guarantorDetails?:
+      | {
+          document: string;
+          name?: string | null;
+          birthDate?: string | null;
+          email?: string | null;
+          maritalStatus?: 'unmarried' | 'married' | 'married_separate_property' | null;
+          spouse?: { document: string; name: string; email: string } | null;
+          spouseSigns?: boolean | null;
+        }[]
+      | null;
     representatives?:
       | {
           document: string;
@@ -3601,6 +3635,7 @@ export type Api = {
   'GET /v1/areas': { answer: Areas };
   'GET /v1/areas/{areaId}/standards': { answer: AreaStandards };
   'GET /v1/orders/{orderKey}/contacts': { answer: SignerContacts };
+  'GET /v1/orders/{orderKey}/request': { answer: StoredRequest };
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
   'POST /v1/orders/{orderKey}/not-signed': { body?: { reason?: string | null } | null; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };

@@ -97,6 +97,22 @@ describe('data that blocks a rollback to release 0.4.0', () => {
     expect(await releaseStarts('0.4.0')).toBe(true);
   });
 
+  it("release 0.4.0 refuses to start while an order that gives a guarantor's details is undecided", async () => {
+    await desk.apply({ companies: [company(1)] });
+    const document = cpfNumber(77);
+    const { orderKey } = await desk.orderFor(cnpjNumber(1), {
+      guarantors: [{ type: 'person', document }],
+      guarantorDetails: [{ document, name: 'Ivo Lins', birthDate: '1970-03-15', maritalStatus: 'unmarried' }],
+    });
+
+    expect(await releaseStarts('0.4.0')).toBe(false);
+    await expect(prepareFourth()).rejects.toThrow(orderKey);
+
+    await post(`${orderKey}/cancel`, {});
+    await prepareFourth();
+    expect(await releaseStarts('0.4.0')).toBe(true);
+  });
+
   it('release 0.4.0 refuses to start while an open order has a signature dated by its day', async () => {
     await desk.apply({ companies: [company(1)] });
     const { orderKey } = await desk.orderFor(cnpjNumber(1));

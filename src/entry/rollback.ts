@@ -75,6 +75,11 @@ const addedAfterFourthRelease: Restriction[] = [
         WHERE d.envelope_id = e.envelope_id AND (reescrito OR aceites <> '[]')))`,
   },
   {
+    what: 'Open orders with guarantorDetails',
+    advice: 'Complete, cancel or withdraw them',
+    sql: `SELECT envelope_id AS name FROM order_states WHERE (is_open OR is_undecided) AND pedido ? 'guarantorDetails'`,
+  },
+  {
     what: 'Orders that the upgrade put on hold',
     advice: 'Review or withdraw them',
     sql: 'SELECT envelope_id AS name FROM orders_held_by_upgrade',

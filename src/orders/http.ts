@@ -17,6 +17,7 @@ import { cancelOrder, placeOrder } from './orders.ts';
 import { areaStandards, findAreas } from './request/areas.ts';
 import { readLargeBody } from './request/check-order.ts';
 import { areaKey, orderRequestSchema } from './request/request.ts';
+import { addStoredRequestRoute } from './request/stored-request.ts';
 import { waitForDecision, waitQuery } from './request/wait.ts';
 import { reviewSchema } from './review/review.ts';
 import { reviewOrder } from './review/review-order.ts';
@@ -244,6 +245,7 @@ export const orderRoutes =
     );
     addAreas(app, deps);
     addContactsRoute(app, deps);
+    addStoredRequestRoute(app, deps);
     void signingRoutes(deps)(app);
     void deskRoutes(deps)(app);
     void documentRoutes(deps)(app);

@@ -58,6 +58,7 @@ export type {
 } from './contract.ts';
 export { defaultGuarantorPower, hasAmount, type Precedence, withoutAlias } from './contract.ts';
 export { contractVersion, withContract } from './contract-version.ts';
+export { birthdaysOf } from './people.ts';
 export type { AreaParameters, Partners, ReferenceData };
 export {
   lastChange,

@@ -83,6 +83,11 @@ const birthday = (born: string, age: number): string => {
   return isLocalDate(date) ? date : `${date.slice(0, 4)}-03-01`;
 };
 
+export const birthdaysOf = (born: string): NonNullable<CivilRecord['birthdays']> => ({
+  sixteenth: startOfDay(birthday(born, 16)),
+  eighteenth: startOfDay(birthday(born, 18)),
+});
+
 const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
   const { cpf, data_nascimento: born, estado_civil: status, regime_bens: regime } = given;
   // If a civil record lists the person as their own spouse or assistant (who co-signs for someone of limited
@@ -91,9 +96,7 @@ const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
   const spouse = given.conjuge === cpf ? null : given.conjuge;
   return {
     ...contactOf(given),
-    birthdays: born
-      ? { sixteenth: startOfDay(birthday(born, 16)), eighteenth: startOfDay(birthday(born, 18)) }
-      : null,
+    birthdays: born ? birthdaysOf(born) : null,
     emancipated: given.emancipada,
     capacity: given.capacidade ? capacities[given.capacidade] : null,
     assistants: assistants ?? null,

@@ -297,6 +297,48 @@ const orderSteps: Step[] = [
       return { ...order, isInEffect: (as = bank.author) => hasQuorum(bank, orderOf(order.cnpj), as) };
     },
   },
+  {
+    name: "the confirmation of a guarantor's details, kept for later orders",
+    operationId: 'reviewOrder',
+    gain: 'excluded',
+    request: async (bank) => {
+      const { cnpj } = await newCompany(bank);
+      const document = cpfNumber(1_000 + bank.next());
+      const spouse = { document: cpfNumber(900), name: 'Eva Lins', email: 'eva@example.com' };
+      const details = {
+        document,
+        name: 'Ivo Lins',
+        birthDate: '1970-03-15',
+        maritalStatus: 'married',
+        spouse,
+      };
+      const order = () =>
+        orderOf(cnpj, { guarantors: [{ type: 'person', document }], guarantorDetails: [details] });
+
+      const { orderKey } = await settled(
+        bank,
+        (await bank.post('/v1/orders', bank.author, order())).orderKey,
+      );
+      const path = `/v1/orders/${orderKey}/review`;
+      const { questions, digest } = await bank.get(path, bank.approver);
+      const settlements = [{ kind: 'fact', party: 1, fact: questions[0].fact, outcome: 'holds' }];
+      const review = {
+        reason: 'Conferido com a certidão.',
+        evidence: 'Certidão',
+        settlements,
+        digest,
+        keep: { until },
+      };
+
+      return {
+        shown: questions,
+        changes: [{ declared: details }],
+        approve: (as) => bank.call('POST', path, as, review),
+        isInEffect: (as = bank.author) => hasQuorum(bank, order(), as),
+        alter: async () => Object.assign(spouse, { email: 'outra@example.com' }),
+      };
+    },
+  },
   ceilingStep('a higher ceiling for the reading of a rule', {
     fields: (text) => ({ rules: [{ power: '*', review: true, text }] }),
     answer: ({ rule }) => ({

@@ -65,7 +65,7 @@ export const Frame = () => {
           <button type="button" className="find" onClick={search}>
             <IconSearch size={16} stroke={1.8} aria-hidden />
             <span className="cut">
-              {may('orders:read') ? 'Empresa, CNPJ, contrato ou número' : 'Ir para'}
+              {may('orders:read') ? 'Empresa, pessoa, CNPJ ou contrato' : 'Ir para'}
             </span>
             <Kbd>Ctrl K</Kbd>
           </button>
@@ -74,7 +74,7 @@ export const Frame = () => {
               to="/ordens/nova"
               className="wide-only"
               // Show only one filled button per page: other pages have their own primary action.
-              variant={path === '/ordens' ? 'filled' : 'default'}
+              variant={path === '/ordens' || path === '/hoje' ? 'filled' : 'default'}
               leftSection={<IconPlus size={15} stroke={2} aria-hidden />}
             >
               Nova ordem

@@ -1,17 +1,17 @@
 import { Kbd } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
 import { createSpotlight, Spotlight } from '@mantine/spotlight';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { useNavigate } from '@tanstack/react-router';
 import { type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import type { OrderSummary } from '../../../src/client/openapi.ts';
-import { counted, document } from '../format.ts';
+import { counted, document, money } from '../format.ts';
 import { useApiQuery } from '../parts/api-query.ts';
+import { type FoundCompany, useFound } from '../parts/found.ts';
 import { useNames } from '../parts/names.ts';
 import { StateWord } from '../parts/state.tsx';
 import { useDesk } from '../session/session.tsx';
 import { orderState } from '../words/order-state.ts';
-import { actWords, partyName } from '../words/words.ts';
+import { partyName } from '../words/words.ts';
 import { useSections } from './sections.ts';
 import '@mantine/spotlight/styles.layer.css';
 
@@ -31,34 +31,30 @@ const chooseFirst = (): HTMLElement | null => {
 };
 
 /**
- * The command palette: searches companies, orders and actions. With no text, it lists recent orders and
+ * The command palette: searches companies, people, orders and actions. With no text, it lists recent orders and
  * pages.
  */
 const Palette = ({ onClose }: { onClose: () => void }) => {
   const { may } = useDesk();
   const navigate = useNavigate();
   const [text, setText] = useState('');
-  const [searchText] = useDebouncedValue(text.trim(), 150);
+  const found = useFound(text);
+  const { q: searchText, companies, signers, isOld } = found;
   useEffect(() => spotlight.open(), []);
   const mayRead = may('orders:read');
-  const found = useApiQuery('GET /v1/search', {
-    query: { q: searchText },
-    when: mayRead && searchText.length > 1,
-    keep: true,
-  });
   const recent = useApiQuery('GET /v1/orders', { query: { limit: 5 }, when: mayRead && searchText === '' });
-  const orders = (searchText === '' ? recent.data?.items : found.data?.orders) ?? [];
-  const companies = searchText === '' ? [] : (found.data?.companies ?? []);
+  const orders = (searchText === '' ? recent.data?.items : found.orders) ?? [];
+  const offices = found.people
+    .flatMap(({ company, ...person }) => (company ? { ...person, company } : []))
+    .slice(0, 5);
   const [company] = companies;
   const wanted = searchText.toLocaleLowerCase('pt-BR');
   const pages = useSections().filter(({ name }) => name.toLocaleLowerCase('pt-BR').includes(wanted));
-  // True while the displayed results belong to an earlier query.
-  const isOld =
-    text.trim() !== searchText || (searchText.length > 1 && (found.isLoading || found.isPlaceholderData));
   // An Enter pressed on stale results is deferred until the results for the typed text arrive.
   const isEnterPending = useRef(false);
   const shown = [
     ...companies.map(({ document: cnpj }) => cnpj),
+    ...[...signers, ...offices].map(({ name }) => name),
     ...orders.map(({ orderKey }) => orderKey),
   ].join();
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new result list must reselect its first entry
@@ -72,7 +68,11 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
     isEnterPending.current = isOld && event.key === 'Enter';
     if (isEnterPending.current) event.stopPropagation();
   };
-  const isEmpty = companies.length + orders.length + pages.length === 0;
+  const openMandate = (cnpj: string): void => void navigate({ to: '/empresas/$cnpj', params: { cnpj } });
+  const openOrders = (busca: string): void => void navigate({ to: '/ordens', search: { busca } });
+  const openCompany = ({ document: cnpj, orders: many }: FoundCompany): void =>
+    (many > 0 ? openOrders : openMandate)(cnpj);
+  const isEmpty = offices.length + companies.length + orders.length + pages.length === 0;
   return (
     <Spotlight.Root
       store={store}
@@ -90,7 +90,7 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
       attributes={{ content: { 'aria-label': 'Buscar ou executar' } }}
     >
       <Spotlight.Search
-        placeholder="Empresa, CNPJ, contrato ou número"
+        placeholder="Empresa, pessoa, CNPJ ou contrato"
         aria-label="Buscar ou executar"
         onKeyDownCapture={waitForAnswer}
         leftSection={<IconSearch size={18} stroke={1.8} aria-hidden />}
@@ -98,13 +98,26 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
       <Spotlight.ActionsList>
         {companies.length > 0 && (
           <Spotlight.ActionsGroup label="Empresa">
-            {companies.map(({ document: cnpj, name, orders: many }) => (
-              <Spotlight.Action
-                key={cnpj}
-                onClick={() => void navigate({ to: '/ordens', search: { busca: cnpj } })}
-              >
-                <Entry name={name ?? document(cnpj)} about={document(cnpj)}>
-                  <small>{counted(many, 'ordem', 'ordens')}</small>
+            {companies.map((one) => (
+              <Spotlight.Action key={one.document} onClick={() => openCompany(one)}>
+                <Entry name={partyName(one)} about={document(one.document)}>
+                  <small>{one.orders > 0 ? counted(one.orders, 'ordem', 'ordens') : 'cadastro'}</small>
+                </Entry>
+              </Spotlight.Action>
+            ))}
+          </Spotlight.ActionsGroup>
+        )}
+        {signers.length + offices.length > 0 && (
+          <Spotlight.ActionsGroup label="Pessoas">
+            {signers.map(({ id, name }) => (
+              <Spotlight.Action key={`${id} ${name}`} onClick={() => openOrders(name)}>
+                <Entry name={name} about="ordens em que aparece" />
+              </Spotlight.Action>
+            ))}
+            {offices.map(({ document: cpf, name, roles, company: { cnpj, name: companyName } }) => (
+              <Spotlight.Action key={`${cpf} ${cnpj}`} onClick={() => openMandate(cnpj)}>
+                <Entry name={name} about={[companyName, ...roles].join(', ')}>
+                  <small>cadastro</small>
                 </Entry>
               </Spotlight.Action>
             ))}
@@ -119,7 +132,10 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
                   void navigate({ to: '/ordens/$orderKey', params: { orderKey: order.orderKey } })
                 }
               >
-                <OrderEntry order={order} isOfCompany={companies.length === 1} />
+                <OrderEntry
+                  order={order}
+                  isOfCompany={companies.length === 1 && company?.document === order.requester.document}
+                />
               </Spotlight.Action>
             ))}
           </Spotlight.ActionsGroup>
@@ -131,6 +147,11 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
                 onClick={() => void navigate({ to: '/ordens/nova', search: { cnpj: company.document } })}
               >
                 <Entry name="Nova ordem para esta empresa" />
+              </Spotlight.Action>
+            )}
+            {company.isStored && (
+              <Spotlight.Action onClick={() => openMandate(company.document)}>
+                <Entry name="Abrir o cadastro desta empresa" />
               </Spotlight.Action>
             )}
             {may('reports:write') && (
@@ -156,7 +177,7 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
             ))}
           </Spotlight.ActionsGroup>
         )}
-        {isEmpty && !found.isFetching && <Spotlight.Empty>Nada com “{searchText}”</Spotlight.Empty>}
+        {isEmpty && !isOld && <Spotlight.Empty>Nada com “{searchText}”</Spotlight.Empty>}
       </Spotlight.ActionsList>
       <div className="palette-foot">
         <span className="keys">
@@ -192,7 +213,7 @@ const OrderEntry = ({ order, isOfCompany }: { order: OrderSummary; isOfCompany: 
   const company = partyName(order.requester);
   const [name, ...others] =
     isOfCompany && order.contractId ? [order.contractId] : [company, order.contractId];
-  const about = [...others, actWords(order, nameOf)];
+  const about = [...others, order.amountCents !== null && money(order.amountCents), nameOf(order.power)];
   return (
     <Entry name={name ?? company} about={about.filter(Boolean).join(', ')}>
       <StateWord tone={tone}>{word}</StateWord>

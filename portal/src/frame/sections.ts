@@ -8,6 +8,7 @@ import IconFileText from '@tabler/icons-react/icons/IconFileText';
 import IconFlask from '@tabler/icons-react/icons/IconFlask';
 import IconGauge from '@tabler/icons-react/icons/IconGauge';
 import IconHomeDollar from '@tabler/icons-react/icons/IconHomeDollar';
+import IconInbox from '@tabler/icons-react/icons/IconInbox';
 import IconListDetails from '@tabler/icons-react/icons/IconListDetails';
 import IconReportAnalytics from '@tabler/icons-react/icons/IconReportAnalytics';
 import IconSettings from '@tabler/icons-react/icons/IconSettings';
@@ -17,6 +18,7 @@ import { useDesk } from '../session/session.tsx';
 
 /** The portal's sections in menu order. Each is shown only to users with its scope. */
 export const sections = [
+  { to: '/hoje', name: 'Hoje', scope: 'orders:read', group: null, Icon: IconInbox },
   { to: '/ordens', name: 'Ordens', scope: 'orders:read', group: null, Icon: IconFileText },
   { to: '/revisao', name: 'Revisão', scope: 'orders:review', group: null, Icon: IconChecklist },
   { to: '/relatorios', name: 'Relatórios', scope: 'reports:read', group: null, Icon: IconReportAnalytics },

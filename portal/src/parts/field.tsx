@@ -83,6 +83,7 @@ type Text = FieldProps & {
     | 'rightSectionWidth'
     | 'className'
     | 'placeholder'
+    | 'onKeyDown'
   >;
 
 export const TextField = ({ type, ...field }: Text) =>

@@ -27,7 +27,7 @@ export const useCompany = (text: string): Company | undefined => {
   const cnpj = plainDocument(text);
   const { data } = useApiQuery('GET /v1/companies/{cnpj}', {
     path: { cnpj },
-    when: cnpj.length === 14 && may('orders:read'),
+    when: /^\w{12}\d{2}$/.test(cnpj) && may('orders:read'),
   });
   return data;
 };

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react';
 import type { OrderParty, OrderPerson, PresentedPerson } from '../../../src/client/openapi.ts';
 import type { Tone } from '../words/order-state.ts';
 import { Glyph } from './state.tsx';
@@ -24,11 +25,14 @@ export const People = ({
   party,
   signable = false,
   told,
+  glyph,
 }: {
   party: OrderParty;
   /** Whether the order as a whole may be signed. */
   signable?: boolean;
   told?: (person: OrderPerson) => readonly string[];
+  /** Replaces the icon of a person's status. */
+  glyph?: (person: PresentedPerson) => ReactNode;
 }) => (
   <ul className="lines people">
     {party.presentation.people.map((person) => {
@@ -36,7 +40,7 @@ export const People = ({
       const notes = person.standing === 'signs' && !signable ? [] : person.notes;
       return (
         <li key={person.id}>
-          <StandingGlyph person={person} signable={signable} />
+          {glyph?.(person) ?? <StandingGlyph person={person} signable={signable} />}
           <div>
             <strong>{person.name}</strong> <small>{unbroken(person.capacity)}</small>
             {(told && stored ? told(stored) : notes).map((text) => (

@@ -81,6 +81,12 @@ export const orderState = ({
   return { tone: 'run', word: 'Em análise' };
 };
 
+/** Says how far an order that may be signed has got: `1 de 3, falta Ana e Rui`. */
+export const progressWords = ({ progress }: Pick<OrderSummary, 'progress'>): string | undefined =>
+  progress?.missingText
+    ? `${progress.signed.length}\u00a0de\u00a0${progress.needed}, falta ${progress.missingText}`
+    : undefined;
+
 type Presented = { presentation: OrderPresentation };
 
 /** Returns the server's headline and explanation for the result of an order, or of a simulated order. */

@@ -32,6 +32,8 @@ const patterns: Patterns = [
     /^expected (\d+) to (\d+) guarantors, found (\d+)/,
     (least, most, found) => `A área pede de ${least} a ${most} garantidores; há ${found}.`,
   ],
+  [/^expected one entry for a guarantor/, () => 'Este garantidor já está na ordem.'],
+  [/^expected another person than the guarantor/, () => 'Informe o CPF do cônjuge, não o do garantidor.'],
   [/^this party is already in the order/, () => 'Esta parte já está na ordem.'],
   [
     /^not allowed: the area looks up signing powers/,

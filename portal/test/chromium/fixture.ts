@@ -42,7 +42,7 @@ const buildPortal = async (): Promise<void> => {
   await build({ root, logLevel: 'silent' });
 };
 
-const PORTAL_SCOPE = `${parseConfig({}).PORTAL_SCOPE} mandates:read mandates:write mandates:approve`;
+const PORTAL_SCOPE = `${parseConfig({}).PORTAL_SCOPE} orders:contacts mandates:read mandates:write mandates:approve`;
 
 /** Opens a new installation: no partner system, no mail, and nothing stored. */
 export const openEmptyFixture = async (): Promise<void> => {

@@ -27,7 +27,7 @@ const shownSigners = () =>
         .split(/, | e /)
         .sort(),
     );
-    const ticked = [...document.querySelectorAll('tr:has([aria-label=Assina])')].map(nameIn);
+    const ticked = [...document.querySelectorAll('tr:has([aria-label="Ainda não assinou"])')].map(nameIn);
     return { combinations: [...columns, ...more].sort(), ticked: [...new Set(ticked)].sort() };
   });
 

@@ -67,7 +67,7 @@ export const signedPdfTests = (): void => {
       await verdict(/Marta Queiroz/).waitFor();
       const simulated = page.waitForResponse((response) => response.url().endsWith('/simulate'));
       await drop('Arquivo do contrato', 'contrato.pdf', contract);
-      await page.getByText(hash('sha256', contract)).waitFor();
+      await button('Retirar o arquivo do contrato').waitFor();
       await simulated;
       expect(await inaccessible()).toEqual([]);
       await button('Criar ordem Ctrl ↵').click();

@@ -102,9 +102,10 @@ const decideParty = async (
       { input, decided: await decide(input) },
       people,
     );
+    const named = { ...decided, name: decided.name ?? people[0]?.name ?? null };
     return decided.output.verdict === 'no_quorum'
-      ? { ...decided, failureReason: personFailure(party.document, records, decided.output) }
-      : decided;
+      ? { ...named, failureReason: personFailure(party.document, records, decided.output) }
+      : named;
   }
   // Run the quorum engine even if the partner that holds the signing powers did not respond, so that the
   // "undetermined" verdict has recorded reasons.

@@ -124,7 +124,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   const parties = partiesOf(order.request);
 
   const [records, powers] = await Promise.all([
-    recordsOf(deps, ask, parties),
+    recordsOf(deps, ask, order.request),
     Promise.all(parties.map((party) => powersOf(deps, ask, order, party))),
   ]);
   await deps.reached?.('powers-answered');
@@ -231,15 +231,17 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
 };
 
 /**
- * Fetches the civil records of parties who are natural persons. The records determine the verdict, as a
- * company's signing powers do, so they are fetched at the same time as those powers.
+ * Fetches the civil records of parties who are natural persons, and of the spouses that the order names. The records
+ * determine the verdict, as a company's signing powers do, so they are fetched at the same time as those powers.
  */
 const recordsOf = async (
   { partners }: GatherDeps,
   { ask }: Asking,
-  parties: readonly OrderParty[],
+  request: Act,
 ): Promise<ReadonlyMap<string, CivilRecord> | null> => {
-  const documents = parties.flatMap(({ type, document }) => (type === 'person' ? [document] : [])).sort();
+  const people = partiesOf(request).flatMap(({ type, document }) => (type === 'person' ? [document] : []));
+  const spouses = (request.guarantorDetails ?? []).flatMap(({ spouse }) => spouse?.document ?? []);
+  const documents = [...new Set([...people, ...spouses])].sort();
   if (documents.length === 0) return new Map();
   const answer = await ask('people', `records ${digest(documents)}`, (call) =>
     partners.civilRecords(documents, call),

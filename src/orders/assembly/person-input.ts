@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { CivilRecord } from '../../partners/partners.ts';
-import type { Person, QuorumInput, QuorumOutput, Reservation, Rule } from '../../quorum/contract.ts';
+import type { Fact, Person, QuorumInput, QuorumOutput, Reservation, Rule } from '../../quorum/contract.ts';
 import type { FailureReason } from '../model.ts';
 import { reuseAnswers, storedAnswers, withApprovalUsed } from '../review/approvals.ts';
 import { type Relative, relativeDoubts, withRelative } from '../review/relatives.ts';
 import { applyResolutions } from '../review/resolution.ts';
+import { declarationFact, dependingOn, detailsOf, withDetails } from './declared-person.ts';
 import { type InputFacts, inputBase } from './quorum-input.ts';
 
 /**
@@ -22,22 +24,24 @@ const doubt = (text: string): Reservation => ({ kind: 'other', text });
  *
  * A married guarantor who gives a fiança needs the spouse, unless their property is separate by prenuptial
  * agreement (Civil Code, art. 1.647, III; STJ, Súmula 332). An aval on a bank credit note does not (STJ,
- * AREsp 1.894.187).
+ * AREsp 1.894.187). The order can ask for the spouse in either case.
  *
- * `documents` are the CPFs of the input's people, in order. `relatives` are the people whom a reviewer named.
+ * `documents` are the CPFs of the input's people, in order. `relatives` are the names and contacts that
+ * the order or a reviewer gave.
  */
 export const personInput = (
   facts: InputFacts,
   records: CivilRecords,
-): { input: QuorumInput; documents: readonly string[]; relatives: ReadonlyMap<string, Relative> } => {
+): { input: QuorumInput; documents: readonly string[]; relatives: ReadonlyMap<string, Contact> } => {
   const { party, approvals = [] } = facts;
   const own = facts.settlements.filter((settlement) => settlement.party === party.index);
-  const relatives = new Map<string, Relative>();
+  const declared = records && declarationOf(facts, records);
+  const relatives = new Map<string, Contact>(declared?.contacts);
   const answers = [
     ...own.map((settlement) => ({ settlement, approval: null })),
     ...storedAnswers(approvals, facts),
   ];
-  let known = records;
+  let known = declared?.records ?? records;
   const reused = answers.flatMap(({ settlement, approval }) => {
     const named = known && withRelative(known, party.document, settlement);
     if (!named) return [];
@@ -46,8 +50,37 @@ export const personInput = (
     return approval ?? [];
   });
   const { input, documents } = inputByRecords(facts, known);
-  const settled = reused.reduce(withApprovalUsed, applyResolutions(input, own));
-  return { input: reuseAnswers(settled, approvals, facts), documents, relatives };
+  const open: QuorumInput = declared ? { ...input, version: 2, facts: [declared.fact] } : input;
+  const settled = reuseAnswers(
+    reused.reduce(withApprovalUsed, applyResolutions(open, own)),
+    approvals,
+    facts,
+  );
+  return { input: declared ? dependingOn(settled, declared.fact) : settled, documents, relatives };
+};
+
+type Contact = Pick<CivilRecord, keyof Relative>;
+type Declaration = { records: NonNullable<CivilRecords>; fact: Fact; contacts: [string, Contact][] };
+
+/** Applies what the order says about the party. Returns undefined if that changes nothing, so nobody need confirm it. */
+const declarationOf = (facts: InputFacts, recorded: NonNullable<CivilRecords>): Declaration | undefined => {
+  const details = detailsOf(facts.request, facts.party.document);
+  if (!details) return undefined;
+
+  const outcomeOf = (known: NonNullable<CivilRecords>) => {
+    const { input, documents } = inputByRecords(facts, known);
+    const people = documents.flatMap((document) => known.get(document) ?? []);
+    const contacts = people.map(({ document, name, email, phone }): [string, Contact] => [
+      document,
+      { name, email, phone },
+    ]);
+    return { input, contacts };
+  };
+  const records = withDetails(recorded, details);
+  const outcome = outcomeOf(records);
+  if (isDeepStrictEqual(outcome, outcomeOf(recorded))) return undefined;
+
+  return { records, contacts: outcome.contacts, fact: declarationFact(details, facts.idOf) };
 };
 
 const inputByRecords = (
@@ -62,12 +95,17 @@ const inputByRecords = (
   if (!person || cannotSign(person)) return { input: nobody, documents: [] };
 
   const givesFianca = party.role === 'guarantor' && terms.guarantee === 'fianca';
-  const spouse = givesFianca ? spouseOf(person, records) : { needed: [], doubts: [] };
+  const isRequired = givesFianca && !(person.marriage?.married && person.marriage.separate);
+  const isAsked = detailsOf(facts.request, party.document)?.spouseSigns === true;
+  const spouse = isRequired || isAsked ? spouseOf(person, records) : { needed: [], doubts: [] };
+  const [spouseId] = spouse.needed.map(idOf);
   const own = [...capacityDoubts(person), ...spouse.doubts];
   const helpers = [...new Set([...(person.assistants ?? []), ...spouse.needed])];
   const input: QuorumInput = {
     ...base,
-    ...(spouse.needed[0] ? { context: { ...base.context, spouse: idOf(spouse.needed[0]) } } : {}),
+    ...(spouseId && {
+      context: { ...base.context, spouse: spouseId, ...(!isRequired && { spouseAsked: true }) },
+    }),
     rules: rulesFor(facts.request.power, person, (documents) => [
       ...new Set([person.document, ...documents, ...spouse.needed].map(idOf)),
     ]),
@@ -144,7 +182,7 @@ const spouseOf = (
       needed: [],
       doubts: [doubt(relativeDoubts.maritalStatus)],
     };
-  if (!marriage.married || marriage.separate) return { needed: [], doubts: [] };
+  if (!marriage.married) return { needed: [], doubts: [] };
   const { spouse } = marriage;
   if (spouse === null)
     return {
@@ -173,7 +211,7 @@ export const personFailure = (
   { people }: Pick<QuorumOutput, 'people'>,
 ): FailureReason => {
   const person = records?.get(document);
-  if (!person) return 'person_unknown';
-  if (person.alive === false) return 'person_deceased';
+  if (!person && people.length === 0) return 'person_unknown';
+  if (person?.alive === false) return 'person_deceased';
   return people[0]?.status === 'eligible' ? 'no_grouping' : 'person_incapable';
 };

@@ -39,6 +39,10 @@ const groundSchema = z
 export const partyPresentationSchema = presentationSchema
   .extend({
     role: z.string().describe('The role in words, such as "Fiador" or "Avalista".'),
+    spouseNote: z
+      .string()
+      .optional()
+      .describe("Says that a guarantor's spouse is left out because the law allows it."),
     reviews: z
       .array(z.string())
       .describe('Review results: the question, the answer, the reviewer and the document.'),

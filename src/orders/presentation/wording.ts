@@ -125,6 +125,8 @@ const ptBr = {
     `Um registro posterior, conferido em ${when}, indica que elas não bastavam naquele momento. A ordem continua assinada; leve o caso ao jurídico.`,
   declared:
     'Os signatários foram declarados na própria ordem: os poderes cadastrados da empresa não foram conferidos.',
+  avalAlone:
+    'No aval de uma cédula de crédito, a lei não exige a assinatura do cônjuge, e esta ordem não a pede.',
   alreadySigned: (names: string, count: number) => `Já ${count > 1 ? 'assinaram' : 'assinou'} ${names}.`,
   missing: (sets: readonly string[]) => `Falta a assinatura de ${sets.join('; ou de ')}.`,
   deadline: (when: string) => `Prazo para assinar: ${when}.`,
@@ -219,6 +221,8 @@ const english: OrderWording = {
   contradicted: (when) =>
     `A later entry, checked on ${when}, says that they were not sufficient at that time. The order stays signed; refer it to the legal department.`,
   declared: "The order itself declared the signers: the company's recorded powers were not checked.",
+  avalAlone:
+    "For an aval on a bank credit note the law does not require the spouse's signature, and this order does not ask for it.",
   alreadySigned: (names) => `Signed so far: ${names}.`,
   missing: (sets) => `Still missing: ${sets.join('; or ')}.`,
   deadline: (when) => `Signing deadline: ${when}.`,

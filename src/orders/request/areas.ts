@@ -76,6 +76,7 @@ const standardsOf = (area: AreaParameters, domains: ReferenceData): AreaStandard
     ).map((power) => ({
       ...power,
       consultsPowers: area.powers.some((one) => one.power === power.key && one.consultsPowers),
+      guarantee: area.powers.find((one) => one.power === power.key)?.guarantee ?? 'fianca',
     })),
   };
 };

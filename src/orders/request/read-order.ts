@@ -1,6 +1,7 @@
 import { readJsonBody } from '../../platform/http/hooks/json-body.ts';
 import { type FieldViolation, maxViolations, Problem } from '../../platform/http/problem.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
+import { checkGuarantorDetails } from './guarantor-details.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
 /**
@@ -23,6 +24,7 @@ export type ReadOrder = {
 /** Runs the validations that need only the body, and whose cost grows with its size. */
 export const readOrder = async (body: unknown): Promise<ReadOrder> => {
   const { request, violations } = parseOrderRequest(body);
+  violations.push(...checkGuarantorDetails(request));
   const declared = await checkDeclaredSigning(request);
   const beyond = ({ length }: FieldViolation[]): number => Math.max(0, length - maxViolations);
   return {

@@ -71,6 +71,28 @@ const signing = z.strictObject({
   ),
 });
 
+export const maritalStatuses = ['unmarried', 'married', 'married_separate_property'] as const;
+
+const email = z.email().max(254);
+
+const guarantorDetails = z.strictObject({
+  document: cpf,
+  name: optional(text(200)).describe('Needed if the source of people does not know the guarantor.'),
+  birthDate: optional(
+    z.iso.date().refine((day) => /^(19|20)/.test(day), 'expected a date such as 1980-12-31'),
+  ),
+  email: optional(email),
+  maritalStatus: optional(z.enum(maritalStatuses)).describe(
+    '`married_separate_property`: separation of property by prenuptial agreement.',
+  ),
+  spouse: optional(z.strictObject({ document: cpf, name: text(200), email })),
+  spouseSigns: optional(z.boolean()).describe(
+    'Asks the spouse to sign even where the law does not require it.',
+  ),
+});
+
+export type GuarantorDetails = z.output<typeof guarantorDetails>;
+
 /** Identifies the unsigned file of an order's contract. */
 export const contractSchema = z.strictObject({
   sha256: z
@@ -100,6 +122,9 @@ export const orderRequestSchema = z.strictObject({
   requester: party,
   requestedBy: optional(cpf).describe('CPF of the person making the request.'),
   guarantors: withDefault(z.array(party).max(100), []),
+  guarantorDetails: optional(z.array(guarantorDetails).max(100)).describe(
+    'Civil data of guarantors who are people. It fills gaps in their records once a reviewer has confirmed it.',
+  ),
   representatives: optional(z.array(representative).max(500)),
   signing: optional(z.array(signing).max(101).overwrite(withPlainDocuments)),
   signers: optional(z.array(cpf).min(1).max(500)).describe(
@@ -133,6 +158,7 @@ export type Act = Pick<
   | 'contractId'
   | 'requester'
   | 'guarantors'
+  | 'guarantorDetails'
   | 'requestedBy'
   | 'representatives'
   | 'signing'

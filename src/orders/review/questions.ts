@@ -7,7 +7,9 @@ import {
 } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn, ruleApplies } from '../../quorum/quorum.ts';
+import { isDeclarationFact } from '../assembly/declared-person.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { type GuarantorDetails, maritalStatuses } from '../request/request.ts';
 import { loadInputs } from '../store.ts';
 import type { OrderView } from '../view/view.ts';
 import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
@@ -33,6 +35,16 @@ const common = {
     .nullable()
     .describe('The last answer to the same question in this area, unless it has expired or was revoked.'),
 };
+
+const declaredSchema = z.object({
+  document: z.string(),
+  name: z.string().optional(),
+  birthDate: z.string().optional(),
+  email: z.string().optional(),
+  maritalStatus: z.enum(maritalStatuses).optional(),
+  spouse: z.object({ document: z.string(), name: z.string(), email: z.string() }).optional(),
+  spouseSigns: z.boolean().optional(),
+});
 
 const questionSchema = z
   .discriminatedUnion('kind', [
@@ -61,7 +73,15 @@ const questionSchema = z
       company: z.string().nullable().describe('The representative company that the rule is for.'),
       groups: z.array(named),
     }),
-    z.object({ kind: z.literal('fact'), ...common, fact: z.string(), text: z.string() }),
+    z.object({
+      kind: z.literal('fact'),
+      ...common,
+      fact: z.string(),
+      text: z.string(),
+      declared: declaredSchema
+        .optional()
+        .describe('What the order says about the guarantor, if that is the fact to confirm.'),
+    }),
     z.object({ kind: z.literal('term'), ...common, person: named, group: named, endedAt: z.string() }),
   ])
   .meta({ title: 'ReviewQuestion' });
@@ -216,6 +236,15 @@ export const questionsDigest = (order: OrderView, inputs: readonly QuorumInput[]
     ),
   );
 
+const readDetails = async (db: OrdersDeps['db'], orderKey: string, document: string) => {
+  const { rows } = await db.query<{ details: GuarantorDetails }>(
+    `SELECT details FROM envelopes, jsonb_array_elements(pedido->'guarantorDetails') AS details
+     WHERE envelope_id = $1 AND details->>'document' = $2`,
+    [orderKey, document],
+  );
+  return rows[0]?.details;
+};
+
 /**
  * Returns the questions that a reviewer must answer about an order, with earlier answers to the same
  * questions and the supporting files stored for the parties.
@@ -241,7 +270,13 @@ export const reviewQuestions = async (
     });
     for (const question of open) {
       const { about: _about, formerly: _formerly, ...shown } = question;
-      result.questions.push({ ...shown, party: index, earlier: earlierOf(question, index, answers) });
+      const isDeclaration = shown.kind === 'fact' && party.type === 'person' && isDeclarationFact(shown.fact);
+      result.questions.push({
+        ...shown,
+        ...(isDeclaration && { declared: await readDetails(db, order.orderKey, party.document) }),
+        party: index,
+        earlier: earlierOf(question, index, answers),
+      });
     }
     for (const document of await listDocuments(db, party.document))
       result.documents.push({ party: index, document });

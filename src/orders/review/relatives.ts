@@ -27,7 +27,7 @@ export type Relative = { name: string; email: string; phone: string | null };
 type Records = ReadonlyMap<string, CivilRecord>;
 
 // Placeholder birthdays of an adult: a reviewer who names a relative vouches that the relative is of age.
-const ofAge = { sixteenth: '1900-01-01T00:00:00Z', eighteenth: '1900-01-01T00:00:00Z' };
+export const ofAge = { sixteenth: '1900-01-01T00:00:00Z', eighteenth: '1900-01-01T00:00:00Z' };
 
 /**
  * Adds the relative named in a review answer to the civil records. Returns undefined if the answer names no

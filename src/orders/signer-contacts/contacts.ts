@@ -88,7 +88,9 @@ export const readSignerContacts = async (
   );
   const current = await currentContacts(deps, order, stored, requestId);
   const items = stored.map((signer) => {
-    const { name, email, phone } = current.find(({ document }) => document === signer.document) ?? signer;
+    // A source that has no contact for somebody leaves the one that the order or a reviewer gave.
+    const known = current.find((one) => one.document === signer.document && (one.email ?? one.phone));
+    const { name, email, phone } = known ?? signer;
     return { ...signer, name: signer.name ?? name, email, phone };
   });
 

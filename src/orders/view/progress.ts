@@ -38,6 +38,7 @@ export const progressSql = `CASE WHEN e.signing_state IS NOT NULL THEN json_buil
   ) END`;
 
 const maxListed = 5;
+const maxNamed = 3;
 
 /** Bounds the work for an order with many parties, each with many combinations. */
 const maxKept = 12;
@@ -65,7 +66,7 @@ const completions = (parties: readonly OpenParty[]): Set<string>[] =>
   );
 
 const all = new Intl.ListFormat('pt-BR');
-const any = new Intl.ListFormat('pt-BR', { type: 'disjunction' });
+const either = new Intl.ListFormat('pt-BR', { type: 'disjunction' });
 
 const nameOf = ({ name }: Signer): string => name ?? 'pessoa sem nome informado';
 const byName = (one: Signer, other: Signer): number => nameOf(one).localeCompare(nameOf(other), 'pt-BR');
@@ -75,10 +76,10 @@ const inWords = (sets: readonly Signer[][]): string => {
   const always = (sets[0] ?? []).filter((person) => sets.every((set) => set.includes(person)));
   if (sets.length === 1) return all.format(always.map(nameOf));
 
-  const others = sets.slice(0, maxListed).map((set) => set.filter((person) => !always.includes(person)));
-  const choices = others.map((set) => all.format(set.map(nameOf))).sort();
-  if (sets.length > maxListed) choices.push('outra combinação');
-  const choice = others.some(({ length }) => length > 1) ? choices.join('; ou ') : any.format(choices);
+  const others = sets.slice(0, maxNamed).map((set) => set.filter((person) => !always.includes(person)));
+  const choices = others.map((set) => all.format(set.map(nameOf)));
+  if (sets.length > maxNamed) choices.push('outra combinação');
+  const choice = others.some(({ length }) => length > 1) ? choices.join('; ou ') : either.format(choices);
 
   return always.length === 0 ? choice : all.format([...always.map(nameOf), `(${choice})`]);
 };
@@ -88,7 +89,11 @@ export const progressOf = ({ signed, open }: ProgressRow, isSigned: boolean): Pr
   const people = new Map(open?.flatMap(({ signers }) => signers).map((person) => [person.id, person]));
   const sets = completions(open ?? [])
     .map((set) => [...set].flatMap((id) => people.get(id) ?? []).sort(byName))
-    .filter(({ length }) => length > 0);
+    .filter(({ length }) => length > 0)
+    .sort(
+      (one, other) =>
+        one.length - other.length || one.map(nameOf).join().localeCompare(other.map(nameOf).join(), 'pt-BR'),
+    );
 
   const [smallest] = sets;
   if (!smallest) return { signed, needed: isSigned ? signed.length : null, missing: [], missingText: null };

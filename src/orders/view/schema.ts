@@ -341,6 +341,7 @@ export const standardsSchema = z
           .describe(
             'false: the order declares its representatives and who signs (`representatives`, `signing`).',
           ),
+        guarantee: z.enum(['fianca', 'aval']).describe('What a guarantor of this act gives.'),
       }),
     ),
     requesterTypes: z.array(z.enum(['company', 'person'])),
@@ -363,7 +364,12 @@ export const standardsSchema = z
         platforms: [{ key: 'bankline', name: 'Bankline Empresas' }],
         signatureMethods: [{ key: 'digital', name: 'Assinatura digital (ICP-Brasil)' }],
         powers: [
-          { key: 'sign_credit_contract', name: 'Contratar operação de crédito', consultsPowers: true },
+          {
+            key: 'sign_credit_contract',
+            name: 'Contratar operação de crédito',
+            consultsPowers: true,
+            guarantee: 'fianca',
+          },
         ],
         requesterTypes: ['company', 'person'],
         amount: { required: true, minCents: 100, maxCents: 5_000_000_000 },

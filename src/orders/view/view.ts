@@ -192,6 +192,9 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   const mandates = (await context.mandatesOf?.(stored, decided.act.power)) ?? [];
   const grounds = groundsOf({ input: decided, output, people }, mandates, words);
   const { minimal, total } = party.verdict === 'quorum' ? output.coalitions : { minimal: [], total: 0 };
+  const givesAval =
+    party.role === 'guarantor' && party.type === 'person' && context.terms.guarantee === 'aval';
+  const isAvalAlone = givesAval && party.verdict === 'quorum' && !decided.context?.spouse;
   return {
     ...party,
     people: people.map((person) => ({
@@ -211,6 +214,7 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
       role: words.role[party.role === 'requester' ? party.role : context.terms.guarantee],
       reviews: reviewSentences({ party: index, input: decided, reviews: context.reviews, names }, words),
       ...(grounds.length > 0 && { grounds }),
+      ...(isAvalAlone && { spouseNote: words.avalAlone }),
     },
     input: decided,
     decision: output,

@@ -25,10 +25,12 @@ const coSigners = ({ input, rules }: Scene, holder: string) => {
 };
 
 const refusal = (scene: Scene, holder: PresentedPerson | undefined): Pick<Parts, 'headline' | 'details'> => {
-  const { say, party, output } = scene;
+  const { say, party, input, output } = scene;
   if (party.person === 'unknown') return { headline: say.person.unknown, details: [] };
   if (party.person === 'deceased') return { headline: say.person.deceased, details: [] };
   if (output.verdict === 'quorum') return { headline: say.chosenNotEnough, details: [] };
+  if (input.facts?.some(({ holds }) => holds === false))
+    return { headline: say.person.unconfirmed, details: [] };
   return holder?.standing === 'eligible'
     ? { headline: say.person.helperMissing, details: [] }
     : { headline: say.person.cannotSign, details: [say.person.needsRepresentative] };
@@ -63,12 +65,17 @@ export const presentNaturalPerson = (scene: Scene, people: readonly PresentedPer
     .sort((one, other) => Number(other.id === own?.id) - Number(one.id === own?.id));
   const rule = [
     ...(ground ? [ground === 'minor' ? say.person.minorRule : say.person.curatorRule] : []),
-    ...(spouse.length > 0 ? [say.person.spouseRule] : []),
+    ...(spouse.length > 0
+      ? [input.context?.spouseAsked ? say.person.spouseAsked : say.person.spouseRule]
+      : []),
   ];
   const summary = {
     quorum: () => ({ headline: say.person.signs(name, names(assistants), names(spouse)), details: [] }),
     no_quorum: () => refusal(scene, described[0]),
-    undetermined: () => pendingSummary(scene),
+    undetermined: () => ({
+      ...pendingSummary(scene),
+      ...(scene.output.reasons.includes('facts_missing') && { headline: say.person.toConfirm }),
+    }),
   }[verdict]();
   return { ...summary, rule: rule.join(' ') || null, people: described };
 };

@@ -125,6 +125,10 @@ export const presentationEnglish: PresentationWording = {
     minorRule: 'A person aged 16 or 17 signs with their parents or guardian (Civil Code, arts. 4 and 1,690).',
     curatorRule: 'A person under curatorship signs with the curator (Civil Code, arts. 4 and 1,767).',
     spouseRule: 'A fiança by a married person requires spousal consent (Civil Code, art. 1,647, III).',
+    spouseAsked:
+      'The law does not require the spouse for this guarantee, but the order asks for their signature.',
+    toConfirm: 'The details given in the order await confirmation',
+    unconfirmed: 'The review did not confirm the details given in the order',
     assists: (name) => `Assists ${name}`,
     consents: 'Gives spousal consent',
     tooYoung: (day) => `A minor; may sign from ${day}`,

@@ -12,6 +12,7 @@ import {
   type ClauseState,
   choicesOf,
   companiesOf,
+  copiedSigningOf,
   type GeneratedRules,
   type NewOrderState,
   numberText,
@@ -77,7 +78,11 @@ export const ClauseFields = ({
             value={clause?.template ?? ''}
             onChange={(id) => set({ template: id, people: {}, numbers: {} })}
             options={templates.map((one) => ({ value: one.id, name: one.clause }))}
-            empty="Escolha a cláusula"
+            empty={
+              copiedSigningOf({ ...state, clauses: {} }, company)
+                ? 'A mesma regra da ordem anterior'
+                : 'Escolha a cláusula'
+            }
           />
           {clause && template && (
             <Parameters state={state} company={company} clause={clause} template={template} set={set} />

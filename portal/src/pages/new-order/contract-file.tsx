@@ -1,51 +1,89 @@
-import { useState } from 'react';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { size } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { RemoveButton } from '../../parts/buttons.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
+import { readDraftFile, removeDraftFile, storeDraftFile } from '../../session/draft-files.ts';
 import { useDesk } from '../../session/session.tsx';
 import { Part } from './fields.tsx';
 import type { NewOrderState } from './form.ts';
 
-type Contract = NewOrderState['contract'];
+type Contract = NonNullable<NewOrderState['contract']>;
 
 const contractOf = async (file: File): Promise<Contract> => {
-  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', await file.arrayBuffer()));
+  const bytes = await file.arrayBuffer();
+  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
   const sha256 = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  return { name: file.name, sha256, length: file.size };
+
+  return { name: file.name, sha256, length: file.size, stored: await storeDraftFile(bytes) };
 };
+
+/** Reads the file from the draft, or from the order that is being redone. Returns null if neither has it. */
+const fileOf = async ({ sha256, stored, orderKey }: Contract): Promise<Blob | null> => {
+  if (stored) return (await readDraftFile(stored)) ?? null;
+  if (!orderKey) return null;
+
+  const response = await fetch(`/v1/orders/${encodeURIComponent(orderKey)}/papers/${sha256}`);
+  return response.ok ? response.blob() : null;
+};
+
+const fileQuery = (contract: Contract | undefined) => ({
+  queryKey: ['contract file', contract?.sha256],
+  queryFn: () => (contract ? fileOf(contract) : null),
+  staleTime: 'static' as const,
+  gcTime: 60_000,
+});
 
 /**
  * Manages the contract file of the new-order form. The order carries the file's hash, and `upload` sends the
- * file once the order exists. If the upload fails, or a reload loses the file, the order's page asks for it
- * again.
+ * file once the order exists. If the upload fails, the order's page asks for the file again.
  */
-export const useContractFile = (contract: Contract, change: (part: Partial<NewOrderState>) => void) => {
+export const useContractFile = (
+  contract: Contract | undefined,
+  set: (contract: Contract | undefined) => void,
+) => {
   const { call } = useDesk();
-  const [file, setFile] = useState<File>();
+  const queries = useQueryClient();
+  const file = useQuery(fileQuery(contract));
+  const isLost = contract !== undefined && (file.data === null || file.isError);
+
   const choose = useAction(async (chosen: File) => {
     const read = await contractOf(chosen);
-    setFile(chosen);
-    change({ contract: read });
+    queries.setQueryData(fileQuery(read).queryKey, chosen);
+    set(read);
   });
-  const upload = async (orderKey: string): Promise<void> => {
-    if (!file || !contract) return;
-    const request = { path: { orderKey }, query: { name: file.name }, body: file };
-    await call('POST /v1/orders/{orderKey}/contract', request).catch(() => {});
+  const discard = (): void => {
+    if (contract?.stored) void removeDraftFile(contract.stored);
   };
+  const remove = (): void => {
+    discard();
+    set(undefined);
+  };
+  const upload = async (orderKey: string): Promise<void> => {
+    const body = await queries.ensureQueryData(fileQuery(contract)).catch(() => null);
+    if (!body || !contract) return;
+
+    const request = { path: { orderKey }, query: { name: contract.name }, body };
+    await call('POST /v1/orders/{orderKey}/contract', request).then(discard, () => {});
+  };
+
   const field = (
     <Part title="Documento">
       <div className="pdf-stack">
-        {contract ? (
-          <div role="status">
-            {contract.name} <small>{size(contract.length)}</small>{' '}
-            <RemoveButton what="o arquivo do contrato" onClick={() => change({ contract: undefined })} />
-            <p className="faint">
-              SHA-256 <code>{contract.sha256}</code>
-            </p>
+        {contract && (
+          <div role="status" className="actions">
+            {contract.name} <small>{size(contract.length)}</small>
+            <RemoveButton what="o arquivo do contrato" onClick={remove} />
           </div>
-        ) : (
+        )}
+        {isLost && (
+          <Notice tone="warn" title="O arquivo não está guardado">
+            <p>Escolha-o de novo para anexá-lo à ordem.</p>
+          </Notice>
+        )}
+        {(!contract || isLost) && (
           <PdfDrop label="Arquivo do contrato" action="Escolher PDF" busy={choose.busy} onFile={choose.run}>
             Arraste para cá o PDF que será assinado (opcional). Só ele, assinado, completa a ordem.
           </PdfDrop>

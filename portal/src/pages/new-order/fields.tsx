@@ -1,16 +1,14 @@
-import { SegmentedControl } from '@mantine/core';
 import type { ReactNode } from 'react';
-import type { AreaStandards, Company, OrderParty } from '../../../../src/client/openapi.ts';
-import { amount, centsOf, instantAfterVerb, money, plainDocument } from '../../format.ts';
+import type { AreaStandards, Company } from '../../../../src/client/openapi.ts';
+import { amount, centsOf, instantAfterVerb, money } from '../../format.ts';
 import type { useAreas } from '../../parts/areas.ts';
-import { AddButton, RemoveButton } from '../../parts/buttons.tsx';
 import { type fieldsOf, MoneyField, SegmentField, SelectField, TextField } from '../../parts/field.tsx';
 import { useNames } from '../../parts/names.ts';
-import { nextId } from '../../parts/next-id.ts';
-import type { NewOrderState, PartyState } from './form.ts';
+import type { NewOrderState } from './form.ts';
+import { PartyField } from './party-field.tsx';
 import './new-order.css';
 
-type Fields = {
+export type Fields = {
   state: NewOrderState;
   /** The parameters of the order's bank department (area), or undefined while they load. */
   standards: AreaStandards | undefined;
@@ -49,47 +47,6 @@ export const AreaField = ({
   />
 );
 
-const partyTypes = { company: 'Empresa', person: 'Pessoa' } as const;
-
-/** The CNPJ or CPF field of a requester or guarantor. */
-const PartyField = ({
-  pointer,
-  party,
-  types,
-  found,
-  hint,
-  onChange,
-}: {
-  pointer: string;
-  party: PartyState;
-  types: readonly PartyState['type'][];
-  found?: string | null | undefined;
-  hint?: ReactNode;
-  onChange: (party: PartyState) => void;
-}) => (
-  <div className="party">
-    {types.length > 1 && (
-      <SegmentedControl
-        aria-label="Tipo"
-        value={party.type}
-        onChange={(type) => onChange({ ...party, type: type === 'person' ? 'person' : 'company' })}
-        data={types.map((type) => ({ value: type, label: partyTypes[type] }))}
-      />
-    )}
-    <TextField
-      label={party.type === 'company' ? 'CNPJ' : 'CPF'}
-      pointer={`${pointer}/document`}
-      required
-      maxLength={24}
-      className="document"
-      value={party.document}
-      onChange={(text) => onChange({ ...party, document: text })}
-      hint={hint}
-      found={found}
-    />
-  </div>
-);
-
 export const CompanyFields = ({
   state,
   standards,
@@ -106,9 +63,8 @@ export const CompanyFields = ({
         types={standards?.requesterTypes ?? ['company']}
         found={company?.name}
         hint={
-          last
-            ? `Última ordem ${instantAfterVerb(last.createdAt)}, para ${nameOf(last.power).toLowerCase()}.`
-            : state.requester.document === '' && 'Sem o CNPJ, busque a empresa pelo nome no alto da página.'
+          last &&
+          `Última ordem ${instantAfterVerb(last.createdAt)}, para ${nameOf(last.power).toLowerCase()}.`
         }
         onChange={(requester) => change({ requester })}
       />
@@ -154,54 +110,6 @@ export const SignatureFields = ({ standards, field }: Fields) => (
     <SegmentField label="Meio" {...field('signatureMethod')} options={options(standards?.signatureMethods)} />
   </div>
 );
-
-export const Guarantors = ({
-  state: { guarantors },
-  standards,
-  change,
-  parties,
-}: Fields & {
-  /** The parties that the simulation returned, used to show their names. */
-  parties: readonly OrderParty[];
-}) => {
-  const { min, max } = standards?.guarantors ?? { min: 0, max: 0 };
-  const set = (changed: PartyState): void =>
-    change({ guarantors: guarantors.map((one) => (one.id === changed.id ? changed : one)) });
-  return (
-    <Part title="Garantidores">
-      {guarantors.map((party, index) => (
-        <fieldset className="guarantor" key={party.id} aria-label={`Garantidor ${index + 1}`}>
-          <PartyField
-            pointer={`/guarantors/${index}`}
-            party={party}
-            types={['company', 'person']}
-            found={parties.find(({ document }) => document === plainDocument(party.document))?.name}
-            onChange={set}
-          />
-          <RemoveButton
-            what={`garantidor ${index + 1}`}
-            onClick={() => change({ guarantors: guarantors.filter(({ id }) => id !== party.id) })}
-          />
-        </fieldset>
-      ))}
-      <div id="campo-guarantors" tabIndex={-1}>
-        <AddButton
-          disabled={guarantors.length >= max}
-          onClick={() =>
-            change({ guarantors: [...guarantors, { id: nextId(guarantors), type: 'company', document: '' }] })
-          }
-        >
-          Adicionar garantidor
-        </AddButton>
-        {min > guarantors.length && (
-          <small>
-            A área pede de {min} a {max}.
-          </small>
-        )}
-      </div>
-    </Part>
-  );
-};
 
 /** Rarely needed fields, collapsed unless one of them has a value. */
 export const MoreFields = ({ state, standards, field }: Fields) => (

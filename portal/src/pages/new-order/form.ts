@@ -6,12 +6,19 @@ import type {
 } from '../../../../src/client/openapi.ts';
 import type { Body } from '../../api/client.ts';
 import type { Violation } from '../../api/problem.ts';
-import { amount, centsOf, plainDocument, document as written } from '../../format.ts';
+import { centsOf, plainDocument } from '../../format.ts';
+import type { DraftFile } from '../../session/draft-files.ts';
 import { orderState } from '../../words/order-state.ts';
+import { type CivilState, detailsOf, type Guarantee } from './civil-form.ts';
 
 type PartyType = 'company' | 'person';
 
-export type PartyState = { readonly id: number; readonly type: PartyType; readonly document: string };
+export type PartyState = {
+  readonly id: number;
+  readonly type: PartyType;
+  readonly document: string;
+  readonly civil?: CivilState;
+};
 
 export type RepresentativeState = {
   readonly id: number;
@@ -42,8 +49,14 @@ export type NewOrderState = {
   readonly power: string;
   readonly amount: string;
   readonly contractId: string;
-  /** The PDF to be signed. */
-  readonly contract?: { readonly name: string; readonly sha256: string; readonly length: number } | undefined;
+  /** The PDF to be signed. Its file is `stored` with the draft, or is that of the order `orderKey`. */
+  readonly contract?: Readonly<{
+    name: string;
+    sha256: string;
+    length: number;
+    stored?: DraftFile;
+    orderKey?: string;
+  }>;
   readonly requestedBy: string;
   readonly callbackUrl: string;
   readonly requester: PartyState;
@@ -51,6 +64,10 @@ export type NewOrderState = {
   readonly representatives: readonly RepresentativeState[];
   /** Each company's clause on who may sign for it, by CNPJ. */
   readonly clauses: Readonly<Record<string, ClauseState>>;
+  /** The signing rules that a copied order declared. A company keeps them until a clause is chosen for it. */
+  readonly copiedSigning?: OrderBody['signing'];
+  /** What a redone order had that the form has no field for. */
+  readonly carried?: Pick<OrderBody, 'openAmount' | 'signers' | 'signingUrl' | 'metadata'>;
 };
 
 export const emptyOrder = (areaId: string): NewOrderState => ({
@@ -67,32 +84,6 @@ export const emptyOrder = (areaId: string): NewOrderState => ({
   representatives: [],
   clauses: {},
 });
-
-type Copied = Pick<
-  OrderSummary,
-  'areaId' | 'platform' | 'signatureMethod' | 'power' | 'amountCents' | 'requester' | 'guarantors'
->;
-
-/**
- * Returns a form prefilled from an order. The contract is not copied, because each contract has its own
- * order.
- */
-export const copyOf = (order: Copied): NewOrderState => ({
-  ...emptyOrder(order.areaId),
-  platform: order.platform,
-  signatureMethod: order.signatureMethod,
-  power: order.power,
-  amount: order.amountCents === null ? '' : amount(order.amountCents),
-  requester: { id: 0, type: order.requester.type, document: partyText(order.requester) },
-  guarantors: order.guarantors.map((one, index) => ({
-    id: index + 1,
-    type: one.type,
-    document: partyText(one),
-  })),
-});
-
-const partyText = ({ type, document }: { type: PartyType; document: string }): string =>
-  type === 'company' ? written(document) : document;
 
 /**
  * Finds the newest order that the form would duplicate: one that is open or decided, has the same requester,
@@ -138,8 +129,20 @@ export const filledIn = (
 };
 
 /** Whether a CPF or CNPJ has its full length. The API validates it. */
-const isWhole = ({ type, document }: PartyState): boolean =>
-  plainDocument(document).length === (type === 'company' ? 14 : 11);
+export const isWhole = ({ type, document }: PartyState): boolean =>
+  (type === 'company' ? /^\w{12}\d{2}$/ : /^\d{11}$/).test(plainDocument(document));
+
+export const guaranteeOf = ({ power }: NewOrderState, standards: AreaStandards | undefined): Guarantee =>
+  standards?.powers.find(({ key }) => key === power)?.guarantee ?? 'fianca';
+
+export const guarantorDetailsOf = (state: NewOrderState, standards: AreaStandards | undefined) =>
+  state.guarantors.flatMap(
+    ({ type, document, civil }) =>
+      (type === 'person' && civil && detailsOf(document, civil, guaranteeOf(state, standards))) || [],
+  );
+
+export const copiedSigningOf = ({ copiedSigning, clauses }: NewOrderState, company: string) =>
+  clauses[company]?.template ? undefined : copiedSigning?.find(({ party }) => party === company);
 
 /** Returns the Portuguese names of the fields that must still be filled in before a simulation. */
 export const missingOf = (state: NewOrderState, standards: AreaStandards | undefined): string[] => {
@@ -254,7 +257,11 @@ export const orderBody = (
   const cents = centsOf(state.amount);
   const unread = state.amount.trim() !== '' && cents === null;
   const text = (value: string): string | undefined => value.trim() || undefined;
+  const details = guarantorDetailsOf(state, standards);
   const body: OrderBody = {
+    ...state.carried,
+    ...(cents !== null && { openAmount: undefined }),
+    guarantorDetails: details.length > 0 ? details : undefined,
     areaId: state.areaId.trim(),
     platform: state.platform,
     signatureMethod: state.signatureMethod,
@@ -295,13 +302,16 @@ const declared = (
       email: one.email.trim() || undefined,
       phone: one.phone.replaceAll(/[\s()-]/g, '') || undefined,
     })),
-    signing: companies.map((party) => ({
-      party,
-      groups: (made[party]?.groups ?? []).map(({ id, members }) => ({
-        id,
-        members: members.map(({ person }) => ({ person: documentOf(person) })),
-      })),
-      rules: made[party]?.rules ?? [],
-    })),
+    signing: companies.map(
+      (party) =>
+        copiedSigningOf(state, party) ?? {
+          party,
+          groups: (made[party]?.groups ?? []).map(({ id, members }) => ({
+            id,
+            members: members.map(({ person }) => ({ person: documentOf(person) })),
+          })),
+          rules: made[party]?.rules ?? [],
+        },
+    ),
   };
 };

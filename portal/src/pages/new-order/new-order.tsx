@@ -1,5 +1,6 @@
+import { Button } from '@mantine/core';
 import { getRouteApi } from '@tanstack/react-router';
-import { useEffect, useRef } from 'react';
+import { useEffect } from 'react';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useArea } from '../../parts/areas.ts';
 import { fieldId, fieldsOf, Violations } from '../../parts/field.tsx';
@@ -7,22 +8,17 @@ import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useCompany } from '../../parts/names.ts';
+import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useClauses } from './clause.tsx';
 import { useContractFile } from './contract-file.tsx';
+import { useCopy } from './copy.ts';
 import { DeclaredSigning } from './declared.tsx';
-import {
-  ActFields,
-  AreaField,
-  CompanyFields,
-  Guarantors,
-  MoreFields,
-  Part,
-  SignatureFields,
-} from './fields.tsx';
-import { copyOf, declaresSigning, emptyOrder, filledIn, type NewOrderState } from './form.ts';
+import { ActFields, AreaField, CompanyFields, MoreFields, Part, SignatureFields } from './fields.tsx';
+import { declaresSigning, emptyOrder, filledIn, type NewOrderState } from './form.ts';
+import { Guarantors } from './guarantors.tsx';
 import { useSimulation } from './simulation.ts';
 import { SimulationPanel } from './simulation-panel.tsx';
 
@@ -30,8 +26,14 @@ const route = getRouteApi('/ordens/nova');
 
 /** The new-order form, with a live quorum simulation next to it. */
 export const NewOrderPage = () => {
-  const { cnpj, como } = route.useSearch();
-  const draft = useDraft<NewOrderState>(`nova ${como ?? cnpj ?? ''}`, () => ({
+  const { cnpj, como, refazer } = route.useSearch();
+  const name = refazer ? `refazer ${refazer}` : `nova ${como ?? cnpj ?? ''}`;
+  return <NewOrder key={name} draftName={name} />;
+};
+
+const NewOrder = ({ draftName }: { draftName: string }) => {
+  const { cnpj, como, refazer } = route.useSearch();
+  const draft = useDraft<NewOrderState>(draftName, () => ({
     ...emptyOrder(''),
     requester: { id: 0, type: 'company', document: cnpj ?? '' },
   }));
@@ -45,7 +47,7 @@ export const NewOrderPage = () => {
   // order in the draft, so that they are no longer recomputed.
   const change = (part: Partial<NewOrderState>): void =>
     draft.setState({ ...(company ? filled : { ...state, areaId }), ...part });
-  useCopy(como, draft);
+  const source = useCopy({ como, refazer }, draft);
   // Focus the CNPJ field, except on phones, where the keyboard would cover the page.
   useEffect(() => {
     if (!window.matchMedia('(width >= 800px)').matches) return;
@@ -53,7 +55,9 @@ export const NewOrderPage = () => {
   }, []);
   const isDeclared = declaresSigning(filled, standards.data);
   const clauses = useClauses(filled, isDeclared);
-  const contract = useContractFile(filled.contract, change);
+  const contract = useContractFile(filled.contract, (file) =>
+    draft.update((now) => ({ ...now, contract: file })),
+  );
   const simulation = useSimulation(filled, standards.data, clauses.made, draft, contract.upload);
   const fields = { state: filled, standards: standards.data, change, field: fieldsOf(filled, change) };
   return (
@@ -73,6 +77,18 @@ export const NewOrderPage = () => {
         >
           <FormErrors problem={simulation.create.problem} violations={simulation.refused} />
           {standards.error && <ProblemNotice problem={standards.error} retry={standards.refetch} />}
+          {source.error && <ProblemNotice problem={source.error} retry={source.refetch} />}
+          {filled.carried?.signers && (
+            <Notice tone="off" title="A ordem anterior indicava quem assina">
+              <Button
+                variant="default"
+                size="xs"
+                onClick={() => change({ carried: { ...filled.carried, signers: undefined } })}
+              >
+                Chamar todos os que podem assinar
+              </Button>
+            </Notice>
+          )}
           <CompanyFields {...fields} company={company} />
           <ActFields {...fields} />
           <Part title="Assinatura">
@@ -95,23 +111,4 @@ export const NewOrderPage = () => {
       </Violations>
     </Form>
   );
-};
-
-/**
- * Copies another order's data into the form once. Does nothing if the form was restored from a saved draft.
- */
-const useCopy = (
-  orderKey: string | undefined,
-  { setState, wasRestored }: { setState: (state: NewOrderState) => void; wasRestored: boolean },
-): void => {
-  const { data } = useApiQuery('GET /v1/orders/{orderKey}', {
-    path: { orderKey: orderKey ?? '' },
-    when: orderKey !== undefined && !wasRestored,
-  });
-  const copied = useRef(wasRestored);
-  useEffect(() => {
-    if (!data || copied.current) return;
-    copied.current = true;
-    setState(copyOf(data));
-  }, [data, setState]);
 };

@@ -1,4 +1,4 @@
-import { Link } from '@tanstack/react-router';
+import { Link, useSearch } from '@tanstack/react-router';
 import { instantInWords, isoDay, plainDocument, startOfDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { StateWord } from '../../parts/state.tsx';
@@ -14,7 +14,9 @@ export const SameOrder = ({ state }: { state: NewOrderState }) => {
     query: { q: plainDocument(requester.document), power, from: startOfDay(isoDay(new Date()), -recentDays) },
     when: requester.type === 'company',
   });
-  const same = repeatedBy(state, data?.items ?? []);
+  const isRedone = useSearch({ from: '/ordens/nova' }).refazer !== undefined;
+  const others = (data?.items ?? []).filter((order) => !(isRedone && order.state === 'refused'));
+  const same = repeatedBy(state, others);
   if (!same) return null;
   return (
     <p role="status">

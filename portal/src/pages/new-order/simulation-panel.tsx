@@ -40,7 +40,7 @@ const advice = ({
   violations,
 }: Pick<Simulated, 'missing' | 'violations'> & { state: NewOrderState }): string => {
   if (state.requester.document.trim() === '')
-    return 'Comece pelo CNPJ. Aqui aparece se há quórum e quem assina com quem.';
+    return 'Comece pelo nome ou pelo CNPJ. Aqui aparece se há quórum e quem assina com quem.';
   if (missing.length > 0) return `Falta ${listed(missing)} para ver se há quórum e quem assina com quem.`;
   return violations.length > 0 ? 'Corrija os campos apontados para ver se há quórum.' : '';
 };
@@ -113,6 +113,7 @@ export const SimulationPanel = ({
           ) : (
             <People party={party} signable={shown.presentation.signable} />
           )}
+          {party.presentation.spouseNote && <p className="remedy">{party.presentation.spouseNote}</p>}
           {party.presentation.remedies.slice(0, 3).map((way) => (
             <p key={remedyText(way)} className="remedy">
               {remedyText(way)}

@@ -13,6 +13,10 @@ import { partyName } from '../../words/words.ts';
 
 export const isOpen = ({ status }: Order): boolean => status === 'draft' || status === 'processing';
 
+/** Whether the order has ended without signatures, so that its contract needs a new order. */
+export const isUnsignable = ({ hold, presentation }: Order): boolean =>
+  !hold && ['bad', 'off'].includes(presentation.tone);
+
 type DialogProps = { order: Order; close: () => void };
 
 const Cancel = ({ order: { orderKey, requester }, close }: DialogProps) => {
@@ -129,12 +133,12 @@ export const OrderActions = ({ order }: { order: Order }) => {
       {may('orders:write') && (
         <ButtonLink
           to="/ordens/nova"
-          search={{ como: orderKey }}
+          search={isUnsignable(order) ? { refazer: orderKey } : { como: orderKey }}
           variant="default"
           className="wide-only"
           leftSection={<IconCopy size={15} aria-hidden />}
         >
-          Duplicar
+          {isUnsignable(order) ? 'Refazer' : 'Duplicar'}
         </ButtonLink>
       )}
       {may('orders:write') && order.signingState === 'awaiting_signatures' && (

@@ -11,11 +11,13 @@ import { useDesk } from '../../session/session.tsx';
 import { archiveAge } from '../../words/archive-age.ts';
 import { verdictOf } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
+import { CompanyLinks } from './company-links.tsx';
 import { Inquiries } from './inquiries.tsx';
-import { isOpen, OrderActions } from './order-actions.tsx';
+import { isOpen, isUnsignable, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
 import { Papers } from './papers.tsx';
 import { PartySection } from './party-section.tsx';
+import { Progress } from './progress.tsx';
 import { SignedDocuments } from './signed-documents.tsx';
 import './order.css';
 
@@ -66,6 +68,7 @@ export const OrderPage = () => {
           <span>{nameOf(order.power)}</span>
           {order.amountCents !== null && <span>{money(order.amountCents)}</span>}
           <span>{document(order.requester.document)}</span>
+          {order.requester.type === 'company' && <CompanyLinks cnpj={order.requester.document} />}
         </>
       }
       actions={<OrderActions order={order} />}
@@ -74,15 +77,16 @@ export const OrderPage = () => {
       <div role="status">
         <Verdict {...verdictOf(order)} />
       </div>
+      <Progress order={order} />
       {order.waiting?.reason === 'waiting_partner' && <Inquiries order={order} waiting={order.waiting} />}
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}
       <Papers order={order} />
-      {may('orders:write') && !order.hold && ['bad', 'off'].includes(order.presentation.tone) && (
+      {may('orders:write') && isUnsignable(order) && (
         <p className="soft">
           {order.verdict === 'no_quorum' ? 'Resolvida a pendência' : 'Para retomar'},{' '}
-          <Link to="/ordens/nova" search={{ como: orderKey }}>
+          <Link to="/ordens/nova" search={{ refazer: orderKey }}>
             refaça a ordem com os mesmos dados
           </Link>
           . Esta fica como está.

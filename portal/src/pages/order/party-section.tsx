@@ -7,6 +7,7 @@ import { Glyph } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName, rejectionWords } from '../../words/words.ts';
+import { MandateLink } from './company-links.tsx';
 import { Grounds } from './grounds.tsx';
 import './party-section.css';
 
@@ -15,33 +16,50 @@ const maxOptions = 5;
 
 type Props = { order: Order; party: OrderParty };
 
+/** Whether a person's signature can still help. The server lists at most five of the ways to complete a party. */
+export const isAwaited = ({ signing, parties }: Order, id: string, party?: OrderParty): boolean =>
+  signing?.missing.some(
+    (one) =>
+      (!party || parties[one.party] === party) && (one.anyOf.length >= 5 || one.anyOf.flat().includes(id)),
+  ) ?? false;
+
 const signatureOf = ({ signing }: Order, id: string) => {
   const own = signing?.signatures.filter(({ person }) => person === id) ?? [];
   return own.find(({ counts }) => counts) ?? own.at(-1);
 };
 
-const situationOf = (order: Order, { id, standing, notes }: PresentedPerson): string => {
+const situationOf = ({ order, party }: Props, { id, standing, notes }: PresentedPerson): string => {
   const signature = signatureOf(order, id);
   if (signature?.reason === 'unconfirmed') return 'Assinou; falta confirmar os poderes';
   if (signature?.reason) return `Assinou, mas não conta: ${rejectionWords[signature.reason]}`;
   if (signature?.signedOn)
     return `Assinou ${signature.onPaper ? 'em papel, ' : ''}em ${date(signature.signedOn)}`;
   if (signature) return `Assinou ${instantInWords(signature.signedAt)}`;
-  if (standing !== 'signs' || order.presentation.signable) return notes.join('. ');
+  if (standing !== 'signs') return notes.join('. ');
+  if (order.presentation.signable)
+    return isAwaited(order, id, party)
+      ? ['Ainda não assinou', ...notes].join('. ')
+      : 'Não precisa mais assinar';
   if (order.signingState === 'signed') return 'A assinatura não foi necessária';
   if (order.hold) return 'Aguarda a ordem reabrir';
   return order.signing ? 'Podia assinar na data da decisão' : 'Sem impedimento';
+};
+
+/** Only a signature that counts gets the green tick in an order that had a quorum. */
+export const SignatureGlyph = ({ order, party, person }: Props & { person: PresentedPerson }) => {
+  if (signatureOf(order, person.id)?.counts) return <Glyph tone="good" label="Assinou" />;
+  if (!order.signing || !['signs', 'eligible'].includes(person.standing))
+    return <StandingGlyph person={person} signable={order.presentation.signable} />;
+
+  const isAsked = person.standing === 'signs' && isAwaited(order, person.id, party);
+  return <Glyph tone={isAsked ? 'run' : 'off'} label={isAsked ? 'Ainda não assinou' : 'Não assinou'} />;
 };
 
 const nameColumn = ({ order, party }: Props): Column<PresentedPerson> => ({
   name: party.type === 'person' ? 'Pessoa' : 'Representante',
   of: (person) => (
     <div className="person">
-      {order.signingState === 'signed' && signatureOf(order, person.id)?.counts ? (
-        <Glyph tone="good" label="Assinou" />
-      ) : (
-        <StandingGlyph person={person} signable={order.presentation.signable} />
-      )}
+      <SignatureGlyph order={order} party={party} person={person} />
       <span>
         {person.name} <small>{person.capacity}</small>
       </span>
@@ -58,10 +76,10 @@ const titleOf = ({ order, party }: Props): string => {
 
 /** A party of an order: who signs with whom, or what prevents it and what would fix it. */
 export const PartySection = ({ order, party }: Props) => {
-  const { people, remedies, reviews, rule, headline, verdict } = party.presentation;
+  const { people, remedies, reviews, rule, spouseNote, headline, verdict } = party.presentation;
   const isSaid = (text: string): boolean =>
     [order.presentation.headline, ...order.presentation.details].some((line) => line.includes(text));
-  const unsaid = [verdict !== 'quorum' && headline.replace(/\.?$/, '.'), rule].filter(
+  const unsaid = [verdict !== 'quorum' && headline.replace(/\.?$/, '.'), rule, spouseNote].filter(
     (text) => text && !isSaid(text.slice(0, -1)),
   );
   if (people.length + reviews.length + unsaid.length === 0) return null;
@@ -71,12 +89,19 @@ export const PartySection = ({ order, party }: Props) => {
     remedies.length > 0 &&
     remedies.every(({ steps }) => steps.every(({ person }) => person && person === steps[0]?.person));
   const hasButton =
+    !order.progress?.missingText &&
     party === (order.parties.find((one) => one.presentation.remedies.length > 0) ?? order.parties[0]);
   return (
     <>
       <Section
         title={titleOf({ order, party })}
-        aside={hasButton && <NotifyCompany order={order} variant="default" size="xs" />}
+        aside={
+          hasButton ? (
+            <NotifyCompany order={order} variant="default" size="xs" />
+          ) : (
+            party.role === 'guarantor' && party.type === 'company' && <MandateLink cnpj={party.document} />
+          )
+        }
       >
         {unsaid.length > 0 && <p className="soft">{unsaid.join(' ')}</p>}
         {isOneEach && remedies.length > 1 && <p className="soft">Basta resolver um destes impedimentos.</p>}
@@ -126,7 +151,7 @@ const Signers = ({ order, party }: Props) => {
             className: 'group wide-only',
             of: ({ capacity }) => capacity,
           },
-          { name: 'Situação', of: (person) => situationOf(order, person) },
+          { name: 'Situação', of: (person) => situationOf({ order, party }, person) },
           ...options.map(({ people: set }, index) => ({
             name: `Opção ${index + 1}`,
             head: (

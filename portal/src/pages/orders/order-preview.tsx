@@ -15,6 +15,8 @@ import { Verdict } from '../../parts/state.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { verdictOf } from '../../words/order-state.ts';
 import { actWords, partyName } from '../../words/words.ts';
+import { SignatureGlyph } from '../order/party-section.tsx';
+import { Progress } from '../order/progress.tsx';
 
 /** Shows why an order is in its state and what to do next, without leaving the list. */
 export const OrderPreview = ({
@@ -60,7 +62,9 @@ export const OrderPreview = ({
             >
               Abrir ordem
             </ButtonLink>
-            <NotifyCompany key={order.orderKey} order={order} variant="subtle" />
+            {!order.progress?.missingText && (
+              <NotifyCompany key={order.orderKey} order={order} variant="subtle" />
+            )}
           </div>
         )
       }
@@ -73,6 +77,7 @@ export const OrderPreview = ({
             <p className="soft">{actWords(order, nameOf)}</p>
           </div>
           <Verdict {...verdictOf(order)} />
+          <Progress key={order.orderKey} order={order} />
           {ways.length > 0 && (
             <Section title="O que resolve">
               <ul className="ways">
@@ -95,7 +100,11 @@ export const OrderPreview = ({
                       : 'Representantes'
                 }
               >
-                <People party={party} signable={order.presentation.signable} />
+                <People
+                  party={party}
+                  signable={order.presentation.signable}
+                  glyph={(person) => <SignatureGlyph order={order} party={party} person={person} />}
+                />
               </Section>
             ))}
           <Facts

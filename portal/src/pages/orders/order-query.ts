@@ -23,6 +23,7 @@ export const views: Readonly<Record<string, { name: string; query: ListQuery }>>
   revisao: { name: 'Em revisão', query: { waiting: 'needs_review' } },
   parceiro: { name: 'Aguardam parceiro', query: { waiting: 'waiting_partner' } },
   assinatura: { name: 'A assinar', query: { signingState: 'awaiting_signatures' } },
+  suspensas: { name: 'Suspensas', query: { state: 'on_hold' } },
   'sem-quorum': { name: 'Sem quórum', query: { verdict: 'no_quorum' } },
 };
 

@@ -5,7 +5,7 @@ import { amount, document, instantInWords, shortInstant } from '../../format.ts'
 import { useNames } from '../../parts/names.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { orderState } from '../../words/order-state.ts';
+import { orderState, progressWords } from '../../words/order-state.ts';
 
 const rows = (): HTMLElement[] => [...window.document.querySelectorAll<HTMLElement>('[data-row]')];
 
@@ -62,9 +62,8 @@ export const OrderTable = ({
       isChosen={({ orderKey }) => orderKey === selected}
       pick={pick}
       columns={[
-        { name: 'Empresa', of: (order) => <Company order={order} /> },
+        { name: 'Empresa e ato', of: (order) => <Company order={order} act={nameOf(order.power)} /> },
         { name: 'Contrato', className: 'contract', of: ({ contractId }) => contractId ?? '–' },
-        { name: 'Ato', className: 'act', of: ({ power }) => nameOf(power) },
         {
           name: 'Valor (R$)',
           className: 'value number',
@@ -85,23 +84,32 @@ export const OrderTable = ({
   );
 };
 
-const Company = ({ order: { orderKey, requester } }: { order: OrderSummary }) => {
+const Company = ({ order: { orderKey, requester }, act }: { order: OrderSummary; act: string }) => {
   const cnpj = document(requester.document);
   return (
-    <span className="company">
-      <Link to="/ordens/$orderKey" params={{ orderKey }} data-row={orderKey} className="cut">
-        {requester.name ?? cnpj}
-      </Link>
-      {requester.name && <small>{cnpj}</small>}
-    </span>
+    <>
+      <span className="company">
+        <Link to="/ordens/$orderKey" params={{ orderKey }} data-row={orderKey} className="cut">
+          {requester.name ?? cnpj}
+        </Link>
+        {requester.name && <small>{cnpj}</small>}
+      </span>
+      <small className="act">{act}</small>
+    </>
   );
 };
 
 const Standing = ({ order }: { order: OrderSummary }) => {
   const { tone, word, detail } = orderState(order);
+  const more = progressWords(order) ?? detail;
   return (
-    <StateWord tone={tone} detail={detail}>
-      {word}
-    </StateWord>
+    <>
+      <StateWord tone={tone}>{word}</StateWord>
+      {more && (
+        <small className="more cut" title={more}>
+          {more}
+        </small>
+      )}
+    </>
   );
 };

@@ -1,6 +1,6 @@
 import { Button, Radio } from '@mantine/core';
 import type { ReviewQuestion } from '../../../../src/client/openapi.ts';
-import { day } from '../../format.ts';
+import { day, document } from '../../format.ts';
 import { TextField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { RuleSentences } from '../../parts/rule-sentences.tsx';
@@ -27,6 +27,14 @@ const wordingOf = (question: ReviewQuestion): Wording => {
         ],
       };
     case 'fact':
+      if (question.declared)
+        return {
+          title: `Os dados de ${question.declared.name ?? document(question.declared.document)} conferem com os documentos?`,
+          choices: [
+            ['holds', 'Sim, conferem'],
+            ['does_not_hold', 'Não conferem'],
+          ],
+        };
       return {
         title: `Há ${question.text} para este ato?`,
         choices: [

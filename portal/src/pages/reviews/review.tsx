@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { Order, OrderParty, ReviewQuestion } from '../../../../src/client/openapi.ts';
-import { day, instantInWords } from '../../format.ts';
+import { date, day, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents } from '../../parts/documents.tsx';
 import { useAreaNames, useNames } from '../../parts/names.ts';
@@ -11,6 +11,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { actWords, partyName, upperFirst } from '../../words/words.ts';
+import { maritalWords } from '../new-order/civil-form.ts';
 import { Answers } from './answers.tsx';
 import { keyOf } from './review-form.ts';
 
@@ -117,7 +118,39 @@ const quoteOf = (question: ReviewQuestion): [text: string, source: string] => {
   }
 };
 
+type Details = NonNullable<Extract<ReviewQuestion, { kind: 'fact' }>['declared']>;
+
+/** CPFs are shown whole, because the reviewer compares them with the documents. */
+const wholeCpf = (cpf: string): string => cpf.replace(/(\d{3})(\d{3})(\d{3})/, '$1.$2.$3-');
+
+/** Everything that the order says about a guarantor, for the reviewer to confirm. */
+const Declared = ({ party, spouse, ...details }: Details & { party: OrderParty | undefined }) => (
+  <div className="box stack">
+    <strong>Dados do garantidor {party && partyName(party)}, informados na ordem</strong>
+    <Facts
+      rows={[
+        ['CPF', wholeCpf(details.document)],
+        ['Nome', details.name],
+        ['Data de nascimento', details.birthDate && date(details.birthDate)],
+        ['E-mail', details.email],
+        ['Estado civil', details.maritalStatus && maritalWords[details.maritalStatus]],
+        ['Cônjuge', spouse?.name],
+        ['CPF do cônjuge', spouse && wholeCpf(spouse.document)],
+        ['E-mail do cônjuge', spouse?.email],
+        ['Assinatura do cônjuge', details.spouseSigns ? 'Pedida pela ordem' : null],
+      ]}
+    />
+    <p className="soft">
+      Ao confirmar, você atesta também que{' '}
+      {spouse ? 'as duas pessoas estão vivas e são capazes' : 'a pessoa está viva e é capaz'}, onde o cadastro
+      não informa. O que já consta dele prevalece.
+    </p>
+  </div>
+);
+
 const Doubt = ({ question, party }: { question: ReviewQuestion; party: OrderParty | undefined }) => {
+  if (question.kind === 'fact' && question.declared) return <Declared {...question.declared} party={party} />;
+
   const [text, source] = quoteOf(question);
   return (
     <blockquote>

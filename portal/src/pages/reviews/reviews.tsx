@@ -89,7 +89,7 @@ const doubtWords = ({ reservations, rules }: Item['doubts']): string => {
     some(reservations, 'ressalva em texto', 'ressalvas em texto'),
     some(rules, 'regra não lida', 'regras não lidas'),
   ];
-  return upperFirst(labels.filter(Boolean).join(', ') || 'aprovação ou prazo a confirmar');
+  return upperFirst(labels.filter(Boolean).join(', ') || 'dados, aprovação ou prazo a confirmar');
 };
 
 const QueueItem = ({ item, isCurrent }: { item: Item; isCurrent: boolean }) => {

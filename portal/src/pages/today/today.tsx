@@ -1,0 +1,75 @@
+import { EmptyState } from '@mantine/core';
+import IconCircleCheck from '@tabler/icons-react/icons/IconCircleCheck';
+import { count } from '../../format.ts';
+import { ButtonLink } from '../../parts/links.tsx';
+import { Page } from '../../parts/page.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { StateWord } from '../../parts/state.tsx';
+import { unbroken } from '../../parts/unbroken.tsx';
+import { Waiting } from '../../parts/waiting.tsx';
+import { FirstSteps, useSetup } from '../records/first-steps.tsx';
+import { type TaskList, useTaskLists } from './tasks.tsx';
+import './today.css';
+
+const maxShown = 5;
+
+/** The first screen: what needs this user today. */
+export const TodayPage = () => {
+  const setup = useSetup();
+  const lists = useTaskLists();
+  const queries = lists.flatMap((list) => list.queries);
+  const isLoading = queries.some((query) => query.isLoading);
+  const failed = queries.find(({ error }) => error);
+  const shown = isLoading ? [] : lists.filter(({ tasks }) => tasks.length > 0);
+
+  return (
+    <Page title="Hoje" about="O que precisa de você">
+      {failed?.error && <ProblemNotice problem={failed.error} retry={failed.refetch} />}
+      <Waiting for="Carregando o que precisa de você" while={isLoading} />
+      {setup && <FirstSteps setup={setup} />}
+      {shown.map((list) => (
+        <Tasks key={list.title} {...list} />
+      ))}
+      {!isLoading && !failed && !setup && shown.length === 0 && (
+        <EmptyState
+          icon={<IconCircleCheck size={24} stroke={1.5} />}
+          title="Nada espera por você"
+          description="Revisões, aprovações, ordens paradas e poderes a vencer aparecem aqui."
+        >
+          <EmptyState.Actions>
+            <ButtonLink to="/ordens" variant="default" size="xs">
+              Ver a lista de ordens
+            </ButtonLink>
+          </EmptyState.Actions>
+        </EmptyState>
+      )}
+    </Page>
+  );
+};
+
+const Tasks = ({ title, tasks, more, isCut }: TaskList) => (
+  <section className="tasks" aria-label={title}>
+    <div className="section-head">
+      <h2>
+        {title}{' '}
+        <small>
+          {count(tasks.length)}
+          {isCut && '+'}
+        </small>
+      </h2>
+      <span className="link">{more}</span>
+    </div>
+    <ul>
+      {tasks.slice(0, maxShown).map(({ key, link, about, state }) => (
+        <li key={key}>
+          <strong>{unbroken(link)}</strong>
+          <span className="soft">{unbroken(about)}</span>
+          <StateWord tone={state.tone} detail={state.detail}>
+            {unbroken(state.word)}
+          </StateWord>
+        </li>
+      ))}
+    </ul>
+    {tasks.length > maxShown && <p className="faint">E mais {count(tasks.length - maxShown)}.</p>}
+  </section>
+);

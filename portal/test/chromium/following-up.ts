@@ -1,0 +1,134 @@
+import { expect, it } from 'vitest';
+import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
+import { demo, isWaiting, orderOf } from '../../../test/services/desk.ts';
+import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
+import { fillOrder } from './new-order.ts';
+
+const create = () => button('Criar ordem Ctrl ↵').click();
+const tasks = (name: string) => page.getByRole('region', { name });
+const pdf = { name: 'CCB nº 77.pdf', mimeType: 'application/pdf', buffer: Buffer.from('%PDF-1.7\n%%EOF\n') };
+
+export const followUpTests = (): void => {
+  it('following up: finds an order by a part of its contract, and shows who is missing and how to reach them', async () => {
+    const { orderKey } = await desk.decide(orderOf('joint', { contractId: 'GIRO 2026/0418' }));
+    const signatures = [{ document: demo('joint').cpf('bruno'), signedAt: new Date().toISOString() }];
+    await desk.call('POST', `/v1/orders/${orderKey}/signatures`, { body: { signatures } });
+
+    await as('Ana Moreira', '/ordens?busca=0418');
+    await page.getByRole('row').getByText('1 de 2, falta Ana Beatriz Moraes').waitFor();
+    await page.keyboard.press('Control+K');
+    await page.getByRole('textbox', { name: 'Buscar ou executar' }).fill('bruno teix');
+    await page.getByRole('button', { name: /^Bruno Teixeira ordens/ }).waitFor();
+    await page.getByRole('textbox', { name: 'Buscar ou executar' }).fill('0418');
+    await page.keyboard.press('Enter');
+
+    await page.getByRole('heading', { name: '1 de 2 assinaturas' }).waitFor();
+    const mark = (name: string) =>
+      page.getByRole('rowheader', { name }).getByRole('img').getAttribute('aria-label');
+    expect([await mark('Bruno Teixeira'), await mark('Ana Beatriz')]).toEqual([
+      'Assinou',
+      'Ainda não assinou',
+    ]);
+    await button('Mostrar contatos').click();
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: 'Ana Beatriz' })
+      .getByRole('link', { name: /^[\w.]+@/ })
+      .waitFor();
+    expect(await inaccessible()).toEqual([]);
+
+    await page.setViewportSize({ width: 720, height: 800 });
+    await page.emulateMedia({ media: 'print' });
+    const title = await heading('Aurora Alimentos S.A.').boundingBox();
+    const hasButtons = await button('Retirar').isVisible();
+    await page.emulateMedia({ media: 'screen' });
+    await page.setViewportSize({ width: 1_280, height: 800 });
+    expect(title?.height).toBeLessThan(40);
+    expect(hasButtons).toBe(false);
+  });
+
+  it('following up: keeps the file through a reload, and everything when the order is redone', async () => {
+    const { requester } = await desk.decide(orderOf('all_reserved'));
+    const [cnpj, name] = [requester.document, requester.name ?? ''];
+    await as('Ana Moreira', '/ordens/nova');
+    await fillOrder(name.slice(0, -6));
+    await page.getByRole('list', { name: 'Sugestões' }).getByRole('button', { name }).click();
+    expect((await page.getByLabel('CNPJ').inputValue()).replace(/\W/g, '')).toBe(cnpj);
+    await page.getByLabel('Contrato (opcional)').fill('CCB 77');
+    await page.locator('input[type=file]').setInputFiles(pdf);
+    await page.getByText(pdf.name).waitFor();
+
+    await page.reload();
+    await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
+    await create();
+    await link(pdf.name).waitFor();
+    const first = page.url();
+
+    await go('/hoje');
+    await tasks('Suas ordens sem quórum')
+      .getByRole('listitem')
+      .filter({ hasText: 'CCB 77' })
+      .getByRole('link')
+      .click();
+    await link('Refazer').click();
+    await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
+    expect(await page.getByLabel('Contrato (opcional)').inputValue()).toBe('CCB 77');
+    await create();
+    await link(pdf.name).waitFor();
+    expect(page.url()).not.toBe(first);
+  });
+
+  it("following up: takes a guarantor's data and spouse in the form, which one reviewer confirms from the first screen", async () => {
+    await as('Ana Moreira', '/ordens/nova');
+    await fillOrder('12ABC34501DE35');
+    await page.getByLabel('Contrato (opcional)').fill('FIANÇA 9');
+    await button('Adicionar garantidor').click();
+    await page.getByLabel('CPF ou nome').fill('529.982.247-25');
+    await page.getByText('Esta pessoa não consta do cadastro.').waitFor();
+    await page.getByLabel('Nome completo').fill('Antônio Viana');
+    await page.getByLabel('Data de nascimento').fill('15/03/1970');
+    await page.getByLabel('E-mail', { exact: true }).fill('antonio@viana.example');
+    await page.getByLabel('Estado civil').selectOption('married');
+    await page.getByLabel('CPF do cônjuge').fill('111.444.777-35');
+    await page.getByLabel('Nome do cônjuge').fill('Josefa Viana');
+    await page.getByLabel('E-mail do cônjuge').fill('josefa@viana.example');
+    await page.getByText('A ordem vai para revisão por uma segunda pessoa.').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await create();
+    await heading('Aurora Alimentos S.A.').waitFor();
+    const orderKey = page.url().split('/').at(-1) ?? '';
+    await desk.until(orderKey, isWaiting);
+
+    await as('Bruno Tavares');
+    await tasks('Para você revisar').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await tasks('Para você revisar')
+      .getByRole('listitem')
+      .filter({ hasText: 'FIANÇA 9' })
+      .getByRole('link')
+      .click();
+    for (const text of ['15/03/1970', '111.444.777-35', 'josefa@viana.example'])
+      await page.getByText(text).waitFor();
+    await page.getByRole('radio', { name: 'Sim, conferem' }).click();
+    await page.getByLabel('Documento que comprova').fill('Certidão de casamento');
+    await page.getByLabel('Justificativa').fill('Conferido com a certidão e os documentos.');
+    await page.getByRole('button', { name: /^Concluir/ }).click();
+
+    const decided = await desk.until(orderKey, ({ state }) => state === 'awaiting_signatures');
+    expect(decided.progress?.missingText).toContain('Antônio Viana, Josefa Viana');
+  });
+
+  it('following up: says that an aval needs no spouse, and asks for one on request', async () => {
+    await as('Ana Moreira', '/ordens/nova');
+    await fillOrder('12ABC34501DE35', { power: 'issue_credit_note' });
+    await button('Adicionar garantidor').click();
+    await page.getByLabel('CPF ou nome').fill(cpfOfPerson('husband'));
+    await page.getByText('a lei não exige a assinatura do cônjuge').waitFor();
+
+    await page.getByRole('switch', { name: 'Pedir também a assinatura do cônjuge' }).check();
+    await page
+      .getByRole('complementary', { name: 'Simulação' })
+      .getByText('Paula Salles', { exact: true })
+      .waitFor();
+  });
+};
