@@ -1,11 +1,11 @@
 import type { Erased } from './erasure/erase.ts';
 
 export { type CurrentOrderRow, type CurrentOrdersReader, openCurrentOrders } from './current-orders.ts';
-export { readMapping } from './dynamodb/mapping.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { areasOnLegalHold } from './journal/area-rules.ts';
 export { archivedOrder } from './journal/versions.ts';
+export { readMapping } from './mapping/mapping.ts';
 export type { ArchiveReconciled } from './reconcile/reconcile.ts';
 export {
   findOrderFiles,

@@ -6,25 +6,23 @@ import { openJournal } from '../platform/journal/journal.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import { isWalCopied } from '../recovery/recovery.ts';
 import { type DynamoDbOptions, openDynamoDb } from './dynamodb/client.ts';
-import { readMapping } from './dynamodb/mapping.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { withRetries } from './dynamodb/throttling.ts';
 import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
+import { readMapping, type TableMapping } from './mapping/mapping.ts';
 import { defaultLimits } from './run/run.ts';
 
 /** Opens the configured orders table, with retries and the configured rate limits. */
 export const openConfiguredOrders = async (
   config: Config,
   { signal, notice }: { signal?: AbortSignal; notice?: (message: string) => void } = {},
-): Promise<{ table: OrdersTable; close: () => void }> => {
-  const { LASTRO_ORDERS_MAPPING: mapping } = config;
-  const { table, close } = openDynamoDb({
-    ...dynamoDbOptions(config),
-    mapping: mapping === undefined ? undefined : await readMapping(mapping),
-  });
+): Promise<{ table: OrdersTable; mapping: TableMapping | undefined; close: () => void }> => {
+  const { LASTRO_ORDERS_MAPPING: file } = config;
+  const mapping = file === undefined ? undefined : await readMapping(file);
+  const { table, close } = openDynamoDb({ ...dynamoDbOptions(config), mapping });
   const pace = { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS };
-  return { table: withRetries(table, pace, { signal, notice }), close };
+  return { table: withRetries(table, pace, { signal, notice }), mapping, close };
 };
 
 export const dynamoDbOptions = (config: Config): DynamoDbOptions => {
@@ -56,6 +54,8 @@ export const openArchive = async (context: CliContext) => {
     pool,
     lake,
     table: orders.table,
+    mapping: orders.mapping,
+    notice,
     keys: await installationKeys(config, pool),
     journal: openJournal(config, pool, lake.store),
     clock: () => new Date(),

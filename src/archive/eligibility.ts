@@ -40,6 +40,19 @@ const openStatuses: ReadonlySet<string> = new Set(['rascunho', 'em_assinatura', 
 export const isKnownStatus = (status: string): boolean =>
   openStatuses.has(status) || finalStatuses.has(status);
 
+/** A name or status without case, accents and separators. */
+export const plainName = (name: string): string =>
+  name
+    .normalize('NFD')
+    .replace(/[^\p{L}\p{N}]/gu, '')
+    .toLowerCase();
+
+const byPlainName = new Map([...openStatuses, ...finalStatuses].map((status) => [plainName(status), status]));
+
+/** Returns the standard status that a text spells, such as `concluida` for "Concluída". */
+export const standardStatus = (text: string): string | undefined =>
+  isKnownStatus(text) ? text : byPlainName.get(plainName(text));
+
 export type Eligibility = 'due' | 'open' | 'young' | 'unfit' | 'unknown';
 
 /**
@@ -54,6 +67,14 @@ export const eligibilityOf = (item: Item, cutoff: Date): Eligibility => {
   const updated = instantOf(textOf(item.data_atualizacao) ?? '');
   if (updated === undefined) return 'unfit';
   return updated < cutoff ? 'due' : 'young';
+};
+
+/** Says why an order is `unfit`, without quoting it. */
+export const unfitCause = (item: Item): string => {
+  if (textOf(item.status_ordem) === undefined) return 'status_ordem is missing or is not text';
+  if (item.data_atualizacao === undefined) return 'data_atualizacao is missing';
+  const isDated = instantOf(textOf(item.data_atualizacao) ?? '') !== undefined;
+  return isDated ? 'ordem_id cannot be stored' : 'the format of data_atualizacao cannot be read';
 };
 
 /** Whether an order's index entry shows that the full item must be read, to be archived or reported. */

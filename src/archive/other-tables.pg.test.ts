@@ -89,6 +89,7 @@ it.each([true, false])(
     expect(counts).toMatchObject({ unknown: 1, archived: 0 });
     expect(notices).toEqual([
       'orders in status "ASSINADA" were skipped: the status is neither final nor open',
+      expect.stringContaining('lastro archive adopt ordens'),
     ]);
     const request = { table: 'ordens', olderThan: parseAge('6mo'), areaAges: new Map() };
     const plan = await planArchive({ ...archive.deps, table: orders }, request, {

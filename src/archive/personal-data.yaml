@@ -5,7 +5,7 @@
   ground: Legal obligation (LGPD, art. 16, I)
   retention: The area's retention period, and any legal hold
   tables:
-    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail }
+    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash }
     archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome }
     archive_restores: { kept: restored_by, plain: ordem_id batch_id }
     archive_scans: { plain: source segments }

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSettingFile } from '../../src/alerts/rules/rule-file.ts';
-import { readMapping } from '../../src/archive/dynamodb/mapping.ts';
+import { readMapping } from '../../src/archive/mapping/mapping.ts';
 import { register as consolidate } from '../../src/consolidate/cli.ts';
 import { parseStatement } from '../../src/lake/lake.ts';
 import { parseConfig } from '../../src/platform/config.ts';

@@ -2,11 +2,12 @@ import { resolve } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
-import { type Adoption, assessMapping, proposeMapping } from '../adopt/propose.ts';
+import { type Adoption, assessMapping } from '../adopt/assess.ts';
+import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
-import { readMapping } from '../dynamodb/mapping.ts';
 import { before, parseAge } from '../eligibility.ts';
+import { readMapping } from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -36,7 +37,8 @@ export const adoptCommand = async (
   await writeOutput(context, json, adoption, `${textOf(adoption)}\n${next}`);
 };
 
-const textOf = ({ table, items, sample, mapping, statuses, dates, due, stay, notes }: Adoption): string => {
+const textOf = (adoption: Adoption): string => {
+  const { table, items, sample, mapping, statuses, dates, due, stay, unmapped, example, notes } = adoption;
   const { key, sortKey, attributes, participant = {} } = mapping;
   const line = (name: string, text: string): string => `  ${name.padEnd(26)} ${text}`;
   const counted = (counts: Readonly<Record<string, number>>): string =>
@@ -48,13 +50,17 @@ const textOf = ({ table, items, sample, mapping, statuses, dates, due, stay, not
     line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
     ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
     ...Object.entries(attributes).map(([name, place]) =>
-      line(name, `${place}${dates[name] ? `: ${counted(dates[name])}` : ''}`),
+      line(name, `${place ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}`),
     ),
-    ...Object.entries(participant).map(([name, place]) => line(`  ${name}`, String(place))),
+    'participant:',
+    ...Object.entries(participant).map(([name, place]) => line(name, place ?? '-')),
+    `unmapped attributes, kept in the metadata: ${unmapped.join(', ') || 'none'}`,
     'statuses:',
     ...statuses.map(({ status, orders, as }) =>
       line(status, `${as ?? 'unknown status, not archived'} (${orders})`),
     ),
+    ...(example ? [`report rows of order ${example.orderId}:`] : []),
+    ...Object.entries(example?.rows ?? {}).map(([kind, rows]) => line(kind, String(rows))),
     `a run would archive ${due} of the sample; not archived: ${counted(stay)}`,
     ...notes.map((note) => `- ${note}`),
   ].join('\n');

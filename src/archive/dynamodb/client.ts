@@ -16,8 +16,9 @@ import {
   type TableDescription,
 } from '@aws-sdk/client-dynamodb';
 import { awsRequests } from '../../platform/proxy.ts';
+import { asOrder } from '../mapping/as-order.ts';
+import { keyOf, type TableMapping } from '../mapping/mapping.ts';
 import { type Item, storedItem, textOf } from './item.ts';
-import { asOrder, keyOf, type TableMapping } from './mapping.ts';
 import {
   type OrdersTable,
   OrdersTableError,
@@ -78,10 +79,10 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
   const { table: TableName, mapping } = options;
   const keyName = (mapping?.key ?? ownKey).name;
   const keyFor = (id: string) => wire(mapping ? keyOf(mapping, id) : { ordem_id: { S: id } });
-  const itemsOf = (items: Items): Item[] => {
-    const found = rawItems(items);
-    return mapping ? found.map((item) => asOrder(item, mapping)).filter((order) => order !== null) : found;
-  };
+  const itemsOf = (items: Items): Item[] =>
+    rawItems(items)
+      .map((item) => asOrder(item, mapping))
+      .filter((order) => order !== null);
   const pageOf = (
     response: Pick<QueryCommandOutput, 'Items' | 'LastEvaluatedKey' | 'ConsumedCapacity'>,
   ): Page => ({

@@ -1,4 +1,5 @@
 import { type Attributes, type AttributeValue, type Item, setAttribute, textOf } from '../dynamodb/item.ts';
+import { withoutParticipantSources } from '../mapping/rename.ts';
 import type { Finder } from './pii-scan.ts';
 
 export const anonymousId = 'anonimizado';
@@ -16,7 +17,8 @@ const fixed = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'statu
  * Anonymises a person in an order. Their id and other identifiers are replaced in all text. Their participant
  * entry, or the whole order if they requested it, is reduced to the attributes needed for counting orders.
  */
-export const anonymous = (item: Item, clientId: string | undefined, finder: Finder): Item => {
+export const anonymous = (order: Item, clientId: string | undefined, finder: Finder): Item => {
+  const item = withoutParticipantSources(order);
   const clean = cleaner(clientId, finder);
   const isRequester = textOf(item.cliente_requisitante_id) === clientId;
   const kept: Record<string, AttributeValue> = {};

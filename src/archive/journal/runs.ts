@@ -28,6 +28,8 @@ export const noCounts = () => ({
   archived: 0,
   /** Orders found in DynamoDB again in a version that was already archived. */
   again: 0,
+  /** Orders of earlier runs whose columns were computed again, because the mapping has changed. */
+  remapped: 0,
   batches: 0,
   bytes: 0,
   removed: 0,

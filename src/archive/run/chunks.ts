@@ -100,6 +100,7 @@ const inChunks = async (
       failed.signal.throwIfAborted();
       if (sink.isFull() || (!isArchiving && sink.staged() >= minChunkOrders)) await handOver(position);
     }
+    sink.warn();
     await handOver();
     await inWork;
   } finally {

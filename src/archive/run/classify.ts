@@ -2,12 +2,13 @@ import { setImmediate } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
-import { type Eligibility, eligibilityOf, monthOf } from '../eligibility.ts';
+import { type Eligibility, eligibilityOf, monthOf, unfitCause } from '../eligibility.ts';
 import { type KnownVersion, knownVersions, openOutcomes } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import type { RunContext } from './batch.ts';
 import { openStage, type Stage, type Stager, stagedOrder } from './staging.ts';
+import { openWarnings } from './warnings.ts';
 
 /** The decision on an order that was read: archive it, delete it again, or skip it. */
 type Judgement =
@@ -57,7 +58,7 @@ export const classifyOrders = async (
     const { item, id } = order;
     if (order.hash === null) {
       return order.dueness === 'unfit'
-        ? { item, id, verdict: 'unfit', fault: 'its id, status or data_atualizacao cannot be read' }
+        ? { item, id, verdict: 'unfit', fault: unfitCause(item) }
         : { item, id, verdict: order.dueness };
     }
     const { hash, row } = order;
@@ -95,19 +96,13 @@ export type Chunk = {
 };
 
 /**
- * Maximum number of unknown statuses to report. Free-text statuses could otherwise yield one notice per
- * order.
- */
-const maxReported = 20;
-
-/**
  * Creates the consumer of the orders that a run reads from DynamoDB. It counts them, skips those that are not
  * due for archiving, and writes the rest to staging files by area and creation month.
  */
 export const openSink = (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
-  const notice = (message: string): void => deps.report?.notice?.(message);
+  const warnings = openWarnings(run.table, (message) => deps.report?.notice?.(message));
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();
   let ids = new Set<string>();
@@ -135,14 +130,6 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
     window.open = openStage(folder, window.areaId, window.month);
   };
 
-  const unknownStatuses = new Set<string>();
-  const noticeStatus = (item: Item): void => {
-    const status = textOf(item.status_ordem) ?? '';
-    if (unknownStatuses.has(status) || unknownStatuses.size === maxReported) return;
-    unknownStatuses.add(status);
-    notice(`orders in status ${JSON.stringify(status)} were skipped: the status is neither final nor open`);
-  };
-
   const take = async (items: readonly Item[]): Promise<void> => {
     counts.read += items.length;
     for (const order of await classifyOrders(deps.pool, items, { cutoff, now: run.at, table: run.table })) {
@@ -159,11 +146,7 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
         const { batchId, position } = order.version;
         again.set(batchId, [...(again.get(batchId) ?? []), position]);
       }
-      if (verdict === 'unknown') noticeStatus(item);
-      // The id is escaped, since the order may have been skipped because its id has a character that cannot
-      // be stored.
-      if (order.verdict === 'unfit')
-        notice(`order ${JSON.stringify(id).slice(1, -1)} was skipped: ${order.fault}`);
+      warnings.add(order);
     }
   };
 
@@ -193,5 +176,7 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
     staged: (): number => orders,
     isFull: (): boolean => orders >= chunkOrders || bytes >= chunkBytes,
     takeChunk,
+    /** Reports what is known only once all orders were read. */
+    warn: warnings.end,
   };
 };

@@ -144,7 +144,8 @@ const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, Wind
 /** A checksum of a set of rows that depends neither on their sequence nor on which files hold them. */
 type Sum = { rows: number; low: bigint; high: bigint };
 
-const requireSameOrders = async (
+/** Checks that two sets of files hold the same items and archiving times. @throws ExpectedError */
+export const requireSameOrders = async (
   rebuilder: Rebuilder,
   { store }: Lake,
   { remove, add }: { remove: readonly DataFile[]; add: readonly DataFile[] },

@@ -4,6 +4,7 @@ import type { Journal } from '../../platform/journal/journal.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { Age } from '../eligibility.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
 
 /** The points at which a test can simulate a crash of the run. */
 export type Failpoint =
@@ -22,6 +23,7 @@ export type Failpoint =
   | 'after-verify'
   | 'after-publish'
   | 'after-proof'
+  | 'before-remap'
   | 'before-remove'
   | 'after-remove'
   | 'after-finish';
@@ -51,6 +53,8 @@ export type ArchiveDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly table: OrdersTable;
+  /** The mapping by which `table` reads its items. */
+  readonly mapping?: TableMapping | undefined;
   readonly keys: SigningKeys;
   readonly journal: Journal;
   readonly clock: () => Date;

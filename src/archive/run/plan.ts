@@ -9,6 +9,7 @@ import { classifyOrders } from './classify.ts';
 import type { ArchiveRequest } from './dependencies.ts';
 import { defaultLimits } from './run.ts';
 import { selectionOf } from './selection.ts';
+import { openWarnings } from './warnings.ts';
 
 /** The due orders of one area and creation month (`2025-03`). `bytes` is their size as DynamoDB counts it. */
 type Window = { readonly areaId: string; readonly month: string; orders: number; bytes: number };
@@ -27,11 +28,12 @@ type PlanDeps = {
   readonly table: OrdersTable;
   readonly clock: () => Date;
   readonly segments: number;
+  readonly notice?: (message: string) => void;
 };
 
 /** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
-  { pool, table, clock, segments }: PlanDeps,
+  { pool, table, clock, segments, notice = () => {} }: PlanDeps,
   request: ArchiveRequest,
   { prices = defaultPrices, pace }: { prices?: typeof defaultPrices; pace: typeof defaultPrices },
 ) => {
@@ -52,12 +54,14 @@ export const planArchive = async (
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
+  const warnings = openWarnings(request.table, notice);
   let [readUnits, writeUnits] = [0, 0];
   for await (const { items } of selectOrders(table, { ...selection, segments })) {
     for (const order of await classifyOrders(pool, items, { cutoff, now, table: request.table })) {
       const bytes = itemBytes(order.item);
       readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
       total.read++;
+      warnings.add(order);
       if (order.verdict === 'due' || order.verdict === 'again') {
         total.due++;
         writeUnits += Math.ceil(bytes / 1_024);
@@ -67,6 +71,8 @@ export const planArchive = async (
       if (order.verdict === 'unknown') unknownStatuses[status] = (unknownStatuses[status] ?? 0) + 1;
     }
   }
+  warnings.end();
+
   const windows = [...found.values()]
     .sort((one, other) => (`${one.areaId} ${one.month}` < `${other.areaId} ${other.month}` ? -1 : 1))
     .map((window) => ({

@@ -10,6 +10,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../journal/runs.ts';
+import { remapArchived } from '../mapping/remap.ts';
 import { refreshOrderLookup } from '../table/lookup-index.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../table/schema.ts';
 import { type RunContext, resumeBatch } from './batch.ts';
@@ -149,7 +150,8 @@ const archiveAll = async (
     for (const batch of await openBatches(deps.pool, sourceOf(run.table)))
       await collect(resumeBatch(context, batch));
     await selectAndArchive(context, request, folder, collect);
-    if (counts.batches > 0) await refreshLookup(context);
+    await remapArchived(context);
+    if (counts.batches + counts.remapped > 0) await refreshLookup(context);
   } finally {
     await rebuilder.close();
     await (await opened)?.close();

@@ -16,8 +16,11 @@ const ofOrder = (
  * the participant's 1-based position.
  */
 const nameOr = (id: string, place: string): string => {
-  const name = `o.metadados_participante, '$[' || (${place} - 1) || '].nome'`;
-  return `CASE json_type(${name}) WHEN 'VARCHAR' THEN json_extract_string(${name}) ELSE ${id} END`;
+  const nameAt = (path: string): string => {
+    const name = `o.metadados_participante, '$[' || (${place} - 1) || '].${path}'`;
+    return `CASE json_type(${name}) WHEN 'VARCHAR' THEN json_extract_string(${name}) END`;
+  };
+  return `coalesce(${nameAt('nome')}, ${nameAt('_atributos.nome')}, ${id})`;
 };
 
 export const orderId = ofOrder('ordem_id', 'Ordem');
@@ -65,6 +68,14 @@ export const jsonDocument = (name: string, title: string, sql = 'e.item'): KindC
   type: 'json',
   sql,
 });
+
+/** Returns SQL for a metadata document without the archive's record of how it mapped the item. */
+export const withoutMappingRecord = (json: string): string => {
+  const names = `list_filter(json_keys(${json}, '$._atributos'), lambda k: starts_with(k, '_original'))`;
+  const removals = `map_from_entries(list_transform(${names}, lambda k: (k, NULL::JSON)))`;
+  return `CASE WHEN len(${names}) > 0 THEN CAST(json_merge_patch(${json}, json_object('_atributos', ${removals})) AS VARCHAR)
+    ELSE CAST(${json} AS VARCHAR) END`;
+};
 
 /** The basic data of an order. */
 export const orderColumns: readonly KindColumn[] = [

@@ -13,6 +13,7 @@ import {
   participants,
   position,
   status,
+  withoutMappingRecord,
 } from './columns.ts';
 import { eachElement, eachParticipant, eachParticipantEvent, participantEntry } from './elements.ts';
 import type { ParameterNeed, ReportKind } from './kind.ts';
@@ -112,7 +113,10 @@ const kinds: readonly ReportKind[] = [
     about: 'Metadata of an order, or of the orders of an area; one row for each order.',
     audience: 'area',
     parameters: { orderId: 'one-of', areaId: 'one-of' },
-    columns: [...orderHead, jsonDocument('metadados', 'Metadados', 'o.metadados_ordem')],
+    columns: [
+      ...orderHead,
+      jsonDocument('metadados', 'Metadados', withoutMappingRecord('o.metadados_ordem')),
+    ],
   },
   {
     name: 'order-notifications',
@@ -143,7 +147,11 @@ const kinds: readonly ReportKind[] = [
       ...orderHead,
       position,
       participant,
-      jsonDocument('metadados', 'Metadados', participantEntry('metadados_participante')),
+      jsonDocument(
+        'metadados',
+        'Metadados',
+        withoutMappingRecord(participantEntry('metadados_participante')),
+      ),
     ],
   },
   {

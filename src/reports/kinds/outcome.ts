@@ -28,7 +28,7 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
   valor_centavos: {
     type: 'BIGINT',
     archive: {
-      sql: `try(CAST(nullif(regexp_extract(json_extract_string(metadados_ordem, '$.valor_centavos'), '^[0-9]{1,18}$'), '') AS BIGINT))`,
+      sql: `try(CAST(nullif(regexp_extract(coalesce(json_extract_string(metadados_ordem, '$._atributos.valor_centavos'), json_extract_string(metadados_ordem, '$.valor_centavos')), '^[0-9]{1,18}$'), '') AS BIGINT))`,
       needs: 'metadados_ordem',
     },
   },

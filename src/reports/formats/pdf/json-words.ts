@@ -33,7 +33,6 @@ const valueText = (value: Json): string => {
 /** The members that have a value. Those of the archive's own wrappers, such as `_atributos`, are listed in its place. */
 const memberTexts = (members: { readonly [name: string]: Json }): string[] =>
   Object.entries(members).flatMap(([name, value]) => {
-    if (name === '_original') return [];
     if (name === '_atributos' && isObject(value)) return memberTexts(value);
 
     const text = valueText(value);

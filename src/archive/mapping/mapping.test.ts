@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyOrder, anyValue } from '../../../test/archive/items.ts';
+import { canonicalItem, type Item, itemHash, storedItem } from '../dynamodb/item.ts';
+import { eligibilityOf } from '../eligibility.ts';
 import { anonymous } from '../erasure/anonymise.ts';
 import { openFinder } from '../erasure/pii-scan.ts';
 import { InvalidItemError, itemOf, rowOf } from '../table/row-codec.ts';
-import { canonicalItem, type Item, itemHash, storedItem } from './item.ts';
-import { asOrder, keyOf, type TableMapping } from './mapping.ts';
+import { asOrder } from './as-order.ts';
+import { columnNames, keyOf, type TableMapping } from './mapping.ts';
+import { remappedRow } from './remap.ts';
 
 /** A mapping for a single-table design with its own attribute names, date formats and statuses. */
 const mapping: TableMapping = {
@@ -92,6 +95,49 @@ describe('a table mapping', () => {
       expect(order?.data_criacao).toEqual({ S: instant });
     },
   );
+
+  it('a mapping of version 1 makes no order due by a later date format or a status that it does not list', () => {
+    const item = { ...theirs, updatedAt: { N: '1714979289.25' } };
+    const eligibility = (order: Item | null) => eligibilityOf(order as Item, new Date('2025-01-01'));
+
+    expect(eligibility(asOrder(item, mapping))).toBe('unfit');
+    expect(eligibility(asOrder(item, { ...mapping, version: 2 }))).toBe('due');
+    expect(eligibility(asOrder({ ...theirs, status: { S: 'concluída' } }, mapping))).toBe('unknown');
+  });
+
+  it('a changed mapping corrects an archived row, but not the area and month that its receipt states', () => {
+    const order = asOrder(theirs, mapping) as Item;
+    const row = { ...rowOf(order), hash_versao: itemHash(order), arquivado_em: new Date(0) };
+    const attributes = { ...mapping.attributes, area_id: '=CRD02', contrato_id: 'customer.id' };
+
+    expect(remappedRow(row, mapping).row).toBe('same');
+    expect(remappedRow(row, undefined).row).toBe('same');
+    expect(remappedRow(row, { ...mapping, statuses: { DONE: 'pendente' } }).row).toBe('unreadable');
+    expect(remappedRow(row, { ...mapping, attributes })).toMatchObject({
+      row: { area_id: 'CRD01', contrato_id: '4711' },
+      isPinned: true,
+    });
+  });
+
+  it("any item with the archive's column names is unchanged after it is read without a mapping and rebuilt", () => {
+    const names = [
+      ...Object.values(columnNames),
+      ...Object.keys(columnNames),
+      'metadados_participante',
+      'logs_eventos_participante',
+    ];
+    const value = fc.oneof(
+      anyValue,
+      fc.json().map((S) => ({ S })),
+    );
+    fc.assert(
+      fc.property(anyOrder, fc.dictionary(fc.constantFrom(...names), value), (order, more) => {
+        const stored = { ...order, ...more } as Item;
+        expect(itemHash(itemOf(rowOf(asOrder(stored, undefined) as Item)))).toBe(itemHash(stored));
+      }),
+      { numRuns: 500 },
+    );
+  });
 
   it('any DynamoDB item is unchanged after it is mapped to the standard order schema, converted to an archive row and converted back', () => {
     const places = Object.values(mapping.attributes).map(String);

@@ -1,0 +1,203 @@
+import type { InspectedTable } from '../dynamodb/inspect.ts';
+import { canonicalItem, type Item, textOf } from '../dynamodb/item.ts';
+import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
+import { asOrder, findAttribute, requiredKeys } from '../mapping/as-order.ts';
+import { formOf } from '../mapping/dates.ts';
+import { attributeKeys, type TableMapping } from '../mapping/mapping.ts';
+import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
+import { valueAt } from '../mapping/values.ts';
+import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
+import { entriesIn, nowhere, placesIn } from './propose.ts';
+
+const count = (counts: Record<string, number>, name: string): void => {
+  counts[name] = (Object.hasOwn(counts, name) ? (counts[name] as number) : 0) + 1;
+};
+
+type Sampled = { readonly item: Item; readonly order: Item };
+
+const rowOfOrder = (order: Item | null): OrderRow | undefined => {
+  const row = order && rowOrError(order);
+  return row === null || row instanceof InvalidItemError ? undefined : row;
+};
+
+/** The attributes that no key reads. Of a map with a mapped member, its other members are listed. */
+const unmappedOf = (items: readonly Item[], { key, sortKey, attributes }: TableMapping): string[] => {
+  const used = [key.name, sortKey?.name, attributes.versao];
+  for (const name of attributeKeys.filter((each) => each !== 'versao'))
+    used.push(...new Set(items.map((item) => findAttribute(item, attributes, name)?.from)));
+
+  const isEntered = (path: string): boolean => used.some((place) => place?.startsWith(`${path}.`));
+  return placesIn(items)
+    .filter(({ path }) => !used.includes(path) && !isEntered(path))
+    .filter(
+      ({ names }) =>
+        names.length === 1 || (isEntered(names.slice(0, -1).join('.')) && !used.includes(names[0])),
+    )
+    .map(({ path }) => path)
+    .sort();
+};
+
+/** The order with rows in the most report kinds, and the kinds in which no sampled order has any. */
+const reportsOf = (orders: readonly Sampled[]) => {
+  const rows = orders.flatMap(({ order }) => rowOfOrder(order) ?? []);
+  const empty = openEmptyKinds();
+  rows.forEach(empty.add);
+
+  const kindsIn = (counts: Record<string, number>): number => Object.values(counts).filter(Boolean).length;
+  const [example = null] = rows
+    .map((row) => ({ orderId: row.ordem_id, rows: reportRowsOf(row) }))
+    .sort((one, other) => kindsIn(other.rows) - kindsIn(one.rows) || (one.orderId < other.orderId ? -1 : 1));
+  return { example, emptyKinds: empty.kinds() };
+};
+
+/** Whether a run without the mapping would read the same from every sampled order. */
+const needsNoMapping = ({ keys }: InspectedTable, orders: readonly Sampled[]): boolean => {
+  const reading = (order: Item | null): string =>
+    canonicalItem(
+      Object.fromEntries(Object.entries(order ?? {}).filter(([name]) => columnKeys.includes(name))),
+    );
+  return (
+    keys.map(({ name, type }) => `${name} ${type}`).join() === 'ordem_id S' &&
+    orders.length > 0 &&
+    orders.every(({ item, order }) => reading(asOrder(item, undefined)) === reading(order))
+  );
+};
+
+const columnKeys: readonly string[] = attributeKeys.filter((key) => key !== 'versao');
+
+const mappingNotes = (
+  items: readonly Item[],
+  mapping: TableMapping,
+  emptyKinds: readonly string[],
+): string[] => {
+  const { attributes, participant = {} } = mapping;
+  const entries = items.flatMap((item) =>
+    (['participantes', 'metadados_participante'] as const).flatMap((key) => {
+      const found = findAttribute(item, attributes, key);
+      return found ? entriesIn(found.value) : [];
+    }),
+  );
+  const absent = (places: object, maps: readonly Item[]): string[] =>
+    Object.entries<string | null>({ ...places })
+      .filter(([, place]) => place && place !== nowhere && !maps.some((map) => valueAt(map, place)))
+      .map(([name, place]) => `no sampled order has ${place}, the place of ${name}`);
+  const fields = placesIn(entries).map(({ path }) => path);
+
+  return [
+    ...requiredKeys
+      .filter((name) => attributes[name] === nowhere)
+      .map(
+        (name) =>
+          `no attribute matches ${name}; set its path in the mapping, or a constant such as "=CRD01" if it is the same for all orders`,
+      ),
+    ...absent(attributes, items),
+    ...absent(participant, entries),
+    ...(emptyKinds.length > 0 ? [`no sampled order has rows in ${emptyKinds.join(', ')}`] : []),
+    ...(fields.length > 0 && emptyKinds.some((kind) => kind.includes('participant'))
+      ? [`the keys under participant can name these fields: ${fields.join(', ')}`]
+      : []),
+    ...(attributes.data_atualizacao === attributes.data_criacao
+      ? ['no last-updated date was found; ages are measured from the creation date']
+      : []),
+  ];
+};
+
+/**
+ * Predicts what archiving would do with the sampled DynamoDB items under a mapping, and lists what the
+ * operator should know or decide first.
+ */
+export const assessMapping = (table: InspectedTable, mapping: TableMapping, cutoff: Date) => {
+  const { attributes } = mapping;
+  const statuses: Record<string, number> = {};
+  const dates: Record<string, Record<string, number>> = { data_criacao: {}, data_atualizacao: {} };
+  const stay: Record<string, number> = {};
+  const orders: Sampled[] = [];
+  let [due, deletedEarly] = [0, 0];
+  for (const item of table.sample) {
+    const order = asOrder(item, mapping);
+    if (!order) {
+      count(stay, 'another thing than an order');
+      continue;
+    }
+    orders.push({ item, order });
+    count(statuses, textOf(valueAt(item, attributes.status_ordem)) ?? '');
+    for (const [name, forms] of Object.entries(dates)) {
+      const text = textOf(valueAt(item, attributes[name as 'data_criacao']));
+      count(
+        forms,
+        text === undefined ? 'absent' : (formOf(text, mapping.version) ?? 'a form that nobody can read'),
+      );
+    }
+    const expires = table.ttl ? Number(textOf(item[table.ttl])) * 1_000 : Number.NaN;
+    const age = Date.now() - cutoff.getTime();
+    if (expires - Date.parse(textOf(order.data_atualizacao) ?? '') < age) deletedEarly++;
+    const reason = reasonToStay(order, cutoff);
+    if (reason === null) due++;
+    else count(stay, reason);
+  }
+
+  const items = orders.map(({ item }) => item);
+  const { example, emptyKinds } = reportsOf(orders);
+  const isStandard = needsNoMapping(table, orders);
+  const notes = [
+    ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
+    ...mappingNotes(items, mapping, emptyKinds),
+    ...(!attributes.versao && !isStandard
+      ? ['if an attribute is incremented on every write, map it as versao']
+      : []),
+    ...(mapping.sortKey?.value.includes('*')
+      ? [
+          `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this table cannot be archived`,
+        ]
+      : []),
+    ...(stay['another thing than an order']
+      ? ['items that are not orders stay in the table, even if they belong to a deleted order']
+      : []),
+    ...(table.ttl === undefined ? ['could not determine whether TTL is enabled on the table'] : []),
+    ...(deletedEarly > 0
+      ? [
+          `DynamoDB TTL (${table.ttl}) deletes ${deletedEarly} of these orders before they are old enough to be archived`,
+        ]
+      : []),
+  ];
+  return {
+    table: table.name,
+    items: table.items,
+    sample: table.sample.length,
+    mapping,
+    /**
+     * For each status in the sample: its number of orders, and the Lastro status that it maps to (`as`).
+     * Orders whose `as` is null are not archived.
+     */
+    statuses: Object.entries(statuses).map(([status, total]) => {
+      const as = mapping.statuses[status] ?? status;
+      return { status, orders: total, as: isKnownStatus(as) ? as : null };
+    }),
+    /** The date formats found, with their counts. */
+    dates,
+    /**
+     * The number of sampled orders that would be archived now (`due`), and the number that would be skipped,
+     * by reason (`stay`).
+     */
+    due,
+    stay,
+    /** The attributes that no key reads. They are archived in the order's metadata. */
+    unmapped: unmappedOf(items, mapping),
+    /** One sampled order, with its row count in each report kind. */
+    example,
+    /** Warnings for the operator to review before archiving. */
+    notes,
+  };
+};
+
+export type Adoption = ReturnType<typeof assessMapping>;
+
+const reasonToStay = (order: Item, cutoff: Date): string | null => {
+  const dueness = eligibilityOf(order, cutoff);
+  if (dueness === 'open') return 'in an open status';
+  if (dueness === 'young') return 'too young';
+  if (dueness === 'unknown') return 'in a status that is neither final nor open';
+  const row = rowOrError(order);
+  if (row instanceof InvalidItemError) return row.message;
+  return dueness === 'due' ? null : unfitCause(order);
+};

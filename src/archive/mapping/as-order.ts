@@ -1,0 +1,162 @@
+import { type AttributeValue, type Item, mark, textOf } from '../dynamodb/item.ts';
+import { standardStatus } from '../eligibility.ts';
+import { instantText } from './dates.ts';
+import {
+  type AttributeKey,
+  attributeKeys,
+  columnNames,
+  type ParticipantPlaces,
+  sortValueOf,
+  type TableMapping,
+} from './mapping.ts';
+import { joinParticipants, standardEntry } from './participants.ts';
+import { type Found, markOf, renamed } from './rename.ts';
+import { native, valueAt } from './values.ts';
+
+/** The attributes without which an order cannot be archived. */
+export const requiredKeys = [
+  'area_id',
+  'cliente_requisitante_id',
+  'data_criacao',
+  'data_atualizacao',
+  'status_ordem',
+] as const satisfies readonly AttributeKey[];
+
+const listKeys = ['regras', 'metadados', 'notificacoes', 'logs_eventos'] as const;
+const reserved = ['ordem_id', ...attributeKeys];
+
+type Places = Partial<TableMapping['attributes']>;
+
+const namesOf = (key: AttributeKey): string[] =>
+  Object.hasOwn(columnNames, key) ? [key, columnNames[key as keyof typeof columnNames]] : [key];
+
+/** Finds an optional attribute: at its mapped place or, without one, under its standard name or its column's. */
+export const findAttribute = (item: Item, places: Places, key: AttributeKey): Found | undefined => {
+  const from = places[key] ?? namesOf(key).find((name) => Object.hasOwn(item, name));
+  const value = from === undefined ? undefined : valueAt(item, from);
+  return from === undefined || value === undefined ? undefined : { from, value };
+};
+
+const textValue = ({ from, value }: Found, convert = (text: string): string => text): Found => {
+  const text = textOf(value);
+  if (text === undefined) return { from, value };
+  const S = convert(text);
+  return { from, value: 'S' in value && value.S === S ? value : { S } };
+};
+
+/**
+ * Adds the lists and the participants to the attributes `found` so far, and renames the item.
+ * `entryPlaces` is absent if the participants' entries have the standard names.
+ */
+const withLists = (
+  item: Item,
+  found: Map<string, Found>,
+  places: Places,
+  entryPlaces: ParticipantPlaces | undefined,
+): Item => {
+  const sources = (['participantes', 'metadados_participante', 'logs_eventos_participante'] as const).map(
+    (key) => findAttribute(item, places, key),
+  );
+  const [listed, ...beside] = sources;
+  const isInPlace =
+    listed !== undefined &&
+    Object.hasOwn(item, listed.from) &&
+    beside.every((each) => each === undefined) &&
+    native(listed.value) === listed.value &&
+    !('M' in listed.value && entryPlaces);
+  const first = listed ?? beside[0];
+  const isJoined = first !== undefined && !isInPlace;
+
+  if (isInPlace) found.set('participantes', listed);
+  if (isJoined) {
+    const [participants, metadata, events] = sources.map((each) => each && native(each.value));
+    const value = joinParticipants({ participants, metadata, events }, entryPlaces ?? {});
+    found.set('participantes', { from: first.from, value });
+  }
+  for (const key of listKeys) {
+    const list = findAttribute(item, places, key);
+    if (list) found.set(key, { from: list.from, value: native(list.value) });
+  }
+
+  const participantSources = isJoined ? sources.flatMap((each) => each?.from ?? []) : [];
+  const order = renamed(item, { found, reserved, participantSources });
+  if (!isInPlace || !('L' in listed.value)) return order;
+
+  const entry = (value: AttributeValue): AttributeValue =>
+    'M' in value ? { M: standardEntry(value.M, entryPlaces ?? {}) } : value;
+  return { [mark]: markOf({}, []), ...order, participantes: { L: listed.value.L.map(entry) } };
+};
+
+const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
+  const { key, sortKey, attributes, statuses, version = 1 } = mapping;
+  const keyValue = item[key.name];
+  const keyText = textOf(keyValue);
+  if (keyValue === undefined || !keyText?.startsWith(key.prefix)) return null;
+  const orderId = keyText.slice(key.prefix.length);
+  if (sortKey && textOf(item[sortKey.name]) !== sortValueOf(sortKey, orderId)) return null;
+
+  const convert = (name: string, text: string): string => {
+    if (name === 'status_ordem') return (Object.hasOwn(statuses, text) ? statuses[text] : null) ?? text;
+    return name.startsWith('data_') ? (instantText(text, mapping) ?? text) : text;
+  };
+  const found = new Map([['ordem_id', textValue({ from: key.name, value: keyValue }, () => orderId)]]);
+  for (const name of requiredKeys) {
+    const from = attributes[name];
+    const value = valueAt(item, from, version > 1);
+    if (value)
+      found.set(
+        name,
+        textValue({ from, value }, (text) => convert(name, text)),
+      );
+  }
+
+  const contract = findAttribute(item, attributes, 'contrato_id');
+  const amount = findAttribute(item, attributes, 'valor_centavos');
+  const counter = attributes.versao && findAttribute(item, attributes, 'versao');
+  if (contract) found.set('contrato_id', textValue(contract));
+  if (amount) found.set('valor_centavos', amount);
+  if (counter) found.set('versao', counter);
+
+  return withLists(item, found, attributes, mapping.participant);
+};
+
+const scalarKeys = ['ordem_id', ...requiredKeys, 'contrato_id', 'valor_centavos', 'versao'];
+const otherNames = [...Object.values(columnNames), 'metadados_participante', 'logs_eventos_participante'];
+
+const isNative = (value: AttributeValue | undefined): boolean =>
+  value === undefined || native(value) === value;
+
+/** Whether an item has the standard names and native lists throughout, as most do. */
+const isStandard = (item: Item): boolean => {
+  const { participantes: all } = item;
+  const entries = all && 'L' in all ? all.L : [];
+  return (
+    !otherNames.some((name) => Object.hasOwn(item, name)) &&
+    listKeys.every((key) => isNative(item[key])) &&
+    (all === undefined || !('S' in all) || isNative(all)) &&
+    entries.every((each) =>
+      'M' in each ? isNative(each.M.metadados) && isNative(each.M.logs_eventos) : isNative(each),
+    )
+  );
+};
+
+const unmappedOrder = (item: Item): Item => {
+  const written = textOf(item.status_ordem) ?? '';
+  const status = standardStatus(written) ?? written;
+  if (status === written && isStandard(item)) return item;
+
+  const found = new Map<string, Found>();
+  for (const from of scalarKeys) {
+    const value = item[from];
+    if (value)
+      found.set(from, { from, value: from === 'status_ordem' && status !== written ? { S: status } : value });
+  }
+  return withLists(item, found, {}, undefined);
+};
+
+/**
+ * Reads an item as a standard order, or returns null if the mapping says that it is not an order. The result records
+ * its own renames, so `storedItem` can reverse them even if the mapping has changed since.
+ */
+export const asOrder = (item: Item, mapping: TableMapping | undefined): Item | null =>
+  mapping ? mappedOrder(item, mapping) : unmappedOrder(item);

@@ -1,0 +1,124 @@
+import { z } from 'zod';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { readTextFile } from '../../platform/files/text-file.ts';
+import type { Item } from '../dynamodb/item.ts';
+
+/** The source of a value: an attribute name, a path into maps (`cliente.id`), or a constant (`=CRD01`). */
+const place = z.string().min(1);
+
+/** Without a place, the attribute that has the key's own name is read. */
+const optionalPlace = place.nullish();
+
+/** The archive's columns whose attribute has another standard name. Both are attribute names and mapping keys. */
+export const columnNames = {
+  participantes: 'cliente_participante_id',
+  regras: 'regras_ordem',
+  metadados: 'metadados_ordem',
+  notificacoes: 'notificacoes_ordem',
+  logs_eventos: 'logs_eventos_ordem',
+} as const;
+
+const attributesShape = z.strictObject({
+  area_id: place,
+  cliente_requisitante_id: place,
+  data_criacao: place,
+  data_atualizacao: place,
+  status_ordem: place,
+  contrato_id: optionalPlace,
+  valor_centavos: optionalPlace,
+  participantes: optionalPlace,
+  regras: optionalPlace,
+  metadados: optionalPlace,
+  notificacoes: optionalPlace,
+  logs_eventos: optionalPlace,
+  /** The participants' metadata and events, if the order lists them apart from its participants. */
+  metadados_participante: optionalPlace,
+  logs_eventos_participante: optionalPlace,
+  /** The order's version counter. It is read only if mapped, since every write must increment it. */
+  versao: optionalPlace,
+});
+
+export const attributeKeys = attributesShape.keyof().options;
+export type AttributeKey = (typeof attributeKeys)[number];
+
+/** Where each standard attribute is found within an entry of the order's list of participants. */
+const participantShape = z.strictObject({
+  cliente_participante_id: optionalPlace,
+  nome: optionalPlace,
+  papel: optionalPlace,
+  metadados: optionalPlace,
+  logs_eventos: optionalPlace,
+});
+
+export const participantKeys = participantShape.keyof().options;
+export type ParticipantPlaces = z.output<typeof participantShape>;
+
+const withStandardKeys = (attributes: unknown): unknown => {
+  if (typeof attributes !== 'object' || attributes === null) return attributes;
+
+  const standard: Record<string, unknown> = { ...attributes };
+  for (const [key, column] of Object.entries(columnNames)) {
+    if (!Object.hasOwn(standard, column) || standard[key]) continue;
+    standard[key] = standard[column];
+    delete standard[column];
+  }
+  return standard;
+};
+
+/**
+ * Maps the items of a DynamoDB table with a non-standard schema to standard orders. `lastro archive adopt`
+ * generates this mapping.
+ */
+const mappingShape = z.strictObject({
+  /** Version 2 reads more date formats, and required attributes inside JSON text. Default: 1. */
+  version: z.literal([1, 2]).optional(),
+  /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
+  key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),
+  /**
+   * The sort key, if the table has one. `value` is the sort key of an order's item, such as `METADATA` or
+   * `ORDER#{id}`, where `{id}` stands for the order id.
+   */
+  sortKey: z.strictObject({ name: z.string(), value: z.string() }).optional(),
+  attributes: z.preprocess(withStandardKeys, attributesShape),
+  participant: participantShape.optional(),
+  /** Maps the table's status values to the standard ones. Null marks one that is still to be decided. */
+  statuses: z.record(z.string(), z.string().nullable()).default({}),
+  /** The time zone assumed for dates that have no offset. */
+  timeZone: z
+    .string()
+    .refine(
+      (zone) => Intl.supportedValuesOf('timeZone').includes(zone) || zone === 'UTC',
+      'expected a time zone',
+    )
+    .default('America/Sao_Paulo'),
+});
+
+export type TableMapping = z.output<typeof mappingShape>;
+
+/** Reads a mapping file. @throws ExpectedError if it is unreadable or invalid */
+export const readMapping = async (path: string): Promise<TableMapping> => {
+  try {
+    return mappingShape.parse(JSON.parse(await readTextFile(path)));
+  } catch (error) {
+    const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
+    const keys = words.includes('Unrecognized key')
+      ? `. The keys of attributes are ${attributeKeys.join(', ')}; those of participant are ${participantKeys.join(', ')}`
+      : '';
+    throw new ExpectedError(
+      `${path}: invalid mapping; generate one with \`lastro archive adopt TABLE --out FILE\`: ${words.replaceAll('\n', ' ')}${keys}`,
+    );
+  }
+};
+
+/** Builds the DynamoDB primary key for an order id. */
+export const keyOf = ({ key, sortKey }: TableMapping, orderId: string): Item => {
+  const text = `${key.prefix}${orderId}`;
+  return {
+    [key.name]: key.type === 'S' ? { S: text } : { N: text },
+    ...(sortKey ? { [sortKey.name]: { S: sortValueOf(sortKey, orderId) } } : {}),
+  };
+};
+
+export const sortValueOf = ({ value }: { readonly value: string }, orderId: string): string =>
+  // A replacer function keeps `replaceAll` from treating `$&` in an order id as a replacement pattern.
+  value.replaceAll('{id}', () => orderId);

@@ -1,0 +1,73 @@
+import { textOf } from '../dynamodb/item.ts';
+import { openEmptyKinds } from '../mapping/report-rows.ts';
+import type { Classified } from './classify.ts';
+
+/** Limits the distinct statuses and causes that are reported, since free text could yield one for each order. */
+const maxReported = 20;
+
+/** Limits the skipped orders whose ids wait to be reported until the first order has been read in full. */
+const maxHeld = 10_000;
+
+type Skipped = { readonly id: string; readonly fault: string };
+
+/**
+ * Tells the operator about the orders of one run or plan: those that were skipped, and the report kinds that would be
+ * empty. If no closed order can be read, the table has another shape, and each cause is named only once.
+ */
+export const openWarnings = (table: string, notice: (message: string) => void) => {
+  const adopt = `\`lastro archive adopt ${table}\``;
+  const emptyKinds = openEmptyKinds();
+  const statuses = new Set<string>();
+  const causes = new Map<string, { id: string; orders: number }>();
+  let held: Skipped[] | undefined = [];
+
+  const noticeOrder = ({ id, fault }: Skipped): void => notice(`order ${id} was skipped: ${fault}`);
+
+  const noticeStatus = (status: string): void => {
+    if (statuses.has(status) || statuses.size === maxReported) return;
+    statuses.add(status);
+    notice(`orders in status ${JSON.stringify(status)} were skipped: the status is neither final nor open`);
+  };
+
+  const skip = (order: Skipped): void => {
+    const { id, orders } = causes.get(order.fault) ?? { id: order.id, orders: 0 };
+    causes.set(order.fault, { id, orders: orders + 1 });
+
+    if (held === undefined) noticeOrder(order);
+    else if (held.length < maxHeld) held.push(order);
+  };
+
+  const add = (order: Classified): void => {
+    if (order.verdict === 'due') emptyKinds.add(order.row);
+
+    if (order.verdict === 'unknown') noticeStatus(textOf(order.item.status_ordem) ?? '');
+    // The id is escaped, since it may be the cause: it can have a character that cannot be stored.
+    else if (order.verdict === 'unfit')
+      skip({ id: JSON.stringify(order.id).slice(1, -1), fault: order.fault });
+    // The required attributes of an open or recent order are not checked, so it proves nothing.
+    else if (order.verdict !== 'open' && order.verdict !== 'young') {
+      held?.forEach(noticeOrder);
+      held = undefined;
+    }
+  };
+
+  const end = (): void => {
+    const empty = emptyKinds.kinds();
+    if (empty.length > 0)
+      notice(
+        `these report kinds have no rows for the due orders: ${empty.join(', ')}. If the items have that data, map it with ${adopt}; the next run then corrects the archived orders too`,
+      );
+    if (held === undefined || causes.size + statuses.size === 0) return;
+
+    // A few faulty orders among recent ones are named, because somebody has to correct each of them.
+    if (held.length <= maxReported) held.forEach(noticeOrder);
+    else
+      for (const [fault, { id, orders }] of causes)
+        notice(`${orders} orders were skipped, such as ${id}: ${fault}`);
+    notice(
+      `no order could be archived. If the table has other names, statuses or dates, run ${adopt} to propose a mapping`,
+    );
+  };
+
+  return { add, end };
+};
