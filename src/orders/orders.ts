@@ -46,8 +46,9 @@ export {
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';
+export { type ListFilter, listedKeys, stateFilterShape } from './rows/list-filters.ts';
 export { isRowField, readOrderRows } from './rows/read-rows.ts';
-export type { OrderOutcome } from './rows/row.ts';
+export { type OrderOutcome, reasonWords } from './rows/row.ts';
 export { signedDocumentRoutes } from './signed-document/routes.ts';
 export { paperRoutes } from './signing/papers.ts';
 export { countViews, findOrders } from './view/find-orders.ts';

@@ -18,6 +18,7 @@ export const register: RegisterCommands = (program, context) => {
 Examples:
   lastro report kinds
   lastro report new area-orders --param areaId=CRD01 --from 2026-01-01 --format csv --purpose "Auditoria interna" --out ordens.csv
+  lastro report new orders-overview --param state=awaiting_signatures --purpose "Cobrança de assinaturas" --out ordens.xlsx
   lastro report list --status failed
   lastro report status rpt_01M…
   lastro report cancel rpt_01M…
@@ -59,7 +60,11 @@ const addRequestCommands = (report: Command, context: CliContext): void => {
     .option('--from <instant>', 'only orders created at or after this date or RFC 3339 timestamp')
     .option('--to <instant>', 'only orders created before this date or timestamp')
     .option('--status <status>', 'only orders with this status, such as concluida')
-    .addOption(new Option('--format <format>', 'file format').choices(reportFormats).default('csv'))
+    .addOption(
+      new Option('--format <format>', 'file format (default: the extension of --out, or else csv)').choices(
+        reportFormats,
+      ),
+    )
     .option('--separator <character>', 'CSV field separator: , or ;')
     .option('--bom', 'add a byte order mark to CSV, for Excel')
     .option('--flat', 'flatten JSON columns into one column per field')

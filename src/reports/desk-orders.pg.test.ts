@@ -1,3 +1,4 @@
+import { readSheet } from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, demo, openDesk, orderOf } from '../../test/services/desk.ts';
 import { hasPoppler, pagesOf } from '../../test/services/presented.ts';
@@ -56,7 +57,9 @@ describe("reports of the desk's orders", () => {
       participantId: cpf('ana'),
       orderId: signed,
     };
-    const given = Object.fromEntries(parameters.map((one) => [one.name, known[one.name]]));
+    const given = Object.fromEntries(
+      Object.entries(known).filter(([key]) => parameters.some((one) => one.name === key)),
+    );
 
     expect((await ask({ kind: name, parameters: given })).rows).toBeGreaterThan(0);
   });
@@ -103,4 +106,78 @@ describe("reports of the desk's orders", () => {
     expect(page.replace(/\s+/g, ' ')).toContain(sentence);
     expect(page).not.toMatch(/[{}"]/);
   });
+});
+
+describe('orders-overview', () => {
+  const kind = 'orders-overview';
+
+  it('is a spreadsheet of the list, newest first, with Portuguese titles and amounts in reais', async () => {
+    const [titles, refused, open, done] = await readSheet(await fileOf({ kind, format: 'xlsx' }));
+
+    expect(titles?.slice(0, 9)).toEqual([
+      'Empresa',
+      'CNPJ ou CPF',
+      'Contrato',
+      'Ato',
+      'Valor (R$)',
+      'Situação',
+      'Assinaturas',
+      'Falta assinar',
+      'Motivo',
+    ]);
+    expect(open?.slice(0, 8)).toEqual([
+      company.name,
+      expect.stringMatching(/^..\....\....\/....-\d\d$/),
+      'open',
+      expect.not.stringContaining('_'),
+      125_000,
+      'Com quórum, aguarda assinaturas',
+      '1 de 2',
+      'Bruno Teixeira ou Carla Nogueira',
+    ]);
+    expect(refused?.slice(5, 9)).toEqual(['Sem quórum', null, null, 'Os signatários indicados não bastam']);
+    expect(done?.slice(5, 8)).toEqual(['Assinada', '2 de 2', null]);
+  });
+
+  it('has a decimal comma in a CSV for Excel in Brazil', async () => {
+    const file = await fileOf({ kind, format: 'csv', options: { separator: ';' } });
+
+    expect(file.toString()).toMatch(/^Empresa;CNPJ ou CPF;.*\r\n.*;125000,00;Sem quórum;/);
+  });
+
+  it.each([
+    { signingState: 'awaiting_signatures' },
+    { verdict: 'no_quorum' },
+    { q: 'sign' },
+    { q: 'nobody' },
+    { state: 'signed' },
+  ])('has the orders that the list has for %j', async (parameters) => {
+    const query = new URLSearchParams(Object.entries(parameters));
+    const { body } = await desk.call<{ items: { orderKey: string }[] }>('GET', `/v1/orders?${query}`);
+
+    expect((await rowsOf({ kind, parameters })).map((row) => row.ordem_id)).toEqual(
+      body.items.map(({ orderKey }) => orderKey),
+    );
+  });
+
+  it("shows nothing of another area's orders", async () => {
+    const other = await desk.token('CRD02', 'reports:read reports:write');
+    const body = { kind, parameters: { source: 'desk' }, format: 'csv', purpose: 'Conferência' };
+
+    expect((await desk.call('POST', '/v1/reports?wait=10', { as: other, body })).body).toMatchObject({
+      rows: 0,
+    });
+  });
+});
+
+it('reuses a report only while its data is unchanged', async () => {
+  const request = { kind: 'area-orders', parameters: { areaId } };
+  const first = await ask(request);
+  expect(await ask(request)).toMatchObject({ reusedFrom: first.reportId });
+
+  const orderKey = await place('later');
+  expect(await ask(request)).toMatchObject({ reusedFrom: null, rows: (first.rows ?? 0) + 1 });
+
+  await sign(orderKey, ['ana', 'carla']);
+  expect(await ask(request)).toMatchObject({ reusedFrom: null });
 });

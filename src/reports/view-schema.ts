@@ -4,6 +4,19 @@ import { z } from 'zod';
 
 export const reportStatuses = ['queued', 'running', 'completed', 'failed', 'cancelled', 'expired'] as const;
 export const reportFormats = ['csv', 'json', 'ndjson', 'parquet', 'xlsx', 'pdf'] as const;
+
+/** The filters of the portal's order list. Each limits a report to the desk's orders; `source` does only that. */
+export const listParameterNames = [
+  'source',
+  'q',
+  'state',
+  'signingState',
+  'waiting',
+  'verdict',
+  'failureReason',
+  'createdBy',
+] as const;
+
 export const parameterNames = [
   'areaId',
   'contractId',
@@ -11,6 +24,7 @@ export const parameterNames = [
   'requesterId',
   'participantId',
   'orderId',
+  ...listParameterNames,
 ] as const;
 
 const instant = z.string().describe('RFC 3339, UTC.');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ReportColumnDescription } from '../../src/reports/contract.ts';
 import { jsonInWords } from '../../src/reports/formats/pdf/json-words.ts';
-import { statusWords } from '../../src/reports/formats/pdf/pdf.ts';
+import { statusWords } from '../../src/reports/kinds/words.ts';
 import { produceReport, reportKinds } from '../../src/reports/reports.ts';
 import { maskText } from '../../src/shared/mask.ts';
 import { columnsOf, reportCases } from './report-cases.ts';

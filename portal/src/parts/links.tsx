@@ -11,9 +11,20 @@ type Anchor = Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'style' | 'color'> &
 export const ButtonLink = createLink((props: Anchor & ButtonProps) => <Button component="a" {...props} />);
 
 /** Links to a report of the page's data. Shown only to users who may request reports. */
-export const ExportLink = ({ report, areaId }: { report: string; areaId: string | undefined }) =>
+export const ExportLink = ({
+  report,
+  filters,
+}: {
+  report: string;
+  filters: Record<string, string | undefined>;
+}) =>
   useDesk().may('reports:write') && (
-    <ButtonLink to="/relatorios" search={{ pedir: report, areaId }} variant="default" className="wide-only">
+    <ButtonLink
+      to="/relatorios"
+      search={{ pedir: report, ...filters }}
+      variant="default"
+      className="wide-only"
+    >
       Exportar
     </ButtonLink>
   );

@@ -16,6 +16,7 @@ export const reportGroups: readonly {
   {
     name: 'Ordens',
     kinds: [
+      { kind: 'orders-overview', name: 'Lista', about: 'empresa, ato, valor, situação e quem falta' },
       {
         kind: 'client-orders',
         name: 'De um cliente',
@@ -69,6 +70,7 @@ export const reportTitle = (
   const { areaId, contractId, clientId, requesterId, participantId, orderId } = parameters;
   const client = clientId ?? requesterId ?? participantId;
   const what = orderId ?? contractId ?? (client && clientText(client)) ?? (areaId && areaName(areaId));
+  if (!what && kind === 'orders-overview') return kindTitle(kind);
   const name = kindTitle(kind).replace(/ (de um|de uma|pedidas por um|com um|das) .+$/, '');
   return what ? `${name} de ${what}` : name;
 };
@@ -121,7 +123,7 @@ export const coverageWords = ({ coverage }: Pick<Report, 'coverage'>): string | 
     recent && has('archive')
       ? 'Ordens recentes e arquivadas'
       : recent
-        ? 'Só ordens recentes: as arquivadas não estão no arquivo'
+        ? 'Só as ordens da lista'
         : 'Só ordens arquivadas: as recentes não estão no arquivo';
   return `${what}, criadas até ${instantInWords(coverage.until)}.`;
 };

@@ -97,7 +97,9 @@ const reportRows = async (kind: string, orderId: string): Promise<Record<string,
     orderId,
   };
   const names = reportKinds.find(({ name }) => name === kind)?.parameters.map(({ name }) => name) ?? [];
-  const parameters = Object.fromEntries(names.map((name) => [name, known[name]]));
+  const parameters = Object.fromEntries(
+    Object.entries(known).filter(([key]) => names.some((name) => name === key)),
+  );
   const { path } = await produceReport(
     reading,
     {
@@ -109,7 +111,7 @@ const reportRows = async (kind: string, orderId: string): Promise<Record<string,
   );
 
   const rows = JSON.parse(await readFile(path, 'utf8')) as Record<string, unknown>[];
-  return rows.filter((row) => (row.ordem_id ?? row.Ordem ?? orderId) === orderId);
+  return rows.filter((row) => (row.ordem_id ?? orderId) === orderId);
 };
 
 const listRows = {

@@ -2,9 +2,10 @@ import type { OrderRow } from '../../archive/archive.ts';
 import type { OrderState } from '../lifecycle/states.ts';
 import { type Column, computed, selected } from './column.ts';
 import { events, notifications, participantEvents, participantsSql, rules } from './lists.ts';
+import { type OrderOverview, overviewColumns } from './overview.ts';
 
 /** What reports know of a desk order besides the archive's columns. */
-export type OrderOutcome = {
+export type OrderOutcome = OrderOverview & {
   /** The state in the words that archived orders use, such as `concluida` for a signed order. */
   readonly status_comum: string;
   readonly situacao_assinatura: string | null;
@@ -36,7 +37,7 @@ const commonStatuses: Readonly<Record<OrderState, string>> = {
 };
 
 /** The reason that an area gave for withdrawing an order is internal, so every cause has a fixed text. */
-const reasons: Readonly<Record<string, string>> = {
+export const reasonWords: Readonly<Record<string, string>> = {
   no_representatives: 'Empresa sem representantes para o ato',
   all_reserved: 'Todos os representantes têm impedimento',
   no_channel_access: 'Representantes sem acesso à conta',
@@ -78,6 +79,7 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
   logs_eventos_participante: participantEvents,
   versao: selected('NULL'),
 
+  ...overviewColumns,
   status_comum: computed('e.state', (state: OrderState) => commonStatuses[state]),
   situacao_assinatura: selected('e.situacao_assinatura'),
   estado: selected('e.state'),
@@ -86,7 +88,7 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
   resultado: selected(`coalesce(e.situacao_assinatura, CASE WHEN e.first_failure IS NULL THEN e.first_status
     ELSE CASE e.first_failure WHEN 'cancelada' THEN 'cancelada' WHEN 'undetermined' THEN 'prazo_encerrado'
       WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END)`),
-  motivo: computed('e.end_cause', (cause: string | null) => reasons[cause ?? ''] ?? null),
+  motivo: computed('e.end_cause', (cause: string | null) => reasonWords[cause ?? ''] ?? null),
   valor_centavos: selected('to_json(e.valor_centavos)'),
   signatarios: selected(`ARRAY(SELECT coalesce(nome, documento) FROM (
       SELECT nome, documento FROM assinaturas a

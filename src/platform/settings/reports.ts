@@ -27,7 +27,7 @@ export const reportsTopic = {
     },
     REPORT_REUSE_SECONDS: {
       about:
-        'Max age of a file that is reused for an identical request from the same client; 0 disables reuse.',
+        'Max age of a file that is reused for an identical request from the same client, if its data is unchanged; 0 disables reuse.',
       schema: count(0, 86_400).default(600),
     },
     REPORT_CURRENT_ORDERS: {

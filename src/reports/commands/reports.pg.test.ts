@@ -49,6 +49,15 @@ const newReport = async (...args: string[]): Promise<ReportView> =>
   );
 
 describe('lastro report', () => {
+  it.each([
+    ['a.pdf', [], 'pdf'],
+    ['a.XLSX', [], 'xlsx'],
+    ['a.txt', [], 'csv'],
+    ['a.json', ['--format', 'ndjson'], 'ndjson'],
+  ])('--out %s with the flags %j has the format %s', async (name, flags, format) => {
+    expect(await newReport('--out', join(folder, name), '--dry-run', ...flags)).toMatchObject({ format });
+  });
+
   it('creates a report without a worker and writes its file to --out', async () => {
     const out = join(folder, 'ordens.csv');
     const { stdout, stderr } = await report([

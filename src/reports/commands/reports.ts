@@ -1,3 +1,4 @@
+import { extname } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,7 +16,7 @@ import { cancelReport, findReport, listReports, permitDownload } from '../reques
 import { submitReport } from '../requests/submit.ts';
 import { parseSubjectRequest, subjectReport } from '../subject/subject.ts';
 import { type ReportView, reportView } from '../view.ts';
-import { reportStatuses } from '../view-schema.ts';
+import { reportFormats, reportStatuses } from '../view-schema.ts';
 import { followReport } from './follow.ts';
 
 export type NewOptions = {
@@ -23,7 +24,7 @@ export type NewOptions = {
   from?: string;
   to?: string;
   status?: string;
-  format: string;
+  format?: string;
   separator?: string;
   bom?: boolean;
   flat?: boolean;
@@ -45,6 +46,13 @@ export type NewOptions = {
 const instantOf = (text: string): string => {
   const day = typedDate(text);
   return day && isLocalDate(day) ? startOfDay(day) : text;
+};
+
+/** The format that the extension of `--out` names. Options that only CSV has mean CSV, whatever the file is called. */
+const formatOfFile = ({ out = '', separator, bom }: NewOptions): string => {
+  const extension = extname(out).slice(1).toLowerCase().replace('jsonl', 'ndjson');
+  const named = separator === undefined && !bom && reportFormats.find((format) => format === extension);
+  return named || 'csv';
 };
 
 /** Builds the API request body. The JSON round trip drops undefined options. */
@@ -119,7 +127,7 @@ export const newCommand = async (context: CliContext, kind: string, options: New
   checkOutput(options);
   if (options.out !== undefined && options.out !== '-')
     await checkOutputPath(options.out, options.force ?? false);
-  const body = bodyOf(kind, options);
+  const body = bodyOf(kind, { ...options, format: options.format ?? formatOfFile(options) });
   await withDeps(context, { addsJobs: !options.dryRun }, async (deps) => {
     if (options.dryRun) {
       const { request } = parseReportBody(deps, body);

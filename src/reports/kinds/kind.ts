@@ -50,5 +50,7 @@ export type ReportKind = {
   readonly each?: (context: EachContext) => Each;
   /** Aggregates the orders: one row per combination of the `isKey` columns, with totals in the others. */
   readonly isTotals?: true;
+  /** A list for people: newest first, and in a spreadsheet with Portuguese titles and amounts in reais. */
+  readonly isList?: true;
   readonly columns: readonly KindColumn[];
 };

@@ -18,6 +18,7 @@ import {
 import { eachElement, eachParticipant, eachParticipantEvent, participantEntry } from './elements.ts';
 import type { ParameterNeed, ReportKind } from './kind.ts';
 import { amount, outcome, reason, signers, stateColumns } from './outcome.ts';
+import { ordersOverview } from './overview.ts';
 import { parameterRules } from './parameters.ts';
 
 const month = `strftime(o.data_criacao AT TIME ZONE 'America/Sao_Paulo', '%Y-%m')`;
@@ -195,6 +196,7 @@ const kinds: readonly ReportKind[] = [
       },
     ],
   },
+  ordersOverview,
 ];
 
 export const findKind = (name: string): ReportKind | undefined => kinds.find((kind) => kind.name === name);

@@ -1,5 +1,6 @@
 import type { OrderOutcome } from '../../orders/orders.ts';
 import type { KindColumn } from './kind.ts';
+import { statusWords } from './words.ts';
 
 type DerivedField = {
   /** The field's DuckDB type. */
@@ -10,6 +11,10 @@ type DerivedField = {
    */
   readonly archive?: { readonly sql: string; readonly needs: string };
 };
+
+const statusInWords = `CASE status_ordem ${Object.entries(statusWords)
+  .map(([status, words]) => `WHEN '${status}' THEN '${words}'`)
+  .join(' ')} ELSE status_ordem END`;
 
 const storedStatus = { sql: 'status_ordem', needs: 'status_ordem' };
 
@@ -33,6 +38,11 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
     },
   },
   signatarios: { type: 'VARCHAR[]' },
+  empresa: { type: 'VARCHAR' },
+  ato: { type: 'VARCHAR' },
+  situacao: { type: 'VARCHAR', archive: { sql: statusInWords, needs: 'status_ordem' } },
+  assinaturas: { type: 'VARCHAR' },
+  falta_assinar: { type: 'VARCHAR' },
 } satisfies Record<keyof OrderOutcome, DerivedField>;
 
 /** The fields that the `status` filter is compared with. An order matches if any of them has that value. */

@@ -46,15 +46,22 @@ const oneOf = (column: string, values: readonly string[]): Predicate =>
 
 type ParameterRule = {
   readonly about: string;
+  /** Its name in a PDF's header. */
+  readonly title: string;
   readonly condition: (value: string) => ParameterCondition;
 };
 
+/** The order list applies these filters itself; see `readDeskRows`. */
+const ofList = (title: string, about: string): ParameterRule => ({ title, about, condition: () => ({}) });
+
 export const parameterRules: { readonly [Name in ParameterName]: ParameterRule } = {
   areaId: {
+    title: 'Área',
     about: 'The area that the orders belong to.',
     condition: (value) => ({ predicate: oneOf('area_id', [...new Set([value, value.toUpperCase()])]) }),
   },
   contractId: {
+    title: 'Contrato',
     about: 'The contract that the orders belong to.',
     condition: (value) => ({
       predicate: equals('contrato_id', value),
@@ -62,10 +69,12 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
     }),
   },
   clientId: {
+    title: 'Cliente',
     about: 'The client who requested the orders or takes part in them.',
     condition: (value) => anyOf(documentSpellings(value)),
   },
   requesterId: {
+    title: 'Requisitante',
     about: 'The client who requested the orders.',
     condition: (value) => ({
       predicate: oneOf('cliente_requisitante_id', documentSpellings(value)),
@@ -73,6 +82,7 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
     }),
   },
   participantId: {
+    title: 'Participante',
     about: 'A client who takes part in the orders.',
     condition: (value) => ({
       client: { part: 'participant', ids: documentSpellings(value) },
@@ -80,9 +90,21 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
     }),
   },
   orderId: {
+    title: 'Ordem',
     about: 'The order id.',
     condition: (value) => ({ predicate: equals('ordem_id', value), keys: [{ kind: 'ordem', value }] }),
   },
+  source: ofList(
+    'Origem',
+    "`desk`: only the desk's orders, as in the portal. The filters that follow imply it.",
+  ),
+  q: ofList('Busca', 'A search text, as in `GET /v1/orders`.'),
+  state: ofList('Situação', "The order's `state`, such as `on_hold`."),
+  signingState: ofList('Situação', "The order's `signingState`, such as `awaiting_signatures`."),
+  waiting: ofList('Situação', 'What the order waits for: `waiting_partner` or `needs_review`.'),
+  verdict: ofList('Decisão', '`quorum`, `no_quorum` or `undetermined`.'),
+  failureReason: ofList('Motivo', "The order's `failureReason`, such as `no_rule`."),
+  createdBy: ofList('Criadas por', 'The id of the user or client that placed the order.'),
 };
 
 /** Returns the condition that one of these clients requested the order or takes part in it. */

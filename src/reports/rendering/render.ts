@@ -3,6 +3,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { confineToFiles } from '../../lake/lake.ts';
+import { reasonWords, stateFilterShape } from '../../orders/orders.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, openDuckDb, quoteName } from '../../platform/duckdb/session.ts';
@@ -21,10 +22,13 @@ import type {
   ReportFormat,
 } from '../contract.ts';
 import { ReportDeniedError } from '../errors.ts';
-import { pdfRowLimit, type ReportHead, statusWords, writePdf } from '../formats/pdf/pdf.ts';
+import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf/pdf.ts';
+import { withTitles } from '../formats/titled.ts';
 import { requester } from '../kinds/columns.ts';
 import type { ReportKind } from '../kinds/kind.ts';
 import { findKind } from '../kinds/kinds.ts';
+import { parameterRules } from '../kinds/parameters.ts';
+import { statusWords } from '../kinds/words.ts';
 import { authorize } from '../requests/rights.ts';
 import { orderConditions } from './conditions.ts';
 import { makeRows, neededFields } from './query.ts';
@@ -86,8 +90,8 @@ export const produceReport = async (
     const { expectedRows, columns } = rows;
     progress({ rows: 0, expectedRows });
     const isSorted = expectedRows <= sortedRows;
-    const order =
-      rows.order.length > 0 && isSorted ? ` ORDER BY ${rows.order.map(quoteName).join(', ')}` : '';
+    const sorting = rows.order.map((name) => `${quoteName(name)}${kind.isList ? ' DESC' : ''}`);
+    const order = sorting.length > 0 && isSorted ? ` ORDER BY ${sorting.join(', ')}` : '';
     const file: OutputFile = {
       connection,
       rows: `report_rows${order}`,
@@ -107,7 +111,9 @@ export const produceReport = async (
       coverage: source.coverage,
       letterhead: deps.letterhead,
     };
-    const written = await writeHashed(partial, () => write(file, request, head));
+    const isTitled = kind.isList && (request.format === 'csv' || request.format === 'xlsx');
+    const output = isTitled ? await withTitles(file, request, rows.order) : file;
+    const written = await writeHashed(partial, () => write(output, request, head));
     signal.throwIfAborted();
     if (written.rows !== expectedRows)
       throw new ExpectedError(
@@ -148,7 +154,7 @@ const onPaper = (kind: ReportKind): ReportKind => ({
  */
 const readNames = async (
   desk: ProduceDeps['desk'],
-  { format }: ProduceInput['request'],
+  { format, parameters }: ProduceInput['request'],
   { connection, columns }: Pick<OutputFile, 'connection' | 'columns'>,
 ): Promise<ReadonlyMap<string, string>> => {
   if (!desk || format !== 'pdf') return new Map();
@@ -160,8 +166,9 @@ const readNames = async (
     : [];
   const { rows } = await desk.query<{ id: string; name: string }>(
     `SELECT area_id AS id, nome_area AS name FROM areas
-     UNION ALL SELECT cnpj, nome FROM empresas WHERE cnpj = ANY ($1)`,
-    [requesters.map(({ id }) => id)],
+     UNION ALL SELECT cnpj, nome FROM empresas WHERE cnpj = ANY ($1)
+     UNION ALL SELECT usuario_id, nome FROM usuarios_portal WHERE usuario_id = $2`,
+    [requesters.map(({ id }) => id), parameters.createdBy],
   );
   return new Map(rows.map(({ id, name }) => [id, name]));
 };
@@ -200,17 +207,12 @@ const headLines = (
 ): string[] => {
   const date = (text: string | undefined): string =>
     text === undefined ? '…' : timeInBrazil.format(new Date(text));
-  const names: { readonly [Name in ParameterName]: string } = {
-    areaId: 'Área',
-    contractId: 'Contrato',
-    clientId: 'Cliente',
-    requesterId: 'Requisitante',
-    participantId: 'Participante',
-    orderId: 'Ordem',
-  };
-  const given = (Object.entries(parameters) as [ParameterName, string][]).map(
-    ([name, value]) => `${names[name]}: ${known.get(value) ?? (unmasked ? value : maskText(value))}`,
-  );
+  const inWords = (name: ParameterName, value: string): string =>
+    (name in stateFilterShape ? (statusWords[value] ?? reasonWords[value]) : known.get(value)) ??
+    (unmasked ? value : maskText(value));
+  const given = (Object.entries(parameters) as [ParameterName, string][])
+    .filter(([name]) => name !== 'source')
+    .map(([name, value]) => `${parameterRules[name].title}: ${inWords(name, value)}`);
   return [
     ...given,
     ...(from === undefined && to === undefined ? [] : [`Período: ${date(from)} a ${date(to)}`]),

@@ -12,11 +12,11 @@ import {
   stagedColumns,
   stageJson,
 } from '../../lake/lake.ts';
-import { isRowField, readOrderRows } from '../../orders/orders.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { Coverage, ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';
 import { derivedFields, derivedFromArchive } from '../kinds/outcome.ts';
 import type { OrderConditions } from './conditions.ts';
+import { isOfDeskOnly, readDeskRows } from './desk-source.ts';
 import { stageEngineOrders } from './engine-orders.ts';
 
 let lastId = 0;
@@ -33,15 +33,6 @@ const names = Object.keys(columns).join(', ');
 const derivedTypes = Object.fromEntries(
   Object.entries(derivedFields).map(([name, { type }]) => [name, type]),
 );
-
-/** Fields that are always read, because DuckDB applies the report's filters to them again. */
-const filterFields = [
-  'area_id',
-  'contrato_id',
-  'cliente_requisitante_id',
-  'cliente_participante_id',
-  'data_criacao',
-];
 
 /** The candidate orders of a report, as a FROM item. Rows are not filtered yet. */
 export type OrderSource = {
@@ -76,11 +67,11 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
   const { session, desk, currentOrders } = deps;
   const until = new Date().toISOString();
   const withDesk = !input.withoutDesk && input.request.options.deskOrders !== false;
-  const fields = [...filterFields, ...input.fields].filter(isRowField);
-  const ofDesk = desk && withDesk && readOrderRows(desk, input.conditions, { fields, signal: input.signal });
+  const ofDesk = desk && withDesk && readDeskRows(desk, input);
+  const isDeskOnly = isOfDeskOnly(input.request);
   const { areaId, orderId } = input.request.parameters;
   const areas = areaId === undefined ? input.viewer.areas : [areaId];
-  const current = currentOrders?.({ areas, orderId }, input);
+  const current = isDeskOnly ? undefined : currentOrders?.({ areas, orderId }, input);
   const stage = async (table: string, orders: AsyncIterable<object>, more = {}): Promise<string> => {
     await stageJson(session, {
       table,
@@ -93,9 +84,7 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
     ofDesk && (await stage('desk_orders', ofDesk, derivedTypes)),
     current && (await stage('current_orders', current)),
   ];
-  const archive = await (deps.engine
-    ? openOnEngine({ ...deps, engine: deps.engine }, input)
-    : openHere(deps, input));
+  const archive = isDeskOnly ? noArchive : await openArchive(deps, input);
   const parts = [archive.relation, ...staged].flatMap((relation) =>
     relation
       ? [
@@ -111,7 +100,7 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
       sources: [
         ...(ofDesk ? (['desk'] as const) : []),
         ...(current ? (['operational'] as const) : []),
-        'archive',
+        ...(isDeskOnly ? [] : (['archive'] as const)),
       ],
     },
   };
@@ -119,6 +108,11 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
 
 /** The archived orders only. `relation` is null if none can match. */
 type ArchiveSource = Omit<OrderSource, 'relation' | 'coverage'> & { readonly relation: string | null };
+
+const noArchive: ArchiveSource = { relation: null, files: [], snapshotId: null, release: () => {} };
+
+const openArchive = (deps: SourceDeps, input: SourceInput): Promise<ArchiveSource> =>
+  deps.engine ? openOnEngine({ ...deps, engine: deps.engine }, input) : openHere(deps, input);
 
 /** Opens the archive files that may contain matching orders, for DuckDB to read in this process. */
 const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSource> => {

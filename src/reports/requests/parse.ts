@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { stateFilterShape } from '../../orders/orders.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import { readDocument } from '../../shared/written/document.ts';
@@ -39,6 +40,10 @@ export const reportRequestSchema = z.strictObject({
       requesterId: clientId.optional(),
       participantId: clientId.optional(),
       orderId: id.optional(),
+      source: z.literal('desk').optional(),
+      q: clientId.trim().min(2).optional(),
+      ...stateFilterShape,
+      createdBy: id.optional(),
     })
     .default({}),
   from: instant.optional().describe('Orders created at or after.'),

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { Principal } from '../../platform/http/auth.ts';
 import {
@@ -17,6 +17,7 @@ import { type Report, reportColumns } from '../report.ts';
 import { reportView } from '../view.ts';
 import { type BodyDeps, parseReportBody, type ReportBody } from './body.ts';
 import { type EndingDeps, notifyEnd } from './complete.ts';
+import { dataVersion } from './data-version.ts';
 import { checkLimits, lockOwner, type ReportLimits } from './limits.ts';
 import { enqueueReportJob } from './queue.ts';
 import { rightsFor } from './rights.ts';
@@ -38,7 +39,8 @@ export type Caller = {
 
 /**
  * Accepts a report request. The request, its audit row, its idempotent response and its job commit in one transaction.
- * An identical request with the same rights may reuse the file of an earlier one, if that is recent enough.
+ * An identical request with the same rights may reuse the file of an earlier one, if that is recent enough and
+ * its data is unchanged.
  * @throws Problem `validation-failed` with every violation; `forbidden`; `report-limit`; `idempotency-key-reused`,
  *   `request-in-progress`
  */
@@ -56,7 +58,11 @@ export const submitReport = async (
   const accepted = parseReportBody(deps, body);
   const viewer = rightsFor(principal, accepted.request, accepted.unmasked);
   const print = fingerprint(principal, accepted.request, viewer);
-  const report = { id: newId('rpt', now), caller, now, ...accepted, viewer, print };
+  const id = newId('rpt', now);
+  // Read before the file is generated, so a change in between makes the next request differ too.
+  const version = deps.limits.reuseSeconds > 0 ? await dataVersion(deps.db, accepted.request, viewer) : null;
+  const reuseKey = hash('sha256', `${print} ${version ?? id}`, 'hex');
+  const report = { id, caller, now, ...accepted, viewer, print, reuseKey };
   const response = await transaction(deps.db, (tx) =>
     respondOnce(tx, key, now, () => storeReport(deps, tx, report)),
   );
@@ -76,7 +82,15 @@ const fingerprint = (
     .update(canonicalJson({ clientId, subject, request, areas, clients, unmasked }))
     .digest('hex');
 
-type NewReport = ReportBody & { id: string; caller: Caller; now: Date; viewer: ReportViewer; print: string };
+type NewReport = ReportBody & {
+  id: string;
+  caller: Caller;
+  now: Date;
+  viewer: ReportViewer;
+  print: string;
+  /** Equal for two reports that have the same `print` and the same data. */
+  reuseKey: string;
+};
 
 const storeReport = async (deps: SubmitDeps, tx: Tx, asked: NewReport): Promise<StoredResponse> => {
   const { id, caller, now, request, viewer } = asked;
@@ -114,7 +128,7 @@ const storeReport = async (deps: SubmitDeps, tx: Tx, asked: NewReport): Promise<
 const columns = `relatorio_id, cliente_id, solicitante, origem, finalidade, pedido, visao, impressao_digital, avisar,
   criado_em, nao_antes`;
 
-const valuesOf = ({ id, caller, now, purpose, request, viewer, print, notify }: NewReport): unknown[] => [
+const valuesOf = ({ id, caller, now, purpose, request, viewer, reuseKey, notify }: NewReport): unknown[] => [
   id,
   caller.principal.clientId,
   caller.principal.subject,
@@ -122,7 +136,7 @@ const valuesOf = ({ id, caller, now, purpose, request, viewer, print, notify }: 
   purpose,
   JSON.stringify(request),
   JSON.stringify(viewer),
-  print,
+  reuseKey,
   JSON.stringify(notify),
   now,
 ];
@@ -149,6 +163,8 @@ const reuse = async ({ limits }: SubmitDeps, tx: Tx, report: NewReport): Promise
      FROM relatorios
      WHERE impressao_digital = $8 AND status_relatorio = 'concluido' AND aproveitado_de IS NULL
        AND terminado_em > $11 AND expira_em > $12
+       -- Nothing tells whether the orders in DynamoDB have changed.
+       AND NOT cobertura->'sources' ? 'operational'
      ORDER BY terminado_em DESC LIMIT 1
      -- Lock the row, so that housekeeping cannot expire it and delete its file meanwhile.
      FOR SHARE

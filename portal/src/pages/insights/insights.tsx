@@ -54,7 +54,7 @@ export const InsightsPage = () => {
             onChange={(dias) => set({ dias })}
             options={periods}
           />
-          <ExportLink report="order-trends" areaId={search.area} />
+          <ExportLink report="order-trends" filters={{ areaId: search.area }} />
         </>
       }
       panel={

@@ -54,3 +54,14 @@ export const archiveSearch = ({ busca = '', area }: OrderSearch): Record<string,
   if (/^ord_/.test(busca)) return { pedir: 'order-participants', orderId: busca };
   return { pedir: 'area-orders', areaId: area };
 };
+
+/** Returns the report page's URL parameters that export the list with its filters. */
+export const exportSearch = ({ visao, busca, area, motivo, de, ate }: OrderSearch) => ({
+  source: 'desk',
+  areaId: area,
+  visao,
+  busca,
+  motivo,
+  de,
+  ate,
+});

@@ -15,7 +15,7 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { useLive } from '../../session/live.tsx';
 import { NoOrders } from './no-orders.tsx';
 import { OrderPreview } from './order-preview.tsx';
-import { type OrderSearch, orderQuery } from './order-query.ts';
+import { exportSearch, type OrderSearch, orderQuery } from './order-query.ts';
 import { OrderTable, rowKeys } from './order-table.tsx';
 import { Filtered, Views } from './views.tsx';
 import './orders.css';
@@ -54,7 +54,7 @@ export const OrdersPage = () => {
       actions={
         <>
           <Filters search={search} />
-          <ExportLink report="area-orders" areaId={search.area} />
+          <ExportLink report="orders-overview" filters={exportSearch(search)} />
         </>
       }
       panel={selected && <OrderPreview orderKey={selected} step={step} close={close} />}

@@ -1,9 +1,16 @@
 import type { Report, ReportKind } from '../../../../src/client/openapi.ts';
 import type { Body } from '../../api/client.ts';
 import { isoDay, plainDocument, startOfDay } from '../../format.ts';
+import { failureWords } from '../../words/order-state.ts';
+import { parameterName } from '../../words/words.ts';
+import { type OrderSearch, orderQuery, views } from '../orders/order-query.ts';
 
 type ReportBody = Body<'POST /v1/reports'>;
-type ParameterName = ReportKind['parameters'][number]['name'];
+type ParameterName = keyof typeof parameterName;
+
+/** The page's URL parameters: a report's own, and the filters of the order list that is being exported. */
+export type ReportSearch = Readonly<Partial<Record<ParameterName | 'source', string>>> & ListFilters;
+type ListFilters = Readonly<Pick<OrderSearch, 'visao' | 'busca' | 'motivo' | 'de' | 'ate'>>;
 
 /** The report request form's state. */
 export type ReportState = {
@@ -22,27 +29,20 @@ export type ReportState = {
   readonly email: string;
 };
 
-const parameterNames: readonly ParameterName[] = [
-  'areaId',
-  'contractId',
-  'clientId',
-  'requesterId',
-  'participantId',
-  'orderId',
-];
+/** Whether the form has a field for a parameter. The others are the order list's filters. */
+export const hasField = (name: string): name is ParameterName => name in parameterName;
+
+const parameterNames = Object.keys(parameterName).filter(hasField);
 
 /** Returns the initial form: the URL's parameters, and defaults for the rest. */
-export const reportStateOf = (
-  kind: string,
-  search: Readonly<Partial<Record<ParameterName, string>>>,
-): ReportState => ({
+export const reportStateOf = (kind: string, search: ReportSearch): ReportState => ({
   kind,
   parameters: Object.fromEntries(
     parameterNames.flatMap((name) => (search[name] ? [[name, search[name]]] : [])),
   ),
-  period: 'all',
-  from: '',
-  to: '',
+  period: search.de || search.ate ? 'dates' : 'all',
+  from: search.de ?? '',
+  to: search.ate ?? '',
   status: '',
   format: 'xlsx',
   forExcel: true,
@@ -75,6 +75,28 @@ const periodOf = ({ period, from, to }: ReportState, now: Date): { from?: string
   return { from: first, to: period === 'dates' ? startOfDay(to, 1) : undefined };
 };
 
+/** Converts the order list's filters to the parameters of `orders-overview`. */
+export const listParameters = (search: ReportSearch, userId: string): ReportBody['parameters'] => {
+  if (!search.source) return {};
+  const { q, state, signingState, waiting, verdict, failureReason, mine } = orderQuery(search);
+  return {
+    source: 'desk',
+    q,
+    state,
+    signingState,
+    waiting,
+    verdict,
+    failureReason,
+    createdBy: mine && userId,
+  };
+};
+
+/** Names the order list's filters, other than the area and period, which the form shows. */
+export const listFilterWords = ({ visao, busca, motivo }: ListFilters): string[] =>
+  [views[visao ?? '']?.name, busca && `busca “${busca}”`, motivo && failureWords(motivo)].filter(
+    (words): words is string => Boolean(words),
+  );
+
 /** Converts the form to a report request, with only the parameters that the report kind accepts. */
 export const reportBody = (
   state: ReportState,
@@ -83,7 +105,7 @@ export const reportBody = (
 ): ReportBody => {
   const parameters = Object.fromEntries(
     (kind?.parameters ?? []).flatMap(({ name }) => {
-      const value = parameterOf(name, state.parameters[name] ?? '');
+      const value = hasField(name) && parameterOf(name, state.parameters[name] ?? '');
       return value ? [[name, value]] : [];
     }),
   );

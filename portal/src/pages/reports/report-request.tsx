@@ -23,7 +23,15 @@ import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { kindTitle, reportFormat } from '../../words/reports.ts';
 import { archivedStatus, parameterName } from '../../words/words.ts';
-import { type ReportState, reportBody, reportStateOf } from './report-form.ts';
+import {
+  hasField,
+  listFilterWords,
+  listParameters,
+  type ReportSearch,
+  type ReportState,
+  reportBody,
+  reportStateOf,
+} from './report-form.ts';
 
 const periods = [
   { value: 'month', name: '30 dias' },
@@ -33,7 +41,12 @@ const periods = [
 ];
 
 const formats = Object.entries(reportFormat).map(([value, name]) => ({ value, name }));
-const statuses = Object.entries(archivedStatus).map(([value, name]) => ({ value, name }));
+const statuses = Object.entries({
+  em_assinatura: 'Em assinatura',
+  pendente: 'Em análise',
+  ...archivedStatus,
+  concluida: 'Assinada ou concluída',
+}).map(([value, name]) => ({ value, name }));
 
 /** The side panel with the form that requests a report of one kind. */
 export const ReportRequest = ({
@@ -42,10 +55,10 @@ export const ReportRequest = ({
   close,
 }: {
   kindName: string;
-  parameters: ReportState['parameters'];
+  parameters: ReportSearch;
   close: () => void;
 }) => {
-  const { call, may } = useDesk();
+  const { call, may, person } = useDesk();
   const navigate = useNavigate();
   const kinds = useApiQuery('GET /v1/reports/kinds');
   const kind = kinds.data?.items.find(({ name }) => name === kindName);
@@ -56,11 +69,13 @@ export const ReportRequest = ({
   const change = (part: Partial<ReportState>): void => setState({ ...state, ...part });
   const field = fieldsOf(state, change);
   const send = useChange(async () => {
-    const body = reportBody(state, kind);
+    const asked = reportBody(state, kind);
+    const body = { ...asked, parameters: { ...asked.parameters, ...listParameters(parameters, person.id) } };
     await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
     forget();
     await navigate({ to: '/relatorios', search: {} });
   });
+  const filters = listFilterWords(parameters);
   const form = useRef<HTMLFormElement>(null);
   // Focus the first field when the panel opens.
   useEffect(() => {
@@ -79,14 +94,15 @@ export const ReportRequest = ({
                 Pedir relatório
               </Button>
               <p className="faint">
-                {kind?.includesCurrent
-                  ? 'Com as ordens de hoje e as arquivadas.'
-                  : 'Só ordens arquivadas: as de hoje não entram.'}
+                {parameters.source
+                  ? 'As ordens da lista, em todas as suas páginas.'
+                  : 'Com as ordens de hoje e as arquivadas.'}
               </p>
             </div>
           }
         >
           <FormErrors problem={send.problem} />
+          {filters.length > 0 && <p className="soft">Filtros da lista: {filters.join(' · ')}</p>}
           {kind && <Parameters state={state} kind={kind} change={change} />}
           <SegmentField label="Período" {...field('period')} options={periods} />
           {state.period === 'dates' && (
@@ -163,7 +179,17 @@ const Parameters = ({
   const areas = useAreas();
   const { clientId, requesterId, participantId } = state.parameters;
   const company = useCompany(clientId ?? requesterId ?? participantId ?? '');
+
+  // The user's only area is chosen for them.
+  const onlyArea = areas.choices.length === 1 && !areas.all ? areas.choices[0]?.value : undefined;
+  const lacksArea =
+    state.parameters.areaId === undefined && kind.parameters.some(({ name }) => name === 'areaId');
+  useEffect(() => {
+    if (onlyArea && lacksArea) change({ parameters: { ...state.parameters, areaId: onlyArea } });
+  });
+
   return kind.parameters.map(({ name, required }) => {
+    if (!hasField(name)) return null;
     const field = {
       label: parameterName[name],
       pointer: `/parameters/${name}`,
@@ -176,7 +202,7 @@ const Parameters = ({
         key={name}
         {...field}
         options={areas.choices}
-        empty={areas.isLoading ? 'Carregando áreas' : 'Escolha'}
+        empty={areas.isLoading ? 'Carregando áreas' : required ? 'Escolha' : 'Todas'}
       />
     ) : (
       <TextField

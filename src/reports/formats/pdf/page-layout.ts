@@ -21,6 +21,8 @@ const byName: Readonly<Record<string, number>> = {
   contrato_id: 1.5,
   valor_centavos: 1.4,
   ordem_id: 2.6,
+  documento: 1.7,
+  assinaturas: 1.1,
   posicao: 0.8,
   versao: 0.8,
 };

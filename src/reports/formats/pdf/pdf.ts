@@ -5,6 +5,7 @@ import { ReportTooLargeError } from '../../../platform/files/writers/too-large.t
 import { timeInBrazil } from '../../../shared/brazil-time.ts';
 import type { Coverage, DocumentNumber, Letterhead } from '../../contract.ts';
 import { area, requester } from '../../kinds/columns.ts';
+import { statusWords } from '../../kinds/words.ts';
 import type { OutputColumn } from '../../rendering/query.ts';
 import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
@@ -26,29 +27,6 @@ export type ReportHead = {
   readonly names: ReadonlyMap<string, string>;
   readonly letterhead?: Letterhead | undefined;
   readonly document?: DocumentNumber | undefined;
-};
-
-/** Display labels for the order statuses of the desk and the archive, matching the portal's. */
-export const statusWords: Readonly<Record<string, string>> = {
-  rascunho: 'Rascunho',
-  em_processamento: 'Em análise',
-  concluido: 'Com quórum',
-  aguardando_assinaturas: 'Com quórum, a assinar',
-  on_hold: 'Suspensa',
-  outdated: 'Decisão vencida',
-  assinada: 'Assinada',
-  contradicted: 'Assinada, com divergência',
-  retirada: 'Retirada',
-  sem_quorum: 'Sem quórum',
-  prazo_encerrado: 'Prazo encerrado',
-  abandonada: 'Abandonada',
-  falha: 'Não seguiu para assinatura',
-  pendente: 'Pendente',
-  em_assinatura: 'Em assinatura',
-  concluida: 'Concluída',
-  cancelada: 'Cancelada',
-  expirada: 'Expirada',
-  recusada: 'Recusada',
 };
 
 /**
@@ -152,9 +130,10 @@ const totals = async ({ connection, rows, columns, expectedRows }: OutputFile): 
   const [relation = ''] = rows.split(' ');
   // In a totals report, each row already has a count of orders.
   const count = columns.some(({ name }) => name === 'ordens') ? 'sum(ordens)' : 'count(DISTINCT ordem_id)';
+  const status = columns.some(({ name }) => name === 'situacao') ? 'situacao' : 'status_ordem';
   const found = await allRows(
     connection,
-    `SELECT status_ordem, ${count}::INTEGER AS orders FROM ${relation} GROUP BY ALL ORDER BY orders DESC, status_ordem`,
+    `SELECT ${status} AS status_ordem, ${count}::INTEGER AS orders FROM ${relation} GROUP BY ALL ORDER BY orders DESC, status_ordem`,
   );
   if (found.length === 0) return ['Nenhuma ordem atende ao pedido.'];
   const orders = found.reduce((sum, row) => sum + Number(row.orders), 0);

@@ -1,0 +1,44 @@
+import { quoteName } from '../../platform/duckdb/session.ts';
+import type { OutputColumn, OutputFile } from '../../platform/files/writers/report-file.ts';
+import type { ReportRequest } from '../contract.ts';
+import { amount } from '../kinds/outcome.ts';
+
+type Titled = { readonly column: OutputColumn; readonly sql: string };
+
+const titledColumn = ({ name, title, type }: OutputColumn, { format, options }: ReportRequest): Titled => {
+  const value = quoteName(name);
+  if (name === amount.name) {
+    // Excel in Brazil, for which the semicolon is chosen, reads a decimal comma.
+    const point = options.separator === ';' ? ',' : '.';
+    return {
+      column: { name: `${title} (R$)`, title, type: 'text', cell: 'money' },
+      sql: `(${value} // 100) || printf('${point}%02d', ${value} % 100)`,
+    };
+  }
+  if (type === 'timestamp' && format === 'csv' && options.timeZone !== 'UTC')
+    return {
+      column: { name: `${title} (Brasília)`, title, type: 'text' },
+      sql: `strftime(timezone('America/Sao_Paulo', ${value}), '%d/%m/%Y %H:%M:%S')`,
+    };
+  return { column: { name: title, title, type, wraps: type === 'text' }, sql: value };
+};
+
+/**
+ * Returns a spreadsheet's rows as people read them: under their Portuguese titles, with amounts in reais.
+ * `sortColumns` are the columns that `file.rows` sorts by.
+ */
+export const withTitles = async (
+  file: OutputFile,
+  request: ReportRequest,
+  sortColumns: readonly string[],
+): Promise<OutputFile> => {
+  const titled = file.columns.map((column) => titledColumn(column, request));
+  const list = [...titled.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`), ...sortColumns];
+  await file.connection.run(`CREATE TEMP VIEW titled_rows AS SELECT ${list.join(', ')} FROM report_rows`);
+
+  return {
+    ...file,
+    rows: file.rows.replace('report_rows', 'titled_rows'),
+    columns: titled.map(({ column }) => column),
+  };
+};

@@ -1,0 +1,57 @@
+import { z } from 'zod';
+import {
+  isRowField,
+  type ListFilter,
+  listedKeys,
+  readOrderRows,
+  stateFilterShape,
+} from '../../orders/orders.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { ReportRequest, ReportViewer } from '../contract.ts';
+import { listParameterNames } from '../view-schema.ts';
+import { orderConditions } from './conditions.ts';
+
+/** Fields that are always read, because DuckDB applies the report's filters to them again. */
+const filterFields = [
+  'area_id',
+  'contrato_id',
+  'cliente_requisitante_id',
+  'cliente_participante_id',
+  'data_criacao',
+];
+
+/** Whether a request has a filter of the order list, which only the desk's orders can match. */
+export const isOfDeskOnly = ({ parameters }: ReportRequest): boolean =>
+  listParameterNames.some((name) => parameters[name] !== undefined);
+
+const listFilterOf = ({ parameters, from, to }: ReportRequest, { areas }: ReportViewer): ListFilter => ({
+  ...z.object(stateFilterShape).parse(parameters),
+  areas: areas === 'all' ? null : areas,
+  text: parameters.q,
+  createdBy: parameters.createdBy,
+  from: from === undefined ? undefined : new Date(from),
+  to: to === undefined ? undefined : new Date(to),
+});
+
+export type DeskRequest = {
+  readonly request: ReportRequest;
+  readonly viewer: ReportViewer;
+  /** The fields that the report needs, besides those that it filters by. */
+  readonly fields: readonly string[];
+  readonly signal: AbortSignal;
+};
+
+/** Streams the rows of the desk's orders that a request selects and its viewer may see. */
+export async function* readDeskRows(
+  db: Db,
+  { request, viewer, fields, signal }: DeskRequest,
+): AsyncGenerator<object> {
+  const { predicate, clients } = orderConditions(request, viewer);
+  const options = { fields: [...filterFields, ...fields].filter(isRowField), signal };
+  if (!isOfDeskOnly(request)) return yield* readOrderRows(db, { predicate, clients }, options);
+
+  for await (const values of listedKeys(db, listFilterOf(request, viewer))) {
+    const listed = { column: 'ordem_id', op: 'in', values } as const;
+    yield* readOrderRows(db, { predicate: [...predicate, listed], clients }, options);
+  }
+}
