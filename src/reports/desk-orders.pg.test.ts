@@ -126,10 +126,10 @@ describe('orders-overview', () => {
       'Motivo',
     ]);
     expect(open?.slice(0, 8)).toEqual([
-      company.name,
+      'Aurora Alimentos S.A.',
       expect.stringMatching(/^..\....\....\/....-\d\d$/),
       'open',
-      expect.not.stringContaining('_'),
+      'Contratar operação de crédito',
       125_000,
       'Com quórum, aguarda assinaturas',
       '1 de 2',
@@ -171,7 +171,7 @@ describe('orders-overview', () => {
 });
 
 it('reuses a report only while its data is unchanged', async () => {
-  const request = { kind: 'area-orders', parameters: { areaId } };
+  const request = { kind: 'area-orders', parameters: { areaId }, format: 'csv' };
   const first = await ask(request);
   expect(await ask(request)).toMatchObject({ reusedFrom: first.reportId });
 

@@ -70,8 +70,9 @@ export const reportTitle = (
   const { areaId, contractId, clientId, requesterId, participantId, orderId } = parameters;
   const client = clientId ?? requesterId ?? participantId;
   const what = orderId ?? contractId ?? (client && clientText(client)) ?? (areaId && areaName(areaId));
-  if (!what && kind === 'orders-overview') return kindTitle(kind);
-  const name = kindTitle(kind).replace(/ (de um|de uma|pedidas por um|com um|das) .+$/, '');
+  const title = kindTitle(kind);
+  const name =
+    kind === 'orders-overview' ? title : title.replace(/ (de um|de uma|pedidas por um|com um|das) .+$/, '');
   return what ? `${name} de ${what}` : name;
 };
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { demo } from '../../../test/services/desk.ts';
-import { as, button, go, heading, inaccessible, link, page } from './fixture.ts';
+import { demo, orderOf } from '../../../test/services/desk.ts';
+import { as, button, desk, go, heading, inaccessible, link, page } from './fixture.ts';
 
 export const reportTests = (): void => {
   it('offers a report for an archived order and downloads its file', async () => {
@@ -26,6 +26,29 @@ export const reportTests = (): void => {
     expect(await readFile(await download.path(), 'utf8')).toContain('ord_antiga');
     await page.getByText('1 vez').waitFor();
     expect(await inaccessible()).toEqual([]);
+  });
+
+  it('exports the list of orders with the filters on the screen', async () => {
+    await desk.decide(orderOf('joint', { contractId: 'EXPORTADA-1' }));
+    await desk.decide(orderOf('joint', { contractId: 'OUTRA-2' }));
+    await as('Ana Moreira', '/ordens?visao=assinatura&busca=EXPORTADA');
+    await link('Exportar').click();
+    await page.getByText('Filtros da lista: A assinar · busca “EXPORTADA”').waitFor();
+    await page.getByLabel('Para que os dados são necessários').fill('Cobrança de assinaturas');
+    await page.screenshot({ path: '/tmp/reports-out/export.png' }); // TMP
+    await page.getByLabel('Formato').selectOption('csv');
+    await button('Pedir relatório').click();
+
+    await link(/^Lista das ordens/).click();
+    const downloading = page.waitForEvent('download');
+    await button('Baixar').click();
+    const file = await readFile(await (await downloading).path(), 'utf8');
+    await page.screenshot({ path: '/tmp/reports-out/report.png' }); // TMP
+
+    expect(file.trim().split('\r\n')).toEqual([
+      expect.stringContaining('Empresa;CNPJ ou CPF;Contrato;Ato;Valor (R$)'),
+      expect.stringMatching(/;EXPORTADA-1;.*;125000,00;Com quórum, aguarda assinaturas;0 de 2;/),
+    ]);
   });
 
   it('shows a bank client only reports and companies, and rejects a report on another company', async () => {

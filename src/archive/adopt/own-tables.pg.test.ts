@@ -130,7 +130,7 @@ const expectEveryKind = async (orderId: string): Promise<void> => {
   expect(JSON.stringify(await reportRows('participant-metadata', orderId))).toContain('Lia Prado');
   const [metadata] = await reportRows('order-metadata', orderId);
   expect(metadata).toMatchObject({
-    data_criacao: '2024-06-09T07:00:00.000-03:00',
+    data_criacao: '2024-06-09T07:00:00-03:00',
     metadados: { produto: 'giro' },
   });
   expect(JSON.stringify(metadata)).not.toContain('_original');

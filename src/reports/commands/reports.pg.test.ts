@@ -115,7 +115,7 @@ describe('lastro report', () => {
 
   it("lists report kinds and reports, shows a report's status and cancels it", async () => {
     expect((await report(['kinds'])).stdout).toContain('area-orders');
-    expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toHaveLength(13);
+    expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toHaveLength(14);
     const queued = await newReport('--no-wait', '--format', 'ndjson');
     expect(queued.status).toBe('queued');
     expect((await report(['list', '--status', 'queued'])).stdout).toContain(queued.reportId);
