@@ -161,6 +161,7 @@ CREATE TABLE archive_batches (
   remove_after timestamp with time zone,
   finished_at timestamp with time zone,
   detail jsonb,
+  mapping_hash text,
   PRIMARY KEY (batch_id),
   FOREIGN KEY (interval_id) REFERENCES intervals(id),
   FOREIGN KEY (run_id) REFERENCES runs(run_id),

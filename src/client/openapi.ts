@@ -3118,7 +3118,8 @@ export type NewReport = {
     | 'order-events'
     | 'participant-metadata'
     | 'participant-events'
-    | 'order-trends';
+    | 'order-trends'
+    | 'orders-overview';
   parameters?: {
     areaId?: string;
     contractId?: string;
@@ -3126,6 +3127,38 @@ export type NewReport = {
     requesterId?: string;
     participantId?: string;
     orderId?: string;
+    source?: 'desk';
+    q?: string;
+    state?:
+      | 'deciding'
+      | 'needs_review'
+      | 'awaiting_signatures'
+      | 'outdated'
+      | 'on_hold'
+      | 'signed'
+      | 'withdrawn'
+      | 'expired'
+      | 'refused'
+      | 'cancelled'
+      | 'timed_out';
+    signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+    waiting?: 'waiting_partner' | 'needs_review';
+    verdict?: 'quorum' | 'no_quorum' | 'undetermined';
+    failureReason?:
+      | 'no_representatives'
+      | 'all_reserved'
+      | 'no_channel_access'
+      | 'no_grouping'
+      | 'forbidden'
+      | 'no_rule'
+      | 'signers_not_enough'
+      | 'person_unknown'
+      | 'person_deceased'
+      | 'person_incapable'
+      | 'undetermined'
+      | 'abandoned'
+      | 'cancelada';
+    createdBy?: string;
   };
   from?: string;
   to?: string;
@@ -3150,7 +3183,21 @@ export type ReportKind = {
   audience: 'client' | 'area';
   includesCurrent: boolean;
   parameters: {
-    name: 'areaId' | 'contractId' | 'clientId' | 'requesterId' | 'participantId' | 'orderId';
+    name:
+      | 'areaId'
+      | 'contractId'
+      | 'clientId'
+      | 'requesterId'
+      | 'participantId'
+      | 'orderId'
+      | 'source'
+      | 'q'
+      | 'state'
+      | 'signingState'
+      | 'waiting'
+      | 'verdict'
+      | 'failureReason'
+      | 'createdBy';
     required: boolean;
     about: string;
   }[];
@@ -3222,7 +3269,8 @@ export type NewReportSchedule = {
       | 'order-events'
       | 'participant-metadata'
       | 'participant-events'
-      | 'order-trends';
+      | 'order-trends'
+      | 'orders-overview';
     parameters?: { areaId?: string; contractId?: string };
     status?: string;
     format: 'csv' | 'json' | 'ndjson' | 'parquet' | 'xlsx' | 'pdf';

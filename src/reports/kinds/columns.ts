@@ -73,7 +73,8 @@ export const jsonDocument = (name: string, title: string, sql = 'e.item'): KindC
 export const withoutMappingRecord = (json: string): string => {
   const names = `list_filter(json_keys(${json}, '$._atributos'), lambda k: starts_with(k, '_original'))`;
   const removals = `map_from_entries(list_transform(${names}, lambda k: (k, NULL::JSON)))`;
-  return `CASE WHEN len(${names}) > 0 THEN CAST(json_merge_patch(${json}, json_object('_atributos', ${removals})) AS VARCHAR)
+  return `CASE WHEN NOT contains(${json}, '"_original') THEN CAST(${json} AS VARCHAR)
+    WHEN len(${names}) > 0 THEN CAST(json_merge_patch(${json}, json_object('_atributos', ${removals})) AS VARCHAR)
     ELSE CAST(${json} AS VARCHAR) END`;
 };
 
