@@ -61,9 +61,9 @@ const addRequestCommands = (report: Command, context: CliContext): void => {
     .option('--to <instant>', 'only orders created before this date or timestamp')
     .option('--status <status>', 'only orders with this status, such as concluida')
     .addOption(
-      new Option('--format <format>', 'file format (default: the extension of --out, or else csv)').choices(
-        reportFormats,
-      ),
+      new Option('--format <format>', 'file format; without it, the extension of --out decides')
+        .choices(reportFormats)
+        .default('csv'),
     )
     .option('--separator <character>', 'CSV field separator: , or ;')
     .option('--bom', 'add a byte order mark to CSV, for Excel')
@@ -77,7 +77,10 @@ const addRequestCommands = (report: Command, context: CliContext): void => {
     .option('--no-wait', 'queue the report for a worker and exit')
     .option('--dry-run', 'validate the request without creating a report')
     .option(...jsonOption)
-    .action(async (kind, options) => (await load()).newCommand(context, kind, options));
+    .action(async (kind, options, command: Command) => {
+      const format = command.getOptionValueSource('format') === 'default' ? undefined : options.format;
+      await (await load()).newCommand(context, kind, { ...options, format });
+    });
 };
 
 const addQueryCommands = (report: Command, context: CliContext): void => {

@@ -139,6 +139,10 @@ describe('orders-overview', () => {
     expect(done?.slice(5, 8)).toEqual(['Assinada', '2 de 2', null]);
   });
 
+  it('has a Portuguese file name', async () => {
+    expect((await ask({ kind, format: 'xlsx' })).fileName).toMatch(/^lista-de-ordens-.*\.xlsx$/);
+  });
+
   it('has a decimal comma in a CSV for Excel in Brazil', async () => {
     const file = await fileOf({ kind, format: 'csv', options: { separator: ';' } });
 

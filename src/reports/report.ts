@@ -134,5 +134,7 @@ export const fileName = ({
 }: Pick<Report, 'request' | 'createdAt' | 'file'>): string => {
   if (file?.name) return file.name;
   const until = minute.format(file ? new Date(file.coverage.until) : createdAt);
-  return `${request.kind}-${until.replace(' ', '-').replace(':', 'h')}.${request.format}`;
+  // Programs know the other kinds' files by name. The overview is for people.
+  const name = request.kind === 'orders-overview' ? 'lista-de-ordens' : request.kind;
+  return `${name}-${until.replace(' ', '-').replace(':', 'h')}.${request.format}`;
 };

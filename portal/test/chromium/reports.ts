@@ -35,7 +35,6 @@ export const reportTests = (): void => {
     await link('Exportar').click();
     await page.getByText('Filtros da lista: A assinar · busca “EXPORTADA”').waitFor();
     await page.getByLabel('Para que os dados são necessários').fill('Cobrança de assinaturas');
-    await page.screenshot({ path: '/tmp/reports-out/export.png' }); // TMP
     await page.getByLabel('Formato').selectOption('csv');
     await button('Pedir relatório').click();
 
@@ -43,7 +42,6 @@ export const reportTests = (): void => {
     const downloading = page.waitForEvent('download');
     await button('Baixar').click();
     const file = await readFile(await (await downloading).path(), 'utf8');
-    await page.screenshot({ path: '/tmp/reports-out/report.png' }); // TMP
 
     expect(file.trim().split('\r\n')).toEqual([
       expect.stringContaining('Empresa;CNPJ ou CPF;Contrato;Ato;Valor (R$)'),

@@ -102,6 +102,23 @@ const mappingNotes = (
   ];
 };
 
+const withoutNulls = <Values extends object>(values: Values) =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => value !== null)) as {
+    [Key in keyof Values]: Exclude<Values[Key], null>;
+  };
+
+/** The same mapping without the blanks that its file has for an operator to fill in. */
+const withoutBlanks = ({ attributes, participant = {}, statuses, ...rest }: TableMapping) => {
+  const { cliente_participante_id = 'cliente_participante_id', ...places } = withoutNulls(participant);
+  const hasPlaces = Object.values(participant).some(Boolean);
+  return {
+    ...rest,
+    attributes: withoutNulls(attributes),
+    ...(hasPlaces && { participant: { cliente_participante_id, ...places } }),
+    statuses: withoutNulls(statuses),
+  };
+};
+
 /**
  * Predicts what archiving would do with the sampled DynamoDB items under a mapping, and lists what the
  * operator should know or decide first.
@@ -164,7 +181,7 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
     table: table.name,
     items: table.items,
     sample: table.sample.length,
-    mapping,
+    mapping: withoutBlanks(mapping),
     /**
      * For each status in the sample: its number of orders, and the Lastro status that it maps to (`as`).
      * Orders whose `as` is null are not archived.

@@ -21,6 +21,7 @@ import type { ProduceDeps } from '../../reports/contract.ts';
 import { reportKinds } from '../../reports/kinds/kinds.ts';
 import { produceReport } from '../../reports/rendering/render.ts';
 import { registerWith } from '../cli.ts';
+import { attributeKeys } from '../mapping/mapping.ts';
 import type { Adoption } from './assess.ts';
 
 let database: TestDatabase;
@@ -148,6 +149,7 @@ describe("a bank's own table", () => {
         reportKinds.map(({ name }) => name).sort(),
       );
       expect(adoption.example?.rows).toMatchObject({ 'order-events': 3, 'order-participants': 2 });
+      expect(Object.keys(JSON.parse(await readFile(file, 'utf8')).attributes)).toEqual(attributeKeys);
       expect(JSON.parse(run.stdout)).toMatchObject({ archived: 1, removed: 1 });
       expect(run.stderr).not.toContain('no rows');
       await expectEveryKind(`${table}-0`);

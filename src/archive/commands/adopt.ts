@@ -7,7 +7,7 @@ import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
-import { readMapping } from '../mapping/mapping.ts';
+import { attributeKeys, participantKeys, readMapping } from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -39,7 +39,7 @@ export const adoptCommand = async (
 
 const textOf = (adoption: Adoption): string => {
   const { table, items, sample, mapping, statuses, dates, due, stay, unmapped, example, notes } = adoption;
-  const { key, sortKey, attributes, participant = {} } = mapping;
+  const { key, sortKey, attributes, participant } = mapping;
   const line = (name: string, text: string): string => `  ${name.padEnd(26)} ${text}`;
   const counted = (counts: Readonly<Record<string, number>>): string =>
     Object.entries(counts)
@@ -49,11 +49,11 @@ const textOf = (adoption: Adoption): string => {
     `${table}: about ${items} items, ${sample} sampled`,
     line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
     ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
-    ...Object.entries(attributes).map(([name, place]) =>
-      line(name, `${place ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}`),
+    ...attributeKeys.map((name) =>
+      line(name, `${attributes[name] ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}`),
     ),
     'participant:',
-    ...Object.entries(participant).map(([name, place]) => line(name, place ?? '-')),
+    ...participantKeys.map((name) => line(name, participant?.[name] ?? '-')),
     `unmapped attributes, kept in the metadata: ${unmapped.join(', ') || 'none'}`,
     'statuses:',
     ...statuses.map(({ status, orders, as }) =>

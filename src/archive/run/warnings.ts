@@ -1,12 +1,19 @@
-import { textOf } from '../dynamodb/item.ts';
+import { type Item, textOf } from '../dynamodb/item.ts';
 import { openEmptyKinds } from '../mapping/report-rows.ts';
-import type { Classified } from './classify.ts';
+import type { OrderRow } from '../table/row-codec.ts';
 
 /** Limits the distinct statuses and causes that are reported, since free text could yield one for each order. */
 const maxReported = 20;
 
 /** Limits the skipped orders whose ids wait to be reported until the first order has been read in full. */
 const maxHeld = 10_000;
+
+/** What a run decided for an order. */
+type Judged = { readonly id: string; readonly item: Item } & (
+  | { readonly verdict: 'due'; readonly row: OrderRow }
+  | { readonly verdict: 'unfit'; readonly fault: string }
+  | { readonly verdict: 'unknown' | 'open' | 'young' | 'again' | 'restored' | 'waiting' | 'unprovable' }
+);
 
 type Skipped = { readonly id: string; readonly fault: string };
 
@@ -37,7 +44,7 @@ export const openWarnings = (table: string, notice: (message: string) => void) =
     else if (held.length < maxHeld) held.push(order);
   };
 
-  const add = (order: Classified): void => {
+  const add = (order: Judged): void => {
     if (order.verdict === 'due') emptyKinds.add(order.row);
 
     if (order.verdict === 'unknown') noticeStatus(textOf(order.item.status_ordem) ?? '');

@@ -60,7 +60,7 @@ export const submitReport = async (
   const print = fingerprint(principal, accepted.request, viewer);
   const id = newId('rpt', now);
   // Read before the file is generated, so a change in between makes the next request differ too.
-  const version = deps.limits.reuseSeconds > 0 ? await dataVersion(deps.db, accepted.request, viewer) : null;
+  const version = await dataVersion(deps.db, accepted.request, viewer);
   const reuseKey = hash('sha256', `${print} ${version ?? id}`, 'hex');
   const report = { id, caller, now, ...accepted, viewer, print, reuseKey };
   const response = await transaction(deps.db, (tx) =>
