@@ -48,6 +48,12 @@ describe('who has signed and who is missing', () => {
     expect(await progress(orderKey)).toEqual({ signed: [], needed: null, missing: [], missingText: null });
   });
 
+  it('names nobody if the stored decision has no combinations', () => {
+    const open = [{ sets: null, signers: [{ id: 'Bia', name: 'Bia' }] }];
+
+    expect(progressOf({ signed: [], open }, false)).toMatchObject({ needed: null, missingText: null });
+  });
+
   it('counts a director who is also the guarantor once', () => {
     const party = (...sets: string[][]) => ({ sets, signers: sets.flat().map((id) => ({ id, name: id })) });
     const open = [party(['Bia'], ['Rui']), party(['Rui', 'Eva'])];

@@ -20,7 +20,7 @@ export const progressSchema = z
 export type Progress = z.output<typeof progressSchema>;
 
 /** A party whose signatures are not sufficient yet: whom it asks to sign, and the sets that would complete it. */
-type OpenParty = { signers: Signer[]; sets: string[][] };
+type OpenParty = { signers: Signer[]; sets: string[][] | null };
 
 export type ProgressRow = { signed: Signer[]; open: OpenParty[] | null };
 
@@ -44,6 +44,9 @@ const maxNamed = 3;
 const maxKept = 12;
 
 const setsOf = ({ signers, sets }: OpenParty): string[][] => {
+  // Without the decision's body, nobody is named.
+  if (!sets) return [];
+
   const asked = new Set(signers.map(({ id }) => id));
   const usable = sets.filter((set) => set.every((id) => asked.has(id)));
 
