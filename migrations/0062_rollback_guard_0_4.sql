@@ -20,7 +20,8 @@ END $$;
 -- Whether mandate records, as JSON, have a prevailing rule, a person's title, or an instrument with acts or a ceiling.
 CREATE FUNCTION has_restriction_after_0_4(records text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
   SELECT CASE WHEN records ~ '"(prevails|title|instruments)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo))')
+    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo)
+      || @.rules.holdersOnly == true || @.rules.binds == "holders")')
   ELSE false END
 $$;
 

@@ -82,6 +82,27 @@ describe('data that blocks a rollback to release 0.4.0', () => {
   it.each([
     ['the acts of a procuração', citing({ powers: ['sign_credit_contract'] })],
     ['the ceiling of a procuração', citing({ upTo: '1000.00' })],
+    ...[
+      { signers: [{ procurador: 1 }], holdersOnly: true },
+      { forbid: true, binds: 'holders' },
+    ].map((rule) => [
+      `a procuração's rule with ${Object.keys(rule)[1]}`,
+      {
+        companies: [
+          company(
+            1,
+            { role: 'procurador', instrument: 'p' },
+            {
+              instruments: [{ id: 'p', kind: 'procuracao' }],
+              rules: [
+                { power: '*', signers: [{ procurador: 1 }] },
+                { instrument: 'p', power: 'sign_guarantee', ...rule },
+              ],
+            },
+          ),
+        ],
+      },
+    ]),
     ['a title', { companies: [company(1, { title: 'Diretora-Presidente' })] }],
     [
       'a prevailing rule',

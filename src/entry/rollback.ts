@@ -55,13 +55,13 @@ const addedAfterThirdRelease: Restriction[] = [
 
 const addedAfterFourthRelease: Restriction[] = [
   {
-    what: 'Mandates with a prevailing rule, a title, or the powers or upTo of an instrument',
+    what: 'Mandates with a prevailing rule, a title, or a bound on attorneys (powers, upTo, holdersOnly, binds)',
     advice: 'State the same with separate roles and rules; then remove the field',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
       WHERE has_restriction_after_0_4(conteudo)`,
   },
   {
-    what: 'Pending changes with a prevailing rule, a title, or the powers or upTo of an instrument',
+    what: 'Pending changes with a prevailing rule, a title, or a bound on attorneys',
     advice: 'Approve or reject them',
     sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
       WHERE situacao = 'pending' AND has_restriction_after_0_4(registros)`,

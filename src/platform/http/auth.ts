@@ -46,6 +46,8 @@ export type Scope = (typeof scopes)[number];
 export type Principal = {
   readonly clientId: string;
   readonly subject: string;
+  /** Another spelling of both `clientId` and `subject`, under which access may have been withdrawn. */
+  readonly encodedId?: string;
   readonly scopes: ReadonlySet<string>;
   readonly areas: ReadonlySet<string>;
   readonly clients: ReadonlySet<string>;
@@ -111,6 +113,7 @@ export const principalFrom = ({ clientId, subject, kind, names, grants, ...right
   subject,
   kind,
   names,
+  ...(rights.encodedId !== undefined && { encodedId: rights.encodedId }),
   scopes: new Set(grants.flatMap((grant) => grant.scopes)),
   areas: new Set(
     (grants.length > 0 ? grants : [{ areas: rights.sharedAreas }]).flatMap(({ areas }) => areas),

@@ -104,11 +104,11 @@ export const readWithdrawals = async (db: Db): Promise<Withdrawal[]> => {
 /** Whether a withdrawal applies to a caller. */
 export const appliesTo = (
   { clientId, subject, subjectIds = [] }: Withdrawal,
-  caller: Pick<Principal, 'clientId' | 'subject' | 'names'>,
+  caller: Pick<Principal, 'clientId' | 'subject' | 'names' | 'encodedId'>,
 ): boolean =>
-  (clientId === caller.clientId || clientId === everyClient) &&
+  [caller.clientId, caller.encodedId, everyClient].includes(clientId) &&
   (subject === null ||
-    subject === caller.subject ||
+    [caller.subject, caller.encodedId].includes(subject) ||
     subjectIds.includes(caller.subject) ||
     (caller.names ?? []).includes(subject.toLowerCase()));
 
@@ -190,7 +190,8 @@ export const watchWithdrawals = async (
       async (...request: Parameters<Authenticate>) => {
         const found = await authenticate(...request);
         callers.see(found);
-        const all = [found.clientId, everyClient]
+        const all = [found.clientId, found.encodedId ?? [], everyClient]
+          .flat()
           .flatMap((id) => byClient.get(id) ?? [])
           .filter((withdrawal) => appliesTo(withdrawal, found));
         if (all.length === 0) return found;

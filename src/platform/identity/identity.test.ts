@@ -314,6 +314,20 @@ describe('the preset for the Dex identity provider', () => {
     },
   );
 
+  it('a withdrawal of the encoded subject applies to the client that is listed by its id', async () => {
+    const withdrawal = {
+      id: 'w',
+      clientId: system.sub,
+      subject: null,
+      right: null,
+      reason: '',
+      by: '',
+      at: new Date(),
+    };
+    const left = withoutWithdrawn(await principalOf(system, listing('credit-system')), [withdrawal]);
+    expect(hasScope(left, 'orders:write')).toBe(false);
+  });
+
   it("a person with a client's name, who signs in through it, does not get its rights", async () => {
     const sub = Buffer.from('\n\x0dcredit-system\x12\x04ldap').toString('base64url');
     expect(hasScope(await principalOf({ ...system, sub }, listing('credit-system')), 'orders:write')).toBe(

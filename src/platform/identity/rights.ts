@@ -55,6 +55,8 @@ export type Grant = {
 export type Rights = {
   readonly clientId: string;
   readonly subject: string;
+  /** The client's id and subject as its token spells them, if they were decoded. */
+  readonly encodedId?: string;
   readonly names: readonly string[];
   readonly kind: CallerKind;
   readonly kindEvidence: string;
@@ -193,6 +195,7 @@ export const rightsOf = (token: JWTPayload, rules: RightsRules, session: boolean
   return {
     clientId: prefixed(clientId),
     subject: prefixed(subject ?? clientId),
+    ...(payload !== token && { encodedId: prefixed(token.sub ?? '') }),
     names: kind === 'system' ? [] : namesOf(payload, claims.names),
     kind,
     kindEvidence: evidence,
