@@ -2097,7 +2097,8 @@ CREATE OR REPLACE FUNCTION public.has_restriction_after_0_4(records text)
  IMMUTABLE
 AS $function$
   SELECT CASE WHEN records ~ '"(prevails|title|instruments)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo))')
+    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo)
+      || @.rules.holdersOnly == true || @.rules.binds == "holders")')
   ELSE false END
 $function$;
 

@@ -71,7 +71,9 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
     };
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
-    throw new ExpectedError(`LAKE_POLICIES: invalid policies in ${file} (see docs/data/access.md): ${words}`);
+    throw new ExpectedError(
+      `LAKE_POLICIES: invalid policies in ${file} (see docs/reference/access-policies.md): ${words}`,
+    );
   }
 };
 
