@@ -72,6 +72,14 @@ export const demoPeople: readonly DemoPerson[] = [
     clients: [],
   },
   {
+    id: 'iara.analista',
+    name: 'Iara Campos',
+    about: 'Analista de dados: acompanha e repete cargas e pipelines, consulta o lake e os modelos.',
+    scopes: ['orders:read', 'lake:read', 'ops:read', 'ops:write', 'models:read'],
+    areas: ['*'],
+    clients: [],
+  },
+  {
     id: 'davi.cliente',
     name: 'Davi Pacheco',
     about: 'Cliente do banco: pede relatórios das ordens da própria empresa.',

@@ -33,6 +33,7 @@ export const slowFiles: readonly string[] = [
   'src/entry/rollback.pg.test.ts',
   'src/entry/start-up.test.ts',
   'src/files/staging/plain-lines.test.ts',
+  'src/flows/flows.pg.test.ts',
   'src/lake/engines/isolation/run-in-process.test.ts',
   'src/lake/erasure/copies.pg.test.ts',
   'src/lake/iceberg/readers.pg.test.ts',

@@ -583,6 +583,7 @@ CREATE INDEX envelopes_por_atualizacao ON envelopes USING btree (data_atualizaca
 CREATE INDEX envelopes_suspensos ON envelopes USING btree (envelope_id) WHERE suspensao IS NOT NULL;
 CREATE INDEX envelopes_contraditos ON envelopes USING btree (envelope_id) WHERE contradita_em IS NOT NULL;
 CREATE INDEX envelopes_por_trecho_do_contrato ON envelopes USING gin (contract_trigrams(contrato_id) COLLATE "C") WHERE contrato_id IS NOT NULL;
+CREATE INDEX envelopes_a_assinar ON envelopes USING btree (area_id, envelope_id) WHERE status_envelope = 'concluido'::text AND desfecho_assinatura IS NULL;
 CREATE TRIGGER envelopes_alterados AFTER UPDATE ON envelopes REFERENCING OLD TABLE AS antes NEW TABLE AS depois FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes_alterados();
 CREATE TRIGGER envelopes_com_desfecho AFTER UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW EXECUTE FUNCTION anotar_desfecho();
 CREATE TRIGGER envelopes_excluidos AFTER DELETE ON envelopes REFERENCING OLD TABLE AS mudados FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes();

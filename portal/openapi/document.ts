@@ -1,5 +1,6 @@
 import { alertRoutes } from '../../src/alerts/http.ts';
 import { consorcioRoutes } from '../../src/consorcio/http.ts';
+import { flowRoutes } from '../../src/flows/http.ts';
 import { insightRoutes } from '../../src/insights/http.ts';
 import { lakeRoutes } from '../../src/lake/http.ts';
 import { mandateRoutes } from '../../src/mandates/http.ts';
@@ -39,6 +40,7 @@ export const openApiDocument = async (): Promise<Document> => {
   await orderRoutes({} as Parameters<typeof orderRoutes>[0])(app);
   await alertRoutes({} as Parameters<typeof alertRoutes>[0])(app);
   await consorcioRoutes({} as Parameters<typeof consorcioRoutes>[0])(app);
+  await flowRoutes({} as Parameters<typeof flowRoutes>[0])(app);
   await insightRoutes({} as Parameters<typeof insightRoutes>[0])(app);
   await lakeRoutes({ config: {} } as Parameters<typeof lakeRoutes>[0])(app);
   await deliveryRoutes({} as Parameters<typeof deliveryRoutes>[0])(app);

@@ -92,6 +92,7 @@ const consorcios = lazyRouteComponent(() => import('./pages/consorcios/consorcio
 const quota = lazyRouteComponent(() => import('./pages/consorcios/quota.tsx'), 'QuotaPage');
 const insights = lazyRouteComponent(() => import('./pages/insights/insights.tsx'), 'InsightsPage');
 const operations = lazyRouteComponent(() => import('./pages/operations/operations.tsx'), 'OperationsPage');
+const flows = lazyRouteComponent(() => import('./pages/flows/flows.tsx'), 'FlowsPage');
 const lake = lazyRouteComponent(() => import('./pages/lake/lake.tsx'), 'LakePage');
 const models = lazyRouteComponent(() => import('./pages/models/models.tsx'), 'ModelsPage');
 const model = lazyRouteComponent(() => import('./pages/models/model.tsx'), 'ModelPage');
@@ -134,13 +135,14 @@ const tree = root.addChildren([
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
   page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura'),
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany),
-  page('/cadastros', 'mandates:read', records, 'aba'),
+  page('/cadastros', 'mandates:read', records, 'aba', 'item'),
   page('/cadastros/$tipo', 'mandates:write', editRecord, 'item'),
   page('/laboratorio', 'quorum:decide', laboratory),
   page('/consorcios', 'consorcios:read', consorcios),
   page('/consorcios/$grupo/$cota', 'consorcios:read', quota),
   page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo'),
   page('/operacao', 'ops:read', operations),
+  page('/dados', 'ops:read', flows, 'tipo', 'nome', 'execucao'),
   page('/lake', 'lake:read', lake, 'tabela'),
   page('/modelos', 'models:read', models),
   page('/modelos/$model', 'models:read', model, 'decisao'),

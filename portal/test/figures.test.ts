@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Operations } from '../../src/client/openapi.ts';
+import type { DataFlow, Operations } from '../../src/client/openapi.ts';
 import { everyDay } from '../src/pages/insights/days.ts';
 import { duration, growth, movement, percent, periodOf } from '../src/pages/insights/period.ts';
 import { operationWords } from '../src/pages/operations/operation-words.ts';
@@ -57,6 +57,20 @@ describe('operations headline', () => {
     );
     const queues = [{ queue: 'delivery', dead: 2 }] as Operations['queues'];
     expect(operationWords({ ...calm, queues }).title).toBe('2 mensagens pararam no caminho');
+  });
+
+  it('the operations headline names quarantined rows instead of saying that everything works', () => {
+    const flow = {
+      name: 'app.paid',
+      problems: ['quarantine'],
+      quarantine: { entries: 2 },
+      failingChecks: [],
+      missingWindows: 0,
+    };
+    expect(operationWords(calm, [flow as unknown as DataFlow])).toMatchObject({
+      tone: 'warn',
+      title: '2 linhas estão em quarentena: app.paid',
+    });
   });
 
   it('the operations headline names an unavailable partner, counts the orders waiting for it, and says that no order was refused', () => {

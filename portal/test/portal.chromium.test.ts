@@ -5,6 +5,7 @@ import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
+import { flowTests } from './chromium/flows.ts';
 import { followUpTests } from './chromium/following-up.ts';
 import { formatTests } from './chromium/formats.ts';
 import { grantTests } from './chromium/grants.ts';
@@ -62,7 +63,9 @@ describe.skipIf(missing !== undefined)(
     instrumentTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
-    // Last, because it starts alert evaluation, which adds load.
+    // Late, because it starts alert evaluation, which adds load.
     outageTests();
+    // After it, because a failed load raises an alert.
+    flowTests();
   },
 );

@@ -5,7 +5,7 @@ import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
 import { copyExamples } from './run-command.ts';
 
-const parts = ['orders', 'reports', 'companies', 'migration', 'models'] as const;
+const parts = ['orders', 'reports', 'companies', 'data', 'migration', 'models'] as const;
 
 type Options = { only?: (typeof parts)[number][]; days: number; json?: boolean };
 

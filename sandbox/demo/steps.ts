@@ -4,6 +4,7 @@ import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import { demoPerson } from '../demo-people.ts';
 import { sandboxAddress } from '../sandbox-address.ts';
+import { instalmentsTable, runDataFlows } from './data-flows.ts';
 import { placePastOrders } from './history.ts';
 import { type Demo, lastro } from './run-command.ts';
 import { signIn } from './session.ts';
@@ -64,6 +65,14 @@ const reports: Step = async (demo) => {
 const companies: Step = async (demo) => {
   await lastro(demo, ['mandates', 'apply', join(demo.examples, 'mandates/aurora.yaml')]);
   return 'the example mandates file applied';
+};
+
+const data: Step = async (demo) => {
+  if (await exists(demo, `SELECT FROM runs WHERE kind = 'load' AND subject = $1`, instalmentsTable))
+    return null;
+
+  await runDataFlows(demo);
+  return 'a pipeline with a failed check, a failed load, and a load with quarantined rows';
 };
 
 const withCreditExample = (demo: Demo, line: string): Promise<string> =>
@@ -134,4 +143,4 @@ const migration: Step = async (demo) => {
 };
 
 /** The demo's steps in execution order, with the slow ones last. */
-export const steps = { orders, reports, companies, migration, models } satisfies Record<string, Step>;
+export const steps = { orders, reports, companies, data, migration, models } satisfies Record<string, Step>;

@@ -44,7 +44,7 @@ const startSystems = (demo: Demo): { title: string; outcome: Promise<Outcome> }[
 
 /** Fills the pages that the systems' samples leave nearly empty. */
 const fillPortal = async (demo: Demo): Promise<void> => {
-  for (const step of [steps.orders, steps.reports, monitorCreditModel]) await step(demo);
+  for (const step of [steps.orders, steps.reports, steps.data, monitorCreditModel]) await step(demo);
 };
 
 /** Runs every system in a temporary installation, prints the results, and removes the installation. */
@@ -79,7 +79,7 @@ export const runTour = async (context: CliContext, { serve, json }: TourOptions)
 
   const [seconds, portal] = [elapsedSeconds(), serve ? `${demo.api}/portal/` : null];
   const next = serve
-    ? `Open ${portal} and sign in as Clara Nogueira, or as Renata Prado for the lake.\nCtrl-C stops the demo and deletes its data.`
+    ? `Open ${portal} and sign in as Clara Nogueira, or as Iara Campos for pipelines and the lake.\nCtrl-C stops the demo and deletes its data.`
     : 'To explore the results in the portal: npx lastro demo --serve';
   await writeOutput(context, json, { systems: outcomes, seconds, portal }, `Done in ${seconds} s. ${next}`);
 

@@ -2005,6 +2005,81 @@ export type ConsorcioQuota = {
   proximaParcela: { numero: number; vencimento: string; valor: string } | null;
 };
 
+export type RunSummary = {
+  runId: string;
+  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive';
+  name: string;
+  source: string;
+  state: 'running' | 'done' | 'failed' | 'cancelled' | 'rolled_back';
+  trigger: 'schedule' | 'terminal' | 'api' | 'retry';
+  startedBy: string;
+  startedAt: string;
+  finishedAt: string | null;
+  rows: number | null;
+  quarantined: number;
+  error: string | null;
+};
+
+export type DataFlow = {
+  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive' | 'stream';
+  name: string;
+  about: string | null;
+  table: string;
+  problems: ('failed' | 'stale' | 'missing_windows' | 'checks' | 'quarantine')[];
+  lastRun: RunSummary | null;
+  succeededAt: string | null;
+  freshness: {
+    ageHours: number | null;
+    targetHours: number | null;
+    isLate: boolean;
+    staleTables: string[];
+  } | null;
+  failingChecks: { name: string; outcome: string; severity: 'critical' | 'warning' | 'info' }[];
+  missingWindows: number;
+  quarantine: { table: string; entries: number; newestAt: string } | null;
+};
+
+export type DataFlowList = { items: DataFlow[] };
+
+export type QuarantinePage = {
+  reasons: { reason: string; entries: number }[];
+  mayReadContent: boolean;
+  items: {
+    id: string;
+    reason: string;
+    column: string | null;
+    columnType: string | null;
+    origin: string;
+    position: string;
+    runId: string | null;
+    quarantinedAt: string;
+    message: string | null;
+    content: string | null;
+  }[];
+};
+
+export type RunPage = { items: RunSummary[]; next: string | null };
+
+export type Run = {
+  runId: string;
+  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive';
+  name: string;
+  source: string;
+  state: 'running' | 'done' | 'failed' | 'cancelled' | 'rolled_back';
+  trigger: 'schedule' | 'terminal' | 'api' | 'retry';
+  startedBy: string;
+  startedAt: string;
+  finishedAt: string | null;
+  rows: number | null;
+  quarantined: number;
+  error: string | null;
+  counts: Record<string, number>;
+  progress: { done: number; total?: number; unit: string } | null;
+  retry: 'possible' | 'not_failed' | 'no_input' | 'would_overwrite';
+};
+
+export type RunRetry = { runId: string };
+
 export type OrderFigures = {
   orders: number;
   quorum: number;
@@ -2037,6 +2112,42 @@ export type OrdersInsight = {
   byPlatform: OrderGroup[];
   byMethod: OrderGroup[];
   reasons: { reason: string; orders: number }[];
+};
+
+export type SigningTotals = {
+  orders: number;
+  amountCents: number;
+  signed: number;
+  signedCents: number;
+  medianMs: number | null;
+  p90Ms: number | null;
+};
+
+export type AmountGroup = {
+  key: string;
+  orders: number;
+  amountCents: number;
+  signed: number;
+  signedCents: number;
+};
+
+export type SigningInsight = {
+  from: string;
+  to: string;
+  total: SigningTotals;
+  previous: SigningTotals;
+  byArea: AmountGroup[];
+  byPlatform: AmountGroup[];
+  byMethod: AmountGroup[];
+  backlog: {
+    stage: 'awaiting_signatures' | 'needs_review' | 'waiting_partner';
+    orders: number;
+    amountCents: number;
+    oldestAt: string;
+    olderThanWeek: number;
+    onHold: number;
+  }[];
+  expiredTerms: { reason: string; orders: number }[];
 };
 
 export type PartnersInsight = {
@@ -3748,9 +3859,21 @@ export type Api = {
   };
   'POST /v1/consorcios/simulacoes': { body: NewConsorcioSimulation; answer: ConsorcioSimulation };
   'GET /v1/consorcios/cotas/{grupo}/{cota}': { answer: ConsorcioQuota };
+  'GET /v1/flows': { answer: DataFlowList };
+  'GET /v1/flows/{kind}/{name}/quarantine': {
+    query: { runId?: string; reason?: string; content?: 'true' | 'false'; limit?: number };
+    answer: QuarantinePage;
+  };
+  'GET /v1/flows/{kind}/{name}/runs': { query: { cursor?: string; limit?: number }; answer: RunPage };
+  'GET /v1/runs/{runId}': { answer: Run };
+  'POST /v1/runs/{runId}/retry': { answer: RunRetry };
   'GET /v1/insights/orders': {
     query: { from?: string; to?: string; areaId?: string };
     answer: OrdersInsight;
+  };
+  'GET /v1/insights/signing': {
+    query: { from?: string; to?: string; areaId?: string };
+    answer: SigningInsight;
   };
   'GET /v1/insights/partners': {
     query: { from?: string; to?: string; areaId?: string };
@@ -3786,12 +3909,20 @@ export type Api = {
   'POST /v1/mandates/search': {
     body: { q?: string };
     answer: {
-      companies: { cnpj: string; name: string; version: number; changedAt: string }[];
+      companies: {
+        cnpj: string;
+        name: string;
+        version: number;
+        changedAt: string;
+        standing: 'active' | 'unrepresented' | 'closed';
+        quorumUntil: string | null;
+      }[];
       people: {
         document: string;
         name: string;
         company: { cnpj: string; name: string } | null;
         roles: string[];
+        formerRoles: string[];
         record: MandatePerson | null;
       }[];
     };

@@ -2,6 +2,7 @@ import { liveAlerts } from '../alerts/alerts.ts';
 import { alertRoutes } from '../alerts/http.ts';
 import { hasDatabase, openDatabase } from '../consorcio/consorcio.ts';
 import { consorcioRoutes } from '../consorcio/http.ts';
+import { flowRoutes } from '../flows/http.ts';
 import { insightRoutes } from '../insights/http.ts';
 import { lakeRoutes } from '../lake/http.ts';
 import { mandateRoutes } from '../mandates/http.ts';
@@ -36,7 +37,9 @@ import { setRegionActiveMetric } from '../recovery/recovery.ts';
 import { reportRoutes } from '../reports/http.ts';
 import { liveReports } from '../reports/reports.ts';
 import { forRequests, openPdfChecker, watchDocumentSigner } from '../signed-pdf/signed-pdf.ts';
+import { quarantineKinds } from './commands/quarantine/quarantine-kinds.ts';
 import { listenAt } from './ports.ts';
+import { flowRuns } from './queues.ts';
 import { checkReadiness, type Parts, rateLimits } from './services.ts';
 
 export type RunningApi = {
@@ -114,6 +117,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     })(app);
     await insightRoutes(parts)(app);
     await lakeRoutes(parts)(app);
+    await flowRoutes({ ...parts, quarantineKinds, runKinds: flowRuns })(app);
     await modelRoutes({ ...parts.orders, config, log: parts.log })(app);
     await migrationRoutes(parts)(app);
     const { store } = parts.store;

@@ -8,9 +8,9 @@ import { mandateRetentionQueue, workListQueue } from '../mandates/jobs.ts';
 import { migrateQueues, migrateRun } from '../migrate/jobs.ts';
 import { modelQueues, modelRetries } from '../models/jobs.ts';
 import { orderQueues } from '../orders/jobs.ts';
-import { pipelineQueues, pipelineRetries } from '../pipelines/jobs.ts';
+import { goldRun, pipelineQueues, pipelineRetries, pipelineRun } from '../pipelines/jobs.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
-import { type RetryRun, retryOf } from '../platform/jobs/run-kinds.ts';
+import { type RetryRun, retryOf, retryRules } from '../platform/jobs/run-kinds.ts';
 import { mailQueues } from '../platform/messaging/mail-worker.ts';
 import { auditCheckQueue } from '../platform/security/audit-check.ts';
 import { backupRun, drillRun, recoveryQueues } from '../recovery/jobs.ts';
@@ -48,4 +48,13 @@ export const runRetries: Readonly<Record<string, RetryRun>> = {
   ...pipelineRetries,
   ...modelRetries,
   report: retryReport,
+};
+
+/** The kinds of run that the API shows as data flows, and how each is retried. */
+export const flowRuns = {
+  pipeline: retryRules(pipelineRun),
+  gold: retryRules(goldRun),
+  load: retryRules(loadRun),
+  consolidate: retryRules(consolidateRun),
+  archive: retryRules(archiveRun),
 };

@@ -5,7 +5,14 @@ import { principalOf, type Routes } from '../platform/http/server.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { adoptionFigures, orderFigures, partnerFigures, stageFigures } from './figures/figures.ts';
 import { type Period, periodOf } from './figures/period.ts';
-import { adoptionSchema, orderFiguresSchema, partnerFiguresSchema, stageFiguresSchema } from './schema.ts';
+import { signingFigures } from './figures/signing.ts';
+import {
+  adoptionSchema,
+  orderFiguresSchema,
+  partnerFiguresSchema,
+  signingFiguresSchema,
+  stageFiguresSchema,
+} from './schema.ts';
 
 const operation = operationsOf('insights');
 
@@ -21,8 +28,8 @@ const querystring = z.strictObject({
 });
 
 /**
- * HTTP routes for dashboard figures. They read daily totals, so their speed does not depend on the number of
- * orders.
+ * HTTP routes for dashboard figures. All but `signing` read daily totals, so their speed does not depend on
+ * the number of orders.
  */
 export const insightRoutes =
   ({ db, clock }: InsightRoutesDeps): Routes =>
@@ -51,6 +58,12 @@ export const insightRoutes =
       summary: 'Get order counts, outcomes and no-quorum reasons',
       schema: orderFiguresSchema,
       read: orderFigures,
+    });
+    add('signing', {
+      operationId: 'getSigningFigures',
+      summary: 'Get amounts, the time to sign and the backlog',
+      schema: signingFiguresSchema,
+      read: (pool, period) => signingFigures(pool, period, clock()),
     });
     add('partners', {
       operationId: 'getPartnerFigures',

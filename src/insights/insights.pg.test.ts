@@ -1,8 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { z } from 'zod';
 import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 import { exportNow } from '../../test/services/export-now.ts';
 import { openCallCounter } from './partner-calls.ts';
+import type { signingFiguresSchema } from './schema.ts';
 import { deskViews } from './views.ts';
 
 let desk: Desk;
@@ -109,4 +111,52 @@ it('counts partner calls with their cost, and loses none during a database outag
       flows: [{ flow: 'assembly', calls: 3, costCents: 60 }],
     },
   ]);
+});
+
+it('sums amounts, measures the time to sign and counts the backlog, for the areas of the token', async () => {
+  type Signing = z.output<typeof signingFiguresSchema>;
+  const signing = async (as?: string) =>
+    (await desk.call<Signing>('GET', '/v1/insights/signing', { as })).body;
+  const before = await signing();
+
+  await desk.decide({ ...orderOf('joint'), amountCents: 1_000_000 });
+  await desk.decide({ ...orderOf('expired_membership'), amountCents: 200_000 });
+  const { orderKey, parties } = await desk.decide({ ...orderOf('joint'), amountCents: 30_000 });
+  const signatures = parties.flatMap(({ people, combinations: [first = []] }) =>
+    people.flatMap(({ id, document }) =>
+      first.includes(id) ? { document, signedAt: new Date().toISOString() } : [],
+    ),
+  );
+  await desk.call('POST', `/v1/orders/${orderKey}/signatures`, { body: { signatures } });
+  await desk.db.query(
+    `UPDATE envelopes SET desfecho_em = data_criacao + interval '3 hours' WHERE envelope_id = $1`,
+    [orderKey],
+  );
+
+  const { total, backlog, byArea, expiredTerms } = await signing();
+  expect(total).toEqual({
+    orders: before.total.orders + 3,
+    amountCents: before.total.amountCents + 1_230_000,
+    signed: 1,
+    signedCents: 30_000,
+    medianMs: 10_800_000,
+    p90Ms: 10_800_000,
+  });
+  expect(byArea).toMatchObject([{ key: 'CRD01', signedCents: 30_000 }]);
+  expect(backlog).toMatchObject([
+    {
+      stage: 'awaiting_signatures',
+      amountCents: (before.backlog[0]?.amountCents ?? 0) + 1_000_000,
+      olderThanWeek: 0,
+    },
+  ]);
+  expect(expiredTerms).toEqual([
+    { reason: 'all_reserved', orders: 1 },
+    { reason: 'no_grouping', orders: 1 },
+  ]);
+  expect(await signing(await desk.token('CRD02', 'orders:read'))).toMatchObject({
+    total: { orders: 0, medianMs: null },
+    backlog: [],
+    expiredTerms: [],
+  });
 });

@@ -177,3 +177,72 @@ export const adoptionSchema = z
       },
     ],
   });
+
+const amounts = {
+  orders: count,
+  amountCents: count.describe('The sum of their amounts.'),
+  signed: count.describe('Those that are signed by now.'),
+  signedCents: count,
+};
+const signingTotals = z
+  .object({
+    ...amounts,
+    medianMs: z.number().nullable().describe('From creation until the order was signed; null if none was.'),
+    p90Ms: z.number().nullable(),
+  })
+  .meta({ title: 'SigningTotals' });
+const amountGroups = z.array(z.object({ key: z.string(), ...amounts }).meta({ title: 'AmountGroup' }));
+
+const sums = { orders: 500, amountCents: 6_250_000_000, signed: 380, signedCents: 4_750_000_000 };
+const signingExample = { ...sums, medianMs: 10_800_000, p90Ms: 172_800_000 };
+
+export const signingFiguresSchema = z
+  .object({
+    ...period,
+    total: signingTotals.describe('The orders created in the period.'),
+    previous: signingTotals.describe('The previous period of the same length.'),
+    byArea: amountGroups,
+    byPlatform: amountGroups,
+    byMethod: amountGroups,
+    backlog: z
+      .array(
+        z.object({
+          stage: z.enum(['awaiting_signatures', 'needs_review', 'waiting_partner']),
+          orders: count,
+          amountCents: count,
+          oldestAt: z.string().describe('When the oldest was created.'),
+          olderThanWeek: count,
+          onHold: count,
+        }),
+      )
+      .describe('The orders that wait now, whenever they were created.'),
+    expiredTerms: z
+      .array(z.object({ reason: z.string(), orders: count }))
+      .describe(
+        "The orders without a quorum in which a representative's term was not in force, by `failureReason`.",
+      ),
+  })
+  .meta({
+    title: 'SigningInsight',
+    examples: [
+      {
+        ...days,
+        total: signingExample,
+        previous: signingExample,
+        byArea: [{ key: 'CRD01', ...sums }],
+        byPlatform: [{ key: 'bankline', ...sums }],
+        byMethod: [{ key: 'digital', ...sums }],
+        backlog: [
+          {
+            stage: 'awaiting_signatures',
+            orders: 40,
+            amountCents: 500_000_000,
+            oldestAt: '2026-12-01T13:00:00.000Z',
+            olderThanWeek: 6,
+            onHold: 2,
+          },
+        ],
+        expiredTerms: [{ reason: 'no_grouping', orders: 31 }],
+      },
+    ],
+  });

@@ -38,6 +38,7 @@ import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts
 import { companyViewExample, documentExample, searchExample } from './view/examples.ts';
 import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
 import { searchMandates } from './view/search.ts';
+import { withStandings } from './view/standing.ts';
 import { addWorkListRoutes } from './worklist/routes.ts';
 
 export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> & {
@@ -127,7 +128,7 @@ const addReading = (app: App, deps: MandateRoutesDeps): void => {
       );
       if (found.people.length > 0)
         await audit(deps, request, 'mandate.search', 'people', { found: found.people.length });
-      return found;
+      return withStandings(deps.db, found, deps.clock());
     },
   );
   app.get(

@@ -11,6 +11,7 @@ import IconHomeDollar from '@tabler/icons-react/icons/IconHomeDollar';
 import IconInbox from '@tabler/icons-react/icons/IconInbox';
 import IconListDetails from '@tabler/icons-react/icons/IconListDetails';
 import IconReportAnalytics from '@tabler/icons-react/icons/IconReportAnalytics';
+import IconRoute from '@tabler/icons-react/icons/IconRoute';
 import IconSettings from '@tabler/icons-react/icons/IconSettings';
 import { useIsClient } from '../pages/companies/links.tsx';
 import { useApiQuery } from '../parts/api-query.ts';
@@ -27,6 +28,7 @@ export const sections = [
   { to: '/consorcios', name: 'Consórcio', scope: 'consorcios:read', group: null, Icon: IconHomeDollar },
   { to: '/indicadores', name: 'Indicadores', scope: 'orders:read', group: 'Acompanhar', Icon: IconChartLine },
   { to: '/operacao', name: 'Operação', scope: 'ops:read', group: 'Acompanhar', Icon: IconActivity },
+  { to: '/dados', name: 'Cargas e pipelines', scope: 'ops:read', group: 'Dados', Icon: IconRoute },
   { to: '/lake', name: 'Lake e SQL', scope: 'lake:read', group: 'Dados', Icon: IconDatabase },
   { to: '/modelos', name: 'Modelos de crédito', scope: 'models:read', group: 'Dados', Icon: IconGauge },
   { to: '/migracao', name: 'Migração', scope: 'ops:read', group: 'Dados', Icon: IconArrowsExchange },

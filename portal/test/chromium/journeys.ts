@@ -57,6 +57,20 @@ export const journeyTests = (): void => {
     await page.locator('[data-row]').first().click();
     await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
   });
+
+  it("opens a manager's figures with the backlog, which leads to its orders", async () => {
+    await desk.decide(orderOf('joint'));
+
+    await as('Clara Nogueira', '/indicadores');
+    await page.getByRole('term').getByText('Tempo até assinar').waitFor();
+    await page
+      .getByRole('row', { name: /^A assinar.*R\$\s[\d.]+,\d\d/ })
+      .getByRole('link')
+      .click();
+
+    await page.locator('[data-row]').first().waitFor();
+    expect(page.url()).toContain('visao=assinatura');
+  });
 };
 
 export const outageTests = (): void => {

@@ -7,7 +7,7 @@ const pages: readonly (readonly [path: string, text: string])[] = [
   ['/relatorios', 'De um cliente'],
   ['/consorcios', 'A base do consórcio não responde'],
   ['/lake?tabela=gold.envelopes', 'Colunas'],
-  ['/administracao?item=CRD01', 'Atos'],
+  ['/cadastros?item=CRD01', 'Atos'],
   ['/administracao?aba=webhooks', 'Webhooks'],
   ['/administracao?aba=trilha', 'Entrou no portal'],
   ['/administracao?aba=opinioes', 'Opiniões'],

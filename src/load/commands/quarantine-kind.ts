@@ -12,6 +12,7 @@ export const loadQuarantine: QuarantineKind = {
     id: `'q_' || left(sha256(concat_ws('|', run_id, source, line, cells)), 24)`,
     reason: 'reason',
     message: 'message',
+    column: `regexp_extract(message, '^(?:the key )?column "([^"]*)"', 1)`,
     key: 'source',
     position: 'line',
     runId: 'run_id',

@@ -6,12 +6,12 @@ import { principalOf } from '../../platform/http/server.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isStaff } from '../changes/access.ts';
-import { searchExample } from '../view/examples.ts';
-import { searchSchema } from '../view/schema.ts';
+import { companyEntryExample } from '../view/examples.ts';
+import { companyEntrySchema } from '../view/schema.ts';
 
 const companyPageSchema = z
-  .object({ items: searchSchema.shape.companies, next: z.string().nullable() })
-  .meta({ title: 'CompanyPage', examples: [{ items: searchExample.companies, next: null }] });
+  .object({ items: z.array(companyEntrySchema), next: z.string().nullable() })
+  .meta({ title: 'CompanyPage', examples: [{ items: [companyEntryExample], next: null }] });
 
 const listCompanies = async (
   db: Db,

@@ -123,11 +123,11 @@ const recordSections = (company: Company, input: Input): Section[] => {
     {
       title: 'Representantes',
       columns: [
-        ['Nome', 0.22],
-        ['Documento', 0.2],
-        ['Cargo e limites', 0.2],
-        ['Situação', 0.16],
-        ['Fundamento', 0.22],
+        ['Nome', 0.18],
+        ['Documento', 0.19],
+        ['Cargo e limites', 0.18],
+        ['Situação', 0.25],
+        ['Fundamento', 0.2],
       ],
       rows: rowsOf(company.people, terms.people, (entry, term) => [
         entry.name,
@@ -140,10 +140,10 @@ const recordSections = (company: Company, input: Input): Section[] => {
     {
       title: 'Regras',
       columns: [
-        ['Atos', 0.24],
-        ['Exigência', 0.28],
-        ['Situação', 0.16],
-        ['Fundamento', 0.32],
+        ['Atos', 0.22],
+        ['Exigência', 0.26],
+        ['Situação', 0.25],
+        ['Fundamento', 0.27],
       ],
       rows: rowsOf(company.rules, terms.rules, (rule, term) => [
         ruleScopeWords(rule, names),
@@ -155,10 +155,10 @@ const recordSections = (company: Company, input: Input): Section[] => {
     {
       title: 'Aprovações',
       columns: [
-        ['Condição', 0.24],
-        ['Alcance', 0.28],
-        ['Situação', 0.16],
-        ['Fundamento', 0.32],
+        ['Condição', 0.22],
+        ['Alcance', 0.26],
+        ['Situação', 0.25],
+        ['Fundamento', 0.27],
       ],
       rows: rowsOf(company.approvals, terms.approvals, (approval, term) => [
         sentence([named([approval.fact], names)]),
@@ -170,10 +170,10 @@ const recordSections = (company: Company, input: Input): Section[] => {
     {
       title: 'Instrumentos',
       columns: [
-        ['Instrumento', 0.24],
-        ['Registro', 0.2],
-        ['Situação', 0.2],
-        ['SHA-256 do arquivo', 0.36],
+        ['Instrumento', 0.22],
+        ['Registro', 0.18],
+        ['Situação', 0.25],
+        ['SHA-256 do arquivo', 0.35],
       ],
       rows: rowsOf(company.instruments, terms.instruments, (instrument, term) => [
         instrumentName(instrument),

@@ -54,7 +54,7 @@ export const statementPages = (
   document.file(Buffer.from(jws), attachment);
   sheet.finish(
     (page, pages) =>
-      `Assinada digitalmente. Confira com: lastro quorum verify  ·  Página ${page} de ${pages}`,
+      `Assinada digitalmente. Confira no painel de assinaturas do seu leitor de PDF.  ·  Página ${page} de ${pages}`,
   );
   signaturePlaceholder(document, { at, reason: title });
   document.end();

@@ -51,7 +51,12 @@ export const companyViewExample: CompanyView = {
   orders: [],
 };
 
-export const searchExample = { companies: [{ cnpj, name, version: 1, changedAt: at }], people: [] };
+export const companyEntryExample = { cnpj, name, version: 1, changedAt: at };
+
+export const searchExample = {
+  companies: [{ ...companyEntryExample, standing: 'active', quorumUntil: null }],
+  people: [],
+};
 
 export const previewExample: Preview = {
   kind: 'companies',

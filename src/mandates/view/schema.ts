@@ -148,14 +148,32 @@ export const companyViewSchema = z
 
 export type CompanyView = z.output<typeof companyViewSchema>;
 
+export const companyEntrySchema = z.object({
+  cnpj: z.string(),
+  name: z.string(),
+  version: z.int(),
+  changedAt: instant,
+});
+
 export const searchSchema = z.object({
-  companies: z.array(z.object({ cnpj: z.string(), name: z.string(), version: z.int(), changedAt: instant })),
+  companies: z.array(
+    companyEntrySchema.extend({
+      standing: z
+        .enum(['active', 'unrepresented', 'closed'])
+        .describe('`unrepresented`: no term of office is in force.'),
+      quorumUntil: z.iso
+        .date()
+        .nullable()
+        .describe('The last day on which every act has a quorum, if within 30 days.'),
+    }),
+  ),
   people: z.array(
     z.object({
       document: z.string(),
       name: z.string(),
       company: z.object({ cnpj: z.string(), name: z.string() }).nullable(),
       roles: z.array(z.string()),
+      formerRoles: z.array(z.string()).describe('Those of `roles` that have expired or were revoked.'),
       record: sections.people.nullable().describe("The person's own record, if `company` is null."),
     }),
   ),

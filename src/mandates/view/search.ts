@@ -1,11 +1,8 @@
 import type { Pool } from 'pg';
-import type { z } from 'zod';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { searchWords } from '../../shared/search-words.ts';
 import { plainDocument } from '../../shared/written/document.ts';
-import type { searchSchema } from './schema.ts';
-
-type Found = z.output<typeof searchSchema>;
+import type { Matches } from './standing.ts';
 
 const listed = 20;
 
@@ -16,7 +13,7 @@ const candidates = 200;
  * Searches companies and people by word prefixes of their name, or by CNPJ or CPF. An empty text returns the
  * most recently changed companies. With `only`, returns just those companies and no people.
  */
-export const searchMandates = (pool: Pool, text: string, only: readonly string[] | null): Promise<Found> =>
+export const searchMandates = (pool: Pool, text: string, only: readonly string[] | null): Promise<Matches> =>
   transaction(pool, async (db) => {
     // With a LIMIT, the planner would scan the table in the hope of early matches, which a rare name does not have.
     await db.query('SET LOCAL enable_seqscan = off');
@@ -50,8 +47,8 @@ const companies = async (
   values: unknown[],
   order = 'nome',
   ofKind = "tipo = 'companies'",
-): Promise<Found['companies']> => {
-  const { rows } = await db.query<Omit<Found['companies'][number], 'changedAt'> & { changedAt: Date }>(
+): Promise<Matches['companies']> => {
+  const { rows } = await db.query<Omit<Matches['companies'][number], 'changedAt'> & { changedAt: Date }>(
     `SELECT chave AS cnpj, nome AS name, versao AS version, alterado_em AS "changedAt"
      FROM (SELECT * FROM mandatos WHERE ${ofKind} AND ${condition} LIMIT ${candidates}) m
      ORDER BY ${order}, chave LIMIT ${listed}`,
@@ -60,9 +57,9 @@ const companies = async (
   return rows.map((row) => ({ ...row, changedAt: row.changedAt.toISOString() }));
 };
 
-const people = async (db: Db, condition: string, values: unknown[]): Promise<Found['people']> =>
+const people = async (db: Db, condition: string, values: unknown[]): Promise<Matches['people']> =>
   (
-    await db.query<Found['people'][number]>(
+    await db.query<Matches['people'][number]>(
       `SELECT p.documento AS document, p.nome AS name, p.papeis AS roles,
          CASE WHEN p.tipo = 'companies' THEN json_build_object('cnpj', m.chave, 'name', m.nome) END AS company,
          (SELECT conteudo::json FROM versoes_mandato v

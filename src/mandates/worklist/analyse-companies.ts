@@ -12,6 +12,7 @@ import { type RecordAge, readRecordAges, requestAnalysesAfterUpgrade } from '../
 import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import { questionsOf } from './questions.ts';
+import { vacantTerms, withoutRepeats } from './terms.ts';
 
 export type AnalysisDeps = {
   db: Pool;
@@ -77,7 +78,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   // Skips terms of office, instruments, rules and approvals that were revoked earlier today, which would
   // otherwise appear valid until the end of the day.
   const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
-  const lapses = ahead.map(({ day, kind, index, at }) => ({
+  const lapses = withoutRepeats(records.own.content, ahead).map(({ day, kind, index, at }) => ({
     list: 'lapses',
     day,
     kind,
@@ -90,8 +91,22 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
     const kind = ofDay.every((end) => ofHoldings.includes(end)) ? 'holding' : 'quorum';
     return [{ list: 'quorum', day, kind, ref: '', loses_quorum: outcomes.includes(true) || null }];
   });
+  // Release 0.4.0 does not expect past days among the lapses, so these have a list of their own.
+  const vacant = vacantTerms(records.own.content, now).map(({ day, kind, index, isLast }) => ({
+    list: 'vacant',
+    day,
+    kind,
+    ref: String(index),
+    loses_quorum: isLast || null,
+  }));
+
+  // A term may leave its role vacant, so the company is analysed again on the day after it ends.
+  const nextTerm = ahead.find(({ kind }) => kind === 'term');
   const isUnknown = ends.some((at) => loses(at) === null);
-  return { items: [...lapses, ...losses], due: isUnknown ? addDays(today, 2) : due };
+  return {
+    items: [...lapses, ...vacant, ...losses],
+    due: isUnknown ? addDays(today, 2) : earliest(due, nextTerm && addDays(nextTerm.day, 2)),
+  };
 };
 
 /** Adds what a person should settle or check. Release 0.4.0 does not know these kinds, so they have a list of their own. */

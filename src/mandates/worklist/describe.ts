@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { instrumentName } from '../../shared/wording/mandates.ts';
 import { readChangeSummaries } from '../changes/changes.ts';
 import type { Company } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
@@ -65,13 +66,28 @@ const readDetails = async (db: Db, rows: readonly ItemRow[]): Promise<Map<string
   return details;
 };
 
+/** Adds a procuração's holders to its name, since their terms are not listed beside it. */
+const withHolders = ({ instruments, people = [] }: Company, index: number, name: string): string => {
+  const { id, kind } = instruments?.[index] ?? {};
+  const holders = new Set(people.flatMap((entry) => (entry.instrument === id ? [entry.name] : [])));
+  return kind === 'procuracao' && holders.size > 0 ? `${name}: ${[...holders].join(', ')}` : name;
+};
+
+/** Names a rule by where the papers state it, or else by its id or position. */
+const ruleName = ({ rules, instruments }: Company, index: number, name: string): string => {
+  const rule = rules?.[index];
+  const instrument = instruments?.find(({ id }) => id === rule?.instrument);
+  if (!instrument) return `Regra ${name}`;
+  return `Regra de assinatura: ${instrumentName(instrument)}${rule?.clause ? `, cláusula ${rule.clause}` : ''}`;
+};
+
 const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: string | undefined): string => {
   if (company && (kind === 'term' || kind === 'instrument' || kind === 'rule' || kind === 'approval')) {
     const { name, role } = subjectOf(company, { kind, index: Number(ref) });
     return {
       term: `Mandato de ${name} (${role})`,
-      instrument: name,
-      rule: `Regra ${name}`,
+      instrument: withHolders(company, Number(ref), name),
+      rule: ruleName(company, Number(ref), name),
       approval: `Aprovação: ${name}`,
     }[kind];
   }

@@ -36,7 +36,11 @@ const itemSchema = z
         'reading',
       ])
       .describe('`holding`: the quorum is lost through a company that represents this one.'),
-    day: z.iso.date().describe('The last valid day or, in `waiting`, the day that the wait began.'),
+    day: z.iso
+      .date()
+      .describe(
+        'The last valid day or, in `waiting`, the day that the wait began. It is in the past for a term whose role is vacant.',
+      ),
     company: z.object({ cnpj: z.string(), name: z.string().nullable() }).nullable(),
     ref: z
       .string()

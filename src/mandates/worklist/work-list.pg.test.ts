@@ -90,8 +90,7 @@ describe('the work list', () => {
     expect(await lines('days=60')).toEqual([
       ['Holding', 'Mandato de Ana Prado (diretor)', true],
       ['=Folgada', 'Mandato de Bia Lins (diretor)', false],
-      ['Delegada', 'Procuração', true],
-      ['Delegada', 'Mandato de Davi Reis (procurador)', true],
+      ['Delegada', 'Procuração: Davi Reis', true],
       ['Delegada', 'Mandato de Eva Dias (substabelecido)', true],
     ]);
     expect(await losers(30)).toEqual(['Holding', 'Controlada']);
@@ -238,7 +237,8 @@ describe('the work list', () => {
         (await summary()).notAnalysed,
         (await page('quorum', undefined, 10)).items.map(({ company: of }) => of?.name),
       ]);
-    expect(await read()).toEqual([1, []]);
+    // The other two have a term that has ended by then.
+    expect(await read()).toEqual([3, []]);
     await analyse(now);
     expect(await read()).toEqual([0, ['Distante']]);
   });
@@ -257,5 +257,42 @@ describe('the work list', () => {
         of?.name === 'Vedada' ? day : [],
       );
     expect([await days('quorum'), await days('lapses')]).toEqual([[inDays(7)], []]);
+  });
+
+  it('lists a procuração once with its holder, and a term that has expired and left its role vacant', async () => {
+    const attorney = person(12, 'Rita Luz', { role: 'procurador', instrument: 'pr' });
+    const grant = {
+      instruments: [{ id: 'pr', kind: 'procuracao', until: inDays(3) }],
+      rules: [
+        { power: '*', signers: [{ diretor: 1 }] },
+        { power: 'open_account', signers: [{ procurador: 1 }], instrument: 'pr' },
+      ],
+    };
+    const former = person(13, 'Saulo Reis', { until: inDays(-400) });
+    await desk.apply({
+      companies: [
+        company(10, 'Outorgante', [former, person(11, 'Leo Paz'), attorney], grant),
+        company(11, 'Condomínio', [former, person(14, 'Tais Melo', { until: inDays(-5) })]),
+      ],
+    });
+    await analyse();
+
+    expect((await lines('')).filter(([name]) => name === 'Outorgante' || name === 'Condomínio')).toEqual([
+      ['Condomínio', 'Mandato de Tais Melo (diretor)', true],
+      ['Outorgante', 'Procuração: Rita Luz', false],
+    ]);
+  });
+
+  it("a search gives each company's standing, and marks the roles that a person no longer holds", async () => {
+    const search = async (q: string) =>
+      (await desk.call<object>('POST', '/v1/mandates/search', { as: staff, body: { q } })).body;
+
+    expect(await search('Outorgante')).toMatchObject({
+      companies: [{ standing: 'active', quorumUntil: null }],
+    });
+    expect(await search('Condomínio')).toMatchObject({ companies: [{ standing: 'unrepresented' }] });
+    expect(await search('Vedada')).toMatchObject({ companies: [{ quorumUntil: inDays(7) }] });
+    expect(await search('Tais')).toMatchObject({ people: [{ formerRoles: ['diretor'] }] });
+    expect(await search('Leo')).toMatchObject({ people: [{ roles: ['diretor'], formerRoles: [] }] });
   });
 });

@@ -37,6 +37,8 @@ const itemsSql = (paging = ''): string => `
   UNION ALL
   SELECT 'waiting', day, cnpj, kind, ref, loses_quorum FROM mandate_work_items WHERE $1 = 'waiting' AND list = 'questions'
   UNION ALL
+  SELECT 'lapses', day, cnpj, kind, ref, loses_quorum FROM mandate_work_items WHERE $1 = 'lapses' AND list = 'vacant'
+  UNION ALL
   SELECT 'lapses', ${localDay("(valida_ate - interval '1 millisecond')")}, parte, 'kept_answer', resposta_id, false
   FROM respostas_revisao
   WHERE $1 = 'lapses' AND valida_ate > $4 AND valida_ate <= $5 AND revogada_em IS NULL AND length(parte) = 14

@@ -12,6 +12,7 @@ export const pipelineQuarantine: QuarantineKind = {
     id: 'id',
     reason: 'motivo',
     message: `concat_ws(': ', coluna, detalhe)`,
+    column: 'coluna',
     key: 'captura_id',
     position: 'posicao',
     quarantinedAt: 'visto_em',

@@ -1,7 +1,7 @@
 import type { Db } from '../postgres/pool.ts';
 
 /**
- * How `lastro quarantine` reads the quarantine tables of one feature (consolidation, pipelines, streams or
+ * How Lastro reads the quarantine tables of one feature (consolidation, pipelines, streams or
  * loads). Each feature's tables have different columns.
  */
 export type QuarantineKind = {
@@ -16,10 +16,10 @@ export type QuarantineKind = {
    * the name pattern.
    */
   readonly requiredColumns: readonly string[];
-  /** A DuckDB expression for each field of an entry. `content` is a BLOB. `runId` is absent if it is not recorded. */
+  /** A DuckDB expression for each field of an entry. `content` is a BLOB. `runId` and `column` are absent if they are not recorded. */
   readonly fields: Readonly<
     Record<'id' | 'reason' | 'message' | 'key' | 'position' | 'quarantinedAt' | 'content', string>
-  > & { readonly runId?: string };
+  > & { readonly runId?: string; readonly column?: string };
   /** Entries that were replayed. Their rows stay in the table, but they are no longer quarantined. */
   readonly replayedIds?: (db: Db, table: string) => Promise<string[]>;
 };

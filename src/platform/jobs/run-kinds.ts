@@ -165,6 +165,21 @@ export const retryOf =
     );
   };
 
+/** What a caller needs to retry runs of one kind, without knowing the type of their input. */
+export type RetryRules = {
+  readonly retry: RetryRun;
+  /** Whether the run's input was stored. */
+  readonly hasInput: (run: Run) => boolean;
+  /** Whether a retry would discard what other runs wrote. */
+  readonly overwrites: (run: Run) => boolean;
+};
+
+export const retryRules = <Input extends object>(kind: RunKind<Input>): RetryRules => ({
+  retry: retryOf(kind),
+  hasInput: (run) => kind.input.safeParse(run.input).success,
+  overwrites: (run) => kind.overwrites?.(kind.input.parse(run.input)) ?? false,
+});
+
 export type RunWorkDeps = {
   readonly jobs: Jobs;
   readonly db: Pool;

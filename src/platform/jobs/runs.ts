@@ -53,26 +53,29 @@ export type Run = {
   readonly finishedAt: Date | null;
 };
 
-const runColumns = `run_id AS "runId", kind, subject, source, input, trigger, started_by AS "startedBy", state, progress, counts,
+export const runColumns = `run_id AS "runId", kind, subject, source, input, trigger, started_by AS "startedBy", state, progress, counts,
   details, error, log, started_at AS "startedAt", finished_at AS "finishedAt"`;
 
 export type RunFilter = {
   readonly kinds?: readonly string[] | undefined;
   readonly subject?: string | undefined;
   readonly state?: RunState | undefined;
+  /** Cursor: only runs that started before the run with this id. */
+  readonly before?: string | undefined;
   readonly limit?: number | undefined;
 };
 
 /** Lists runs, newest first. */
 export const listRuns = async (
   db: Db,
-  { kinds, subject, state, limit = 50 }: RunFilter = {},
+  { kinds, subject, state, before, limit = 50 }: RunFilter = {},
 ): Promise<Run[]> => {
   const { rows } = await db.query<Run>(
     `SELECT ${runColumns} FROM runs
      WHERE ($1::text[] IS NULL OR kind = ANY ($1)) AND ($2::text IS NULL OR subject = $2) AND ($3::text IS NULL OR state = $3)
+       AND ($5::text IS NULL OR seq < (SELECT seq FROM runs WHERE run_id = $5))
      ORDER BY seq DESC LIMIT $4`,
-    [kinds ?? null, subject ?? null, state ?? null, limit],
+    [kinds ?? null, subject ?? null, state ?? null, limit, before ?? null],
   );
   return rows;
 };

@@ -63,6 +63,7 @@ const words: Record<string, string> = {
   'archive.show': 'Consultou ordem arquivada',
   'archive.restore': 'Restaurou ordem arquivada',
   'delivery.resend': 'Reenviou resultados',
+  'run.retry': 'Repetiu uma execução',
   'queue.redrive': 'Reenviou o que parou na fila',
   'alert.acknowledge': 'Assumiu alerta',
   'alert.release': 'Deixou alerta',

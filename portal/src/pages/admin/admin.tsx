@@ -1,7 +1,6 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { Page } from '../../parts/page.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { AreaPanel, Areas } from './areas.tsx';
 import { AuditTrail } from './audit-trail.tsx';
 import { Feedback } from './feedback.tsx';
 import { ReceiverPanel, Receivers } from './receivers.tsx';
@@ -10,13 +9,12 @@ import './admin.css';
 const route = getRouteApi('/administracao');
 
 const tabs = [
-  { key: 'areas', name: 'Áreas', scope: 'orders:read' },
   { key: 'webhooks', name: 'Webhooks', scope: 'ops:read' },
   { key: 'trilha', name: 'Trilha de auditoria', scope: 'audit:read' },
   { key: 'opinioes', name: 'Opiniões', scope: 'admin' },
 ] as const;
 
-/** The administration page, with tabs for areas, webhooks, the audit trail and feedback. */
+/** The administration page, with tabs for webhooks, the audit trail and feedback. */
 export const AdminPage = () => {
   const { may } = useDesk();
   const { aba, item, busca } = route.useSearch();
@@ -29,11 +27,7 @@ export const AdminPage = () => {
   return (
     <Page
       title="Administração"
-      panel={
-        item &&
-        ((tab?.key === 'areas' && <AreaPanel key={item} areaId={item} close={close} />) ||
-          (tab?.key === 'webhooks' && <ReceiverPanel key={item} target={item} close={close} />))
-      }
+      panel={item && tab?.key === 'webhooks' && <ReceiverPanel key={item} target={item} close={close} />}
     >
       <nav className="tabs" aria-label="Partes">
         {shown.map(({ key, name }) => (
@@ -48,7 +42,6 @@ export const AdminPage = () => {
           </Link>
         ))}
       </nav>
-      {tab?.key === 'areas' && <Areas chosen={item} look={look} />}
       {tab?.key === 'webhooks' && <Receivers chosen={item} look={look} />}
       {tab?.key === 'trilha' && <AuditTrail wanted={busca ?? ''} />}
       {tab?.key === 'opinioes' && <Feedback />}

@@ -5,12 +5,13 @@ import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { Link, Navigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { ResponseOf } from '../../api/client.ts';
-import { document, shortInstant } from '../../format.ts';
+import { date, document, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
+import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CompanyLink, useIsClient } from './links.tsx';
@@ -112,6 +113,16 @@ export const Waiting = () => {
   );
 };
 
+const Standing = ({ standing, quorumUntil }: Found['companies'][number]) => {
+  if (standing === 'closed') return <StateWord tone="off">Encerrada</StateWord>;
+  if (standing === 'unrepresented') return <StateWord tone="bad">Sem mandato vigente</StateWord>;
+  if (quorumUntil) return <StateWord tone="warn">Poderes vencem em {date(quorumUntil)}</StateWord>;
+  return <StateWord tone="good">Ativa</StateWord>;
+};
+
+const Roles = ({ roles, formerRoles }: Found['people'][number]) =>
+  roles.map((role) => (formerRoles.includes(role) ? `${role} (encerrado)` : role)).join(', ');
+
 const Results = ({
   found: { companies, people },
   q,
@@ -146,6 +157,7 @@ const Results = ({
             columns={[
               { name: 'Empresa', of: (company) => <CompanyLink {...company} /> },
               { name: 'CNPJ', className: 'soft', of: ({ cnpj }) => document(cnpj) },
+              { name: 'Situação', of: Standing },
               {
                 name: 'Alterada',
                 className: 'soft wide-only',
@@ -168,7 +180,7 @@ const Results = ({
                 name: 'Empresa',
                 of: ({ company }) => (company ? <CompanyLink {...company} /> : 'Cadastro de pessoa física'),
               },
-              { name: 'Cargo', className: 'soft', of: ({ roles }) => roles.join(', ') },
+              { name: 'Cargo', className: 'soft', of: Roles },
             ]}
           />
         </Section>

@@ -1,7 +1,7 @@
 import { SegmentedControl } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { type ReactNode, useState } from 'react';
-import type { OrdersInsight, PartnersInsight } from '../../../../src/client/openapi.ts';
+import { useState } from 'react';
+import type { OrdersInsight, PartnersInsight, SigningInsight } from '../../../../src/client/openapi.ts';
 import { amount, count, money } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
@@ -17,12 +17,13 @@ import { partnerName } from '../../words/words.ts';
 import { DayChart } from './day-chart.tsx';
 import { duration, growth, movement, percent, periodOf, periods } from './period.ts';
 import { ReasonPanel } from './reason-panel.tsx';
+import { Backlog, Figure, SigningFigures } from './signing.tsx';
 import './insights.css';
 
 const route = getRouteApi('/indicadores');
 
 /**
- * The dashboard of order volumes and outcomes, with a drill-down from each reason for no quorum to its
+ * The dashboard of amounts, backlog and outcomes, with a drill-down from each reason for no quorum to its
  * orders.
  */
 export const InsightsPage = () => {
@@ -32,6 +33,7 @@ export const InsightsPage = () => {
   const period = periodOf(search.dias);
   const query = { ...period, areaId: search.area };
   const orders = useApiQuery('GET /v1/insights/orders', { query, keep: true });
+  const signing = useApiQuery('GET /v1/insights/signing', { query, keep: true });
   const { data } = orders;
   const set = (change: Partial<typeof search>): void =>
     void navigate({ search: { ...search, ...change }, replace: true, resetScroll: false });
@@ -70,6 +72,14 @@ export const InsightsPage = () => {
         )
       }
     >
+      <QueryResult to={signing} waiting="Carregando os valores">
+        {(found) => (
+          <>
+            <SigningFigures signing={found} />
+            <Backlog backlog={found.backlog} area={search.area} />
+          </>
+        )}
+      </QueryResult>
       <QueryResult to={orders} waiting="Carregando indicadores">
         {(found) => (
           <>
@@ -79,7 +89,6 @@ export const InsightsPage = () => {
                 aqui em menos de um minuto.
               </p>
             )}
-            <Figures orders={found} query={query} />
             <div className="insights">
               <Section
                 title="Ordens por dia"
@@ -98,10 +107,17 @@ export const InsightsPage = () => {
                   }
                 />
               </Section>
-              <Reasons reasons={found.reasons} chosen={search.motivo} />
-              <Partners query={query} />
-              <Groups orders={found} />
+              <Reasons
+                reasons={found.reasons}
+                chosen={search.motivo}
+                expiredTerms={signing.data?.expiredTerms ?? []}
+              />
             </div>
+            <Groups orders={found} signing={signing.data} />
+            <Section title="Decisão de quórum">
+              <Figures orders={found} query={query} />
+            </Section>
+            <Partners query={query} />
           </>
         )}
       </QueryResult>
@@ -141,17 +157,15 @@ const Figures = ({ orders: { total, previous }, query }: { orders: OrdersInsight
   );
 };
 
-const Figure = ({ name, value, about }: { name: string; value: string; about: ReactNode }) => (
-  <div>
-    <dt>{name}</dt>
-    <dd>
-      <strong className="figure">{value}</strong>
-      <small>{about}</small>
-    </dd>
-  </div>
-);
-
-const Reasons = ({ reasons, chosen }: { reasons: OrdersInsight['reasons']; chosen: string | undefined }) => {
+const Reasons = ({
+  reasons,
+  chosen,
+  expiredTerms,
+}: {
+  reasons: OrdersInsight['reasons'];
+  chosen: string | undefined;
+  expiredTerms: SigningInsight['expiredTerms'];
+}) => {
   const maxOrders = Math.max(...reasons.map(({ orders }) => orders));
   return (
     <Section title="Por que ficaram sem quórum">
@@ -169,6 +183,12 @@ const Reasons = ({ reasons, chosen }: { reasons: OrdersInsight['reasons']; chose
               <span>{failureWords(reason)}</span>
               <span className="number soft">{count(orders)}</span>
               <meter value={orders} max={maxOrders} aria-hidden />
+              {expiredTerms.map(
+                (one) =>
+                  one.reason === reason && (
+                    <small key={reason}>{count(one.orders)} com mandato ou procuração vencidos</small>
+                  ),
+              )}
             </Link>
           </li>
         ))}
@@ -216,8 +236,13 @@ const costColumn: Column<PartnersInsight['items'][number]> = {
 
 const groupings = { byArea: 'Área', byPlatform: 'Plataforma', byMethod: 'Meio' } as const;
 
-const Groups = ({ orders }: { orders: OrdersInsight }) => {
+const Groups = ({ orders, signing }: { orders: OrdersInsight; signing: SigningInsight | undefined }) => {
   const [by, setBy] = useState<keyof typeof groupings>('byArea');
+  const sumOf = (key: string, of: 'amountCents' | 'signedCents'): string => {
+    const group = signing?.[by].find((one) => one.key === key);
+    return group ? money(group[of]) : '–';
+  };
+
   return (
     <Section
       title={`Por ${groupings[by].toLowerCase()}`}
@@ -231,13 +256,23 @@ const Groups = ({ orders }: { orders: OrdersInsight }) => {
       }
     >
       <Table
-        className="named"
+        label={`Por ${groupings[by].toLowerCase()}`}
         items={orders[by]}
         keyOf={({ key }) => key}
         columns={[
           { name: groupings[by], of: ({ name }) => name },
-          { name: 'Ordens', className: 'number', of: ({ orders: many }) => count(many) },
-          { name: 'Com quórum', className: 'number', of: ({ quorumShare }) => percent(quorumShare) },
+          { name: 'Ordens', className: 'number tally', of: ({ orders: many }) => count(many) },
+          {
+            name: 'Valor das ordens',
+            className: 'number sum wide-only',
+            of: ({ key }) => sumOf(key, 'amountCents'),
+          },
+          { name: 'Valor assinado', className: 'number sum', of: ({ key }) => sumOf(key, 'signedCents') },
+          {
+            name: 'Com quórum',
+            className: 'number wide-only',
+            of: ({ quorumShare }) => percent(quorumShare),
+          },
         ]}
       />
     </Section>

@@ -21,6 +21,17 @@ const share = new Intl.NumberFormat('pt-BR', {
 const points = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 1 });
 const whole = new Intl.NumberFormat('pt-BR', { style: 'percent', maximumFractionDigits: 0 });
 
+const compactMoney = new Intl.NumberFormat('pt-BR', {
+  style: 'currency',
+  currency: 'BRL',
+  notation: 'compact',
+  minimumFractionDigits: 0,
+  maximumFractionDigits: 1,
+});
+
+/** Formats a sum of cents for a headline: `R$ 24,3 mi`. */
+export const roundMoney = (cents: number): string => compactMoney.format(cents / 100);
+
 /** Formats a share: `0.823` becomes `82,3%`, and null becomes a dash. */
 export const percent = (value: number | null): string => (value === null ? '–' : share.format(value));
 
@@ -56,5 +67,6 @@ export const duration = (ms: number | null): string => {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${points.format(ms / 1_000)} s`;
   if (ms < 3_600_000) return `${Math.round(ms / 60_000)} min`;
-  return `${points.format(ms / 3_600_000)} h`;
+  if (ms < 172_800_000) return `${points.format(ms / 3_600_000)} h`;
+  return `${points.format(ms / 86_400_000)} dias`;
 };

@@ -5,6 +5,9 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
+import { StateWord } from '../../parts/state.tsx';
+import { flowKinds, flowState } from '../flows/flow-words.ts';
+import { FlowLink, useFlows } from '../flows/links.tsx';
 
 const shownAs = { clear: null, masked: 'com máscara', hidden: 'oculta' } as const;
 const readers = {
@@ -34,10 +37,11 @@ export const TablePanel = ({ table, insert }: { table: string; insert: (text: st
               ],
               ['Partição', data.partitionBy.join(', ') || null],
               ['Atualizada', data.changed && instantInWords(data.changed)],
-              ['Origem', data.source],
+              ['Origem', data.source || null],
               ['Quem lê', readers[data.readers]],
             ]}
           />
+          <Writers table={table} />
           <Section title="Colunas">
             <ul className="pairs">
               {data.columns.map(({ name, type, about, shown }) => (
@@ -74,6 +78,43 @@ export const TablePanel = ({ table, insert }: { table: string; insert: (text: st
     </QueryResult>
   </Panel>
 );
+
+/** Links to the runs and the quarantine of each data flow that writes the table. */
+const Writers = ({ table }: { table: string }) =>
+  useFlows()
+    .data?.items.filter((flow) =>
+      [flow.table, flow.quarantine?.table, flow.kind === 'pipeline' && `bronze.${flow.name}`].includes(table),
+    )
+    .map((flow) => (
+      <Section
+        key={flow.kind}
+        title={flowKinds[flow.kind].one}
+        aside={<StateWord tone={flowState(flow).tone}>{flowState(flow).word}</StateWord>}
+      >
+        <Facts
+          rows={[
+            [
+              'Execuções',
+              flow.lastRun && (
+                <FlowLink key="runs" flow={flow} className="link">
+                  a última, {instantInWords(flow.lastRun.startedAt)}
+                </FlowLink>
+              ),
+            ],
+            [
+              'Quarentena',
+              flow.quarantine ? (
+                <FlowLink key="quarantine" flow={flow} className="link">
+                  {counted(flow.quarantine.entries, 'linha', 'linhas')}
+                </FlowLink>
+              ) : (
+                'vazia'
+              ),
+            ],
+          ]}
+        />
+      </Section>
+    ));
 
 const changeWords = ({ addedRows, addedFiles, removedFiles }: LakeTable['versions'][number]): string =>
   removedFiles > addedFiles

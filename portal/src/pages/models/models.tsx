@@ -20,7 +20,7 @@ export const ModelsPage = () => {
           <Table
             items={items}
             keyOf={({ model }) => model}
-            empty="Nenhum modelo foi treinado nas suas áreas. A equipe de dados treina o primeiro com “lastro model train”; ele aparece aqui em seguida."
+            empty="Nenhum modelo foi treinado nas suas áreas. Quando a equipe de dados treinar o primeiro, você acompanha aqui o seu desempenho e as suas decisões."
             columns={columns}
           />
         )}

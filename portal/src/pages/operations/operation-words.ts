@@ -1,9 +1,10 @@
-import type { Operations as Operation } from '../../../../src/client/openapi.ts';
+import type { DataFlow, Operations as Operation } from '../../../../src/client/openapi.ts';
 import { counted } from '../../format.ts';
 import { together } from '../../words/decision.ts';
 import type { Tone } from '../../words/order-state.ts';
 import { severities } from '../../words/severity.ts';
 import { partner, upperFirst } from '../../words/words.ts';
+import { flowState, problemSentences } from '../flows/flow-words.ts';
 
 export const partnerStates = {
   answers: { tone: 'good', word: 'Responde' },
@@ -81,11 +82,10 @@ export const alertSummary = ({
 export type OperationWords = { tone: Tone; word: string; title: string; detail: string; waiting: number };
 
 /** Builds the headline for the on-call engineer: what is wrong and what is unaffected. */
-export const operationWords = ({
-  partners,
-  alerts,
-  queues: all,
-}: Pick<Operation, 'partners' | 'alerts' | 'queues'>): OperationWords => {
+export const operationWords = (
+  { partners, alerts, queues: all }: Pick<Operation, 'partners' | 'alerts' | 'queues'>,
+  flows: readonly DataFlow[] = [],
+): OperationWords => {
   const unavailable = partners.filter(({ state }) => state === 'away');
   const waiting = unavailable.reduce((sum, { ordersWaiting }) => sum + ordersWaiting, 0);
   if (unavailable.length > 0) {
@@ -131,6 +131,14 @@ export const operationWords = ({
       word: 'Há o que reenviar',
       title: `${counted(dead, 'mensagem parou', 'mensagens pararam')} no caminho`,
       detail: 'Ninguém as reenvia sozinho: veja as filas abaixo.',
+      waiting: 0,
+    };
+  const [flow, ...others] = flows.filter(({ problems }) => problems.length > 0);
+  if (flow)
+    return {
+      ...flowState(flow),
+      title: `${problemSentences(flow)[0]}: ${flow.name}`,
+      detail: `${others.length > 0 ? `Há mais ${others.length} com problemas, abaixo. ` : ''}Os parceiros respondem, e nenhuma fila parou.`,
       waiting: 0,
     };
   return {

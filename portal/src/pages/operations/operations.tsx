@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import type { Operations as Operation } from '../../../../src/client/openapi.ts';
+import type { DataFlow, Operations as Operation } from '../../../../src/client/openapi.ts';
 import { count, counted, time } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Page } from '../../parts/page.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
@@ -12,6 +13,8 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { partnerName } from '../../words/words.ts';
+import { flowState, problemSentences } from '../flows/flow-words.ts';
+import { FlowLink, useFlows } from '../flows/links.tsx';
 import { duration, percent } from '../insights/period.ts';
 import { AlertsPanel } from './alerts-panel.tsx';
 import { operationWords, partnerStates, queueName } from './operation-words.ts';
@@ -37,25 +40,43 @@ export const OperationsPage = () => {
 
 const Standing = ({ operation }: { operation: Operation }) => {
   const { partners, queues, sources, at } = operation;
-  const { detail, waiting, ...verdict } = operationWords(operation);
+  const { data, error, refetch } = useFlows();
+  const flows = data?.items ?? [];
+  const troubled = flows.filter(({ problems }) => problems.length > 0);
+  const { detail, waiting, ...verdict } = operationWords(operation, flows);
+  // Until the data flows are known, nobody can say that everything works.
+  const isKnown = data !== undefined || verdict.tone !== 'good';
   const pending = queues.filter((one) => one.waiting + one.active + one.dead > 0);
   return (
     <>
       <div role="status">
-        <Verdict
-          {...verdict}
-          detail={
-            <>
-              {detail}{' '}
-              {waiting > 0 && (
-                <Link to="/ordens" search={{ visao: 'parceiro' }}>
-                  Ver {waiting === 1 ? 'a ordem' : `as ${counted(waiting, 'ordem', 'ordens')}`}
-                </Link>
-              )}
-            </>
-          }
-        />
+        {isKnown && (
+          <Verdict
+            {...verdict}
+            detail={
+              <>
+                {detail}{' '}
+                {waiting > 0 && (
+                  <Link to="/ordens" search={{ visao: 'parceiro' }}>
+                    Ver {waiting === 1 ? 'a ordem' : `as ${counted(waiting, 'ordem', 'ordens')}`}
+                  </Link>
+                )}
+              </>
+            }
+          />
+        )}
       </div>
+      {error && <ProblemNotice problem={error} retry={refetch} />}
+      {troubled.length > 0 && (
+        <Section title="Cargas e pipelines com problemas" aside={<Link to="/dados">Ver todos</Link>}>
+          <Table
+            className="stacked"
+            items={troubled}
+            keyOf={({ kind, name }) => `${kind} ${name}`}
+            columns={flowColumns}
+          />
+        </Section>
+      )}
       <Section title="Parceiros">
         <Table
           className="named"
@@ -77,10 +98,19 @@ const Standing = ({ operation }: { operation: Operation }) => {
           columns={queueColumns}
         />
       </Section>
-      {sources.length > 0 && <RunMap sources={sources} today={at} />}
+      {sources.length > 0 && <RunMap flows={flows} sources={sources} today={at} />}
     </>
   );
 };
+
+const flowColumns: readonly Column<DataFlow>[] = [
+  { name: 'Nome', className: 'flow-name', of: (flow) => <FlowLink flow={flow} className="link" /> },
+  {
+    name: 'Problema',
+    className: 'flow-problem',
+    of: (flow) => <StateWord tone={flowState(flow).tone}>{problemSentences(flow).join('. ')}</StateWord>,
+  },
+];
 
 const partnerColumns: readonly Column<Operation['partners'][number]>[] = [
   { name: 'Sistema', of: ({ partner }) => partnerName(partner) },

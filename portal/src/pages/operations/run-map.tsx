@@ -1,7 +1,8 @@
-import type { Operations as Operation } from '../../../../src/client/openapi.ts';
+import type { DataFlow, Operations as Operation } from '../../../../src/client/openapi.ts';
 import { count, counted, isoDay, shortDate } from '../../format.ts';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
+import { FlowLink } from '../flows/links.tsx';
 
 type Source = Operation['sources'][number];
 
@@ -19,6 +20,14 @@ const cadences: Record<string, string> = {
 
 const nameOf = ({ kind, source }: Source): string =>
   source in cadences ? `${kind}${cadences[source]}` : source;
+
+/** Finds the data flow of a ledger source. A pipeline's entries bear its name; the others, their kind and table. */
+const flowOf = (flows: readonly DataFlow[], { kind, source }: Source): DataFlow | undefined =>
+  flows.find((flow) =>
+    flow.kind === 'pipeline'
+      ? flow.name === kind
+      : flow.kind === kind && source.split(/[ :]/).includes(flow.name),
+  );
 
 const weeks = 6;
 const dayMs = 86_400_000;
@@ -50,7 +59,15 @@ const depth = (rows: number | null, most: number): number =>
  * A heat map of data loads, with one row per data source and one column per day. Status colours mark only the
  * days whose load is not complete.
  */
-export const RunMap = ({ sources, today }: { sources: readonly Source[]; today: string }) => {
+export const RunMap = ({
+  flows,
+  sources,
+  today,
+}: {
+  flows: readonly DataFlow[];
+  sources: readonly Source[];
+  today: string;
+}) => {
   const last = isoDay(new Date(today));
   const shown = weeksUntil(last);
   return (
@@ -73,14 +90,22 @@ export const RunMap = ({ sources, today }: { sources: readonly Source[]; today: 
         {sources.map((source) => {
           const known = new Map(source.days.map((one) => [one.day, one]));
           const most = Math.max(0, ...source.days.map(({ rows }) => rows ?? 0));
+          const flow = flowOf(flows, source);
           const holes = source.days.filter(({ state }) => state === 'hole');
           return (
             <li key={`${source.kind} ${source.source}`}>
-              <span className="cut">{nameOf(source)}</span>
+              {flow ? (
+                <FlowLink flow={flow} className="cut">
+                  {flow.kind === 'consolidate' ? flow.name : nameOf(source)}
+                </FlowLink>
+              ) : (
+                <span className="cut">{nameOf(source)}</span>
+              )}
               <span className="hidden">
                 {holes.length === 0
                   ? 'sem lacunas'
                   : `${counted(holes.length, 'lacuna', 'lacunas')}: ${holes.map(({ day }) => shortDate(day)).join(', ')}`}
+                {flow?.quarantine && `; ${counted(flow.quarantine.entries, 'linha', 'linhas')} em quarentena`}
               </span>
               {shown.map((days) => (
                 <span key={days[0]} className="run-week" aria-hidden>

@@ -12,6 +12,7 @@ import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { Waiting } from '../companies/companies.tsx';
+import { AreaPanel, PartnerAreas } from './areas.tsx';
 import { type CatalogKind, kindNames, kindOfSlug, type RecordKind, recordKinds } from './kinds.ts';
 
 import './records.css';
@@ -21,11 +22,23 @@ const route = getRouteApi('/cadastros');
 /** Lists the areas, individuals, powers, platforms and signature methods that are stored here. */
 export const RecordsPage = () => {
   const { may } = useDesk();
-  const kind = kindOfSlug(route.useSearch().aba) ?? 'areas';
+  const { aba, item } = route.useSearch();
+  const navigate = route.useNavigate();
+  const kind = kindOfSlug(aba) ?? 'areas';
   const { slug, newOne } = recordKinds[kind];
   return (
     <Page
       title="Cadastros"
+      panel={
+        kind === 'areas' &&
+        item && (
+          <AreaPanel
+            key={item}
+            areaId={item}
+            close={() => void navigate({ search: { aba }, replace: true })}
+          />
+        )
+      }
       actions={
         may('mandates:write') && (
           <ButtonLink to="/cadastros/$tipo" params={{ tipo: slug }}>
@@ -47,7 +60,7 @@ export const RecordsPage = () => {
           </Link>
         ))}
       </nav>
-      {kind === 'areas' && <Areas />}
+      {kind === 'areas' && <Areas chosen={item} />}
       {kind === 'people' && <People />}
       {kind !== 'areas' && kind !== 'people' && <Keys kind={kind} />}
       <Waiting />
@@ -92,18 +105,21 @@ const Rows = ({ kind, rows, empty }: { kind: RecordKind; rows: readonly Row[]; e
   );
 };
 
-const Areas = () => (
+const Areas = ({ chosen }: { chosen: string | undefined }) => (
   <QueryResult to={useApiQuery('GET /v1/mandates/areas')} waiting="Carregando áreas">
     {({ items }) => (
-      <Rows
-        kind="areas"
-        empty="Nenhuma área cadastrada aqui. Toda ordem pertence a uma área; as de um sistema parceiro não aparecem nesta lista."
-        rows={items.map(({ record: { id, name, active } }) => ({
-          key: id,
-          name,
-          standing: active === false ? 'Encerrada' : 'Ativa',
-        }))}
-      />
+      <>
+        <Rows
+          kind="areas"
+          empty="Nenhuma área cadastrada aqui. Toda ordem pertence a uma área."
+          rows={items.map(({ record: { id, name, active } }) => ({
+            key: id,
+            name,
+            standing: active === false ? 'Encerrada' : 'Ativa',
+          }))}
+        />
+        <PartnerAreas stored={items.map(({ record }) => record.id)} chosen={chosen} />
+      </>
     )}
   </QueryResult>
 );

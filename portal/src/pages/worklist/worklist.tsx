@@ -69,10 +69,19 @@ const What = ({ kind, ref: id, what, company }: WorkItem) => {
   );
 };
 
-const columnsOf = (isWaiting: boolean): Column<WorkItem>[] => [
+const columnsOf = (isWaiting: boolean, today: string): Column<WorkItem>[] => [
   { name: 'Empresa', of: Company },
   { name: isWaiting ? 'O que espera' : 'O que vence', of: What },
-  { name: isWaiting ? 'Desde' : 'Último dia', className: 'day', of: ({ day }) => date(day) },
+  {
+    name: isWaiting ? 'Desde' : 'Último dia',
+    className: 'day',
+    of: ({ day }) => (
+      <>
+        {date(day)}
+        {!isWaiting && day < today && <small className="error">já venceu</small>}
+      </>
+    ),
+  },
   ...(isWaiting ? [] : [{ name: 'Depois', of: AfterLapse }]),
 ];
 
@@ -192,7 +201,7 @@ export const WorkListPage = () => {
               keyOf={({ day, company, kind, ref }) => `${day} ${company?.cnpj} ${kind} ${ref}`}
               className="mandate stacked work-items"
               empty={notAnalysed + unconfirmed > 0 ? 'Nada encontrado até agora.' : empty}
-              columns={columnsOf(list === 'waiting')}
+              columns={columnsOf(list === 'waiting', data.day)}
             />
             <Pager
               cursors={cursors}

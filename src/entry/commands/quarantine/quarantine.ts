@@ -1,24 +1,25 @@
 import { type Command, Option } from 'commander';
 import { loadConsolidateQuarantine } from '../../../consolidate/cli.ts';
-import { loadPipelineQuarantine } from '../../../pipelines/cli.ts';
-import { type CliContext, type RegisterCommands, write, writeOutput } from '../../../platform/cli/context.ts';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
-import { jsonOption } from '../../../platform/cli/json-option.ts';
-import { integerOption } from '../../../platform/cli/numbers.ts';
-import { printableTable } from '../../../platform/cli/table.ts';
 import {
   type EntryFilter,
   openQuarantines,
   type Quarantine,
   type QuarantineCount,
   type QuarantineEntry,
-  quarantineKinds,
-} from './quarantine-tables.ts';
+  type Quarantines,
+} from '../../../flows/flows.ts';
+import { openConfiguredLake } from '../../../lake/lake.ts';
+import { loadPipelineQuarantine } from '../../../pipelines/cli.ts';
+import { type CliContext, type RegisterCommands, write, writeOutput } from '../../../platform/cli/context.ts';
+import { ExpectedError } from '../../../platform/cli/errors.ts';
+import { jsonOption } from '../../../platform/cli/json-option.ts';
+import { integerOption } from '../../../platform/cli/numbers.ts';
+import { printableTable } from '../../../platform/cli/table.ts';
+import { quarantineKinds } from './quarantine-kinds.ts';
 
 type Selection = { table?: string; kind?: string; json?: boolean };
 type ListOptions = Selection & EntryFilter & { limit?: number };
 type ReplayOptions = EntryFilter & { table: string; file?: string; domains?: string; json?: boolean };
-type Quarantines = Awaited<ReturnType<typeof openQuarantines>>;
 
 const defaultLimit = 1_000;
 const empty = 'The quarantine is empty.';
@@ -87,6 +88,18 @@ export const register: RegisterCommands = (program, context) => {
     .action((options: ReplayOptions) => replay(context, options));
 };
 
+const open = async (context: CliContext): Promise<Quarantines> => {
+  const [config, pool] = [context.config(), await context.postgres()];
+  const opened = new AsyncDisposableStack();
+  const { lake, close } = await openConfiguredLake({ config, pool });
+  opened.defer(close);
+
+  const reader = opened.use(
+    openQuarantines({ db: pool, lake, home: config.LASTRO_HOME, kinds: quarantineKinds }),
+  );
+  return { ...reader, [Symbol.asyncDispose]: () => opened.disposeAsync() };
+};
+
 /**
  * Finds the selected quarantines.
  * @throws ExpectedError if `table` does not exist, so that a typo does not look like an empty quarantine
@@ -98,7 +111,7 @@ const find = async (quarantines: Quarantines, { table, kind }: Selection): Promi
 };
 
 const summary = async (context: CliContext, options: Selection): Promise<void> => {
-  await using quarantines = await openQuarantines(context);
+  await using quarantines = await open(context);
   const counts: QuarantineCount[] = [];
   for (const each of await find(quarantines, options)) counts.push(...(await quarantines.count(each)));
   const rows = counts.map(({ kind, table, entries, newestAt, reason }) => ({
@@ -113,7 +126,7 @@ const summary = async (context: CliContext, options: Selection): Promise<void> =
 
 const list = async (context: CliContext, options: ListOptions): Promise<void> => {
   const { table, limit = defaultLimit } = options;
-  await using quarantines = await openQuarantines(context);
+  await using quarantines = await open(context);
   const found = await find(quarantines, options);
   const [first] = found;
   if (table !== undefined && first) {
@@ -145,7 +158,7 @@ const show = async (
   id: string,
   { table, json }: { table: string; json?: boolean },
 ): Promise<void> => {
-  await using quarantines = await openQuarantines(context);
+  await using quarantines = await open(context);
   const [found] = await find(quarantines, { table });
   if (found?.kind.name === 'consolidate' && !json)
     return (await loadConsolidateQuarantine()).showCommand(context, id, { table });
@@ -159,7 +172,7 @@ const show = async (
 };
 
 const kindOf = async (context: CliContext, table: string) => {
-  await using quarantines = await openQuarantines(context);
+  await using quarantines = await open(context);
   return (await find(quarantines, { table }))[0]?.kind.name;
 };
 

@@ -1,6 +1,5 @@
-import { UnstyledButton } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import { count, counted, money } from '../../format.ts';
+import { counted, money } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -9,42 +8,41 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { together } from '../../words/decision.ts';
-import { percent, periodOf } from '../insights/period.ts';
 
-/** Lists the business areas that use Lastro, whether they are stored here or come from a partner system. */
-export const Areas = ({ chosen, look }: { chosen: string | undefined; look: (areaId: string) => void }) => {
-  const { data } = useApiQuery('GET /v1/insights/orders', { query: periodOf('30') });
-  const used = (areaId: string) => data?.byArea.find(({ key }) => key === areaId);
+/** Lists the areas that come from a partner system, which cannot be edited here. */
+export const PartnerAreas = ({
+  stored,
+  chosen,
+}: {
+  stored: readonly string[];
+  chosen: string | undefined;
+}) => {
+  const { data } = useApiQuery('GET /v1/areas', { when: useDesk().may('orders:read') });
+  const areas = (data?.items ?? []).filter(({ areaId }) => !stored.includes(areaId));
+
   return (
-    <QueryResult to={useApiQuery('GET /v1/areas')} waiting="Carregando áreas">
-      {({ items }) => (
+    areas.length > 0 && (
+      <Section title="Áreas do parametrizador">
         <Table
-          items={items}
+          className="record-table stacked"
+          items={areas}
           keyOf={({ areaId }) => areaId}
-          empty="Nenhuma área ainda. Crie uma em Cadastros; a de um sistema parceiro aparece com a sua primeira ordem ou simulação."
           isChosen={({ areaId }) => areaId === chosen}
           columns={[
             {
-              name: 'Área',
+              name: 'Nome',
               of: ({ areaId, name }) => (
-                <UnstyledButton onClick={() => look(areaId)}>{name ?? areaId}</UnstyledButton>
+                <Link to="/cadastros" search={{ item: areaId }} replace>
+                  {name ?? areaId}
+                </Link>
               ),
             },
             { name: 'Código', className: 'soft', of: ({ areaId }) => areaId },
-            {
-              name: 'Ordens em 30 dias',
-              className: 'number',
-              of: ({ areaId }) => (data ? count(used(areaId)?.orders ?? 0) : '–'),
-            },
-            {
-              name: 'Com quórum',
-              className: 'number wide-only',
-              of: ({ areaId }) => percent(used(areaId)?.quorumShare ?? null),
-            },
+            { name: 'Situação', className: 'soft', of: () => 'Só para consulta' },
           ]}
         />
-      )}
-    </QueryResult>
+      </Section>
+    )
   );
 };
 
@@ -52,8 +50,6 @@ const names = (items: readonly { name: string }[]): string => together(items.map
 
 export const AreaPanel = ({ areaId, close }: { areaId: string; close: () => void }) => {
   const standards = useApiQuery('GET /v1/areas/{areaId}/standards', { path: { areaId } });
-  const stored = useApiQuery('GET /v1/mandates/areas', { when: useDesk().may('mandates:write') });
-  const isStored = stored.data?.items.some(({ record }) => record.id === areaId);
   return (
     <Panel label="Área" title={standards.data?.name ?? areaId} close={close}>
       <QueryResult to={standards}>
@@ -83,13 +79,7 @@ export const AreaPanel = ({ areaId, close }: { areaId: string; close: () => void
             <p className="faint">
               {counted(data.maxRepresentatives, 'representante', 'representantes')} por ordem, no máximo.
             </p>
-            {isStored ? (
-              <Link to="/cadastros/$tipo" params={{ tipo: 'areas' }} search={{ item: areaId }}>
-                Propor alteração
-              </Link>
-            ) : (
-              stored.data && <p className="faint">Estes parâmetros vêm do parametrizador.</p>
-            )}
+            <p className="faint">Estes parâmetros vêm do parametrizador, e só mudam lá.</p>
           </>
         )}
       </QueryResult>

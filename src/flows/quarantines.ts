@@ -1,26 +1,21 @@
 import { join } from 'node:path';
-import { consolidateQuarantines } from '../../../consolidate/cli.ts';
 import {
   currentSchema,
   findTable,
   formatTableName,
+  type Lake,
   listTables,
-  openConfiguredLake,
   openFileCache,
   openSession,
   parseTableName,
   scan,
   type Table,
-} from '../../../lake/lake.ts';
-import { loadQuarantines } from '../../../load/cli.ts';
-import { pipelineQuarantines } from '../../../pipelines/cli.ts';
-import type { CliContext } from '../../../platform/cli/context.ts';
-import type { QuarantineKind } from '../../../platform/cli/quarantine-kind.ts';
-import { workFolder } from '../../../platform/cli/temp-dir.ts';
-import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
-
-/** All kinds of quarantine: those of consolidations, pipelines, streams and loads. */
-export const quarantineKinds = [...consolidateQuarantines, ...pipelineQuarantines, ...loadQuarantines];
+} from '../lake/lake.ts';
+import type { QuarantineKind } from '../platform/cli/quarantine-kind.ts';
+import { workFolder } from '../platform/cli/temp-dir.ts';
+import { openOnce } from '../platform/concurrency.ts';
+import { allRows, quoteText } from '../platform/duckdb/session.ts';
+import type { Db } from '../platform/postgres/pool.ts';
 
 /**
  * The quarantine of one table: `table` names the table that the input was meant for, and `stored` is the lake
@@ -57,19 +52,32 @@ const isoTime = (sql: string): string =>
 
 const entryColumns = `id, reason, message, key, position::VARCHAR AS position, "runId", ${isoTime('"quarantinedAt"')} AS "quarantinedAt"`;
 
+/** An entry with the column at fault, if it has one, and the start of its content as text. */
+export type QuarantineSample = QuarantineEntry & { readonly column: string | null; readonly content: string };
+
+const maxSampleLength = 2_000;
+
+export type QuarantineDeps = {
+  readonly db: Db;
+  readonly lake: Lake;
+  /** `LASTRO_HOME`, for temporary files. */
+  readonly home: string;
+  readonly kinds: readonly QuarantineKind[];
+};
+
+export type Quarantines = ReturnType<typeof openQuarantines>;
+
 /**
  * Opens a reader for quarantines of all kinds. It finds them by their lake tables, so it includes those whose
- * pipeline or stream is no longer defined.
+ * pipeline or stream is no longer defined. It applies no access policy. DuckDB starts when the first entry is read.
  */
-export const openQuarantines = async (context: CliContext) => {
-  const config = context.config();
-  const pool = await context.postgres();
-  const temporaryParent = await workFolder(config.LASTRO_HOME);
-  await using opened = new AsyncDisposableStack();
-  const { lake, close } = await openConfiguredLake({ config, pool });
-  opened.defer(close);
-  const session = opened.use(await openSession(lake, { temporaryParent }));
-  const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
+export const openQuarantines = ({ db, lake, home, kinds }: QuarantineDeps) => {
+  const owned = new AsyncDisposableStack();
+  const reader = openOnce(async () => {
+    const session = owned.use(await openSession(lake, { temporaryParent: await workFolder(home) }));
+    const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
+    return { session, files };
+  });
 
   /**
    * Selects `columns` from the quarantine entries that match the filter and were not replayed. `rest` is SQL
@@ -81,14 +89,16 @@ export const openQuarantines = async (context: CliContext) => {
     columns: string,
     rest: string,
   ): Promise<(Pick<QuarantineEntry, 'kind' | 'table'> & Row)[]> => {
-    const replayed = (await kind.replayedIds?.(pool, table)) ?? [];
-    const fields = Object.entries({ runId: 'NULL::VARCHAR', ...kind.fields });
+    const replayed = (await kind.replayedIds?.(db, table)) ?? [];
+    const fields = Object.entries({ runId: 'NULL::VARCHAR', column: 'NULL::VARCHAR', ...kind.fields });
     const conditions = [
       `id NOT IN (SELECT unnest([${replayed.map(quoteText).join(', ')}]::VARCHAR[]))`,
       ...Object.entries({ id, reason, key, runId: run }).flatMap(([field, value]) =>
         value === undefined ? [] : [`"${field}" = ${quoteText(value)}`],
       ),
     ];
+
+    const { session, files } = await reader();
     using rows = await scan({ lake, files }, stored);
     const found = await allRows(
       session.connection,
@@ -98,14 +108,13 @@ export const openQuarantines = async (context: CliContext) => {
     return found.map((row) => ({ kind: kind.name, table, ...(row as Row) }));
   };
 
-  const owned = opened.move();
   return {
     /** Finds the quarantines of one table or of all tables, sorted by name. */
     find: async (only: { table?: string; kind?: string }): Promise<Quarantine[]> => {
       const wanted = only.table === undefined ? undefined : formatTableName(parseTableName(only.table));
       const found: Quarantine[] = [];
       for (const name of (await listTables(lake)).map(formatTableName).sort())
-        for (const kind of quarantineKinds) {
+        for (const kind of kinds) {
           const table = kind.tablePattern.exec(name)?.[1];
           if (table === undefined || table !== (wanted ?? table) || kind.name !== (only.kind ?? kind.name))
             continue;
@@ -117,10 +126,10 @@ export const openQuarantines = async (context: CliContext) => {
       return found;
     },
     hasTable: async (table: string): Promise<boolean> => (await findTable(lake, table)) !== null,
-    count: (quarantine: Quarantine): Promise<QuarantineCount[]> =>
+    count: (quarantine: Quarantine, filter: EntryFilter = {}): Promise<QuarantineCount[]> =>
       select<QuarantineCount>(
         quarantine,
-        {},
+        filter,
         `reason, count(*)::DOUBLE AS entries, ${isoTime('max("quarantinedAt")')} AS "newestAt"`,
         'GROUP BY reason ORDER BY reason',
       ),
@@ -132,6 +141,22 @@ export const openQuarantines = async (context: CliContext) => {
         entryColumns,
         `ORDER BY e."quarantinedAt", e.key, e.position, e.id LIMIT ${limit}`,
       ),
+    /** Lists the matching entries for display, newest first. */
+    sample: async (
+      quarantine: Quarantine,
+      filter: EntryFilter,
+      limit: number,
+    ): Promise<QuarantineSample[]> => {
+      // Base64 takes four characters for three bytes, and the content need not be valid UTF-8.
+      const start = `left(coalesce(to_base64(content), ''), ${Math.ceil(maxSampleLength / 3) * 4})`;
+      const found = await select<QuarantineSample>(
+        quarantine,
+        filter,
+        `${entryColumns}, "column", ${start} AS content`,
+        `ORDER BY e."quarantinedAt" DESC, e.key, e.position, e.id LIMIT ${limit}`,
+      );
+      return found.map((entry) => ({ ...entry, content: Buffer.from(entry.content, 'base64').toString() }));
+    },
     /** Reads one entry with its original bytes. Returns undefined if it does not exist. */
     read: async (quarantine: Quarantine, id: string) => {
       const columns = `${entryColumns}, coalesce(to_base64(content), '') AS "contentBase64"`;

@@ -1,0 +1,159 @@
+import type { DataFlow, RunSummary } from '../../../../src/client/openapi.ts';
+import { counted } from '../../format.ts';
+import type { State } from '../../words/order-state.ts';
+
+export const flowKinds: Record<DataFlow['kind'], { one: string; many: string }> = {
+  pipeline: { one: 'Pipeline', many: 'Pipelines' },
+  load: { one: 'Carga', many: 'Cargas' },
+  consolidate: { one: 'Consolidação', many: 'Consolidações' },
+  gold: { one: 'Tabela gold', many: 'Tabelas gold' },
+  archive: { one: 'Arquivamento', many: 'Arquivamento' },
+  stream: { one: 'Stream', many: 'Streams' },
+};
+
+export const runStates: Record<RunSummary['state'], State> = {
+  running: { tone: 'run', word: 'Em curso' },
+  done: { tone: 'good', word: 'Concluída' },
+  failed: { tone: 'bad', word: 'Falhou' },
+  cancelled: { tone: 'off', word: 'Cancelada' },
+  rolled_back: { tone: 'off', word: 'Desfeita' },
+};
+
+type Problem = DataFlow['problems'][number];
+
+const problemStates: Record<Problem, State> = {
+  failed: { tone: 'bad', word: 'Falhou' },
+  stale: { tone: 'warn', word: 'Dados atrasados' },
+  missing_windows: { tone: 'warn', word: 'Há lacunas' },
+  checks: { tone: 'warn', word: 'Verificação reprovada' },
+  quarantine: { tone: 'warn', word: 'Linhas em quarentena' },
+};
+
+/** Returns a flow's worst problem or, if it has none, the state of its last run. */
+export const flowState = ({ problems: [worst], lastRun }: DataFlow): State => {
+  if (worst) return problemStates[worst];
+  return lastRun && lastRun.state !== 'done' ? runStates[lastRun.state] : { tone: 'good', word: 'Em ordem' };
+};
+
+/** `0.4` is `menos de 1 hora`, `30` is `30 horas`, `80` is `3 dias`. */
+export const hoursWords = (hours: number): string => {
+  if (hours < 1) return 'menos de 1 hora';
+  return hours < 48 ? counted(Math.round(hours), 'hora', 'horas') : `${Math.round(hours / 24)} dias`;
+};
+
+const lateWords = (freshness: DataFlow['freshness']): string => {
+  if (!freshness?.isLate) return `Faltam linhas recentes em ${freshness?.staleTables.join(', ')}`;
+  if (freshness.ageHours === null) return 'Nenhum período foi carregado ainda';
+  return `Os dados têm ${hoursWords(freshness.ageHours)}, e a meta é de ${hoursWords(freshness.targetHours ?? 0)}`;
+};
+
+/** Describes each of a flow's problems in a sentence without its full stop, worst first. */
+export const problemSentences = (flow: DataFlow): string[] =>
+  flow.problems.map(
+    (problem) =>
+      ({
+        failed: 'A última execução falhou',
+        stale: lateWords(flow.freshness),
+        missing_windows: counted(
+          flow.missingWindows,
+          'período ficou sem dados',
+          'períodos ficaram sem dados',
+        ),
+        checks: counted(
+          flow.failingChecks.length,
+          'verificação foi reprovada',
+          'verificações foram reprovadas',
+        ),
+        quarantine: counted(
+          flow.quarantine?.entries ?? 0,
+          'linha está em quarentena',
+          'linhas estão em quarentena',
+        ),
+      })[problem],
+  );
+
+const reasons: Record<string, string> = {
+  value: 'Valor inválido',
+  'missing-key': 'Chave vazia',
+  'duplicate-key': 'Chave repetida',
+  'extra-cells': 'Colunas a mais',
+  'missing-cells': 'Colunas a menos',
+  quotes: 'Aspas sem par',
+  damaged: 'JSON inválido',
+  tipo: 'Valor inválido',
+  tipo_json: 'Valor inválido',
+  ausente: 'Falta um valor obrigatório',
+  chave_nula: 'Chave vazia',
+  chave_repetida: 'Chave repetida',
+  campo_novo: 'Campo não previsto',
+  campos_demais: 'Campos demais',
+  esquema: 'Fora do esquema',
+  nao_e_objeto: 'Não é um objeto',
+  texto_invalido: 'Texto inválido',
+  valor_repetido: 'Campo repetido',
+  fundo_demais: 'Níveis demais',
+  verificacao: 'Verificação reprovada',
+  malformed: 'JSON inválido',
+  truncated: 'JSON incompleto',
+  duplicate_key: 'Campo repetido',
+  bom: 'Marca de codificação (BOM)',
+  bad_utf8: 'Texto inválido',
+  too_deep: 'Níveis demais',
+  too_large: 'Grande demais',
+  empty: 'Arquivo vazio',
+  bad_gzip: 'Gzip ilegível',
+  bad_avro: 'Avro ilegível',
+};
+
+/** Returns the label of a quarantine reason, or the reason itself if it has none. */
+export const reasonWords = (reason: string): string => reasons[reason] ?? reason;
+
+const types: readonly (readonly [RegExp, string])[] = [
+  [/^(int|long)/, 'número inteiro'],
+  [/^(decimal|double|float)/, 'número'],
+  [/^date/, 'data'],
+  [/^timestamp/, 'data e hora'],
+  [/^boolean/, 'sim ou não'],
+  [/^string/, 'texto'],
+];
+
+export const typeWords = (type: string): string => types.find(([pattern]) => pattern.test(type))?.[1] ?? type;
+
+/** What to do with the quarantined rows of each kind of flow. */
+export const quarantineAdvice: Partial<Record<DataFlow['kind'], string>> = {
+  load: 'Estas linhas não entraram na tabela. Corrija-as no arquivo e carregue só as linhas corrigidas.',
+  pipeline: 'Corrija a origem ou o contrato do pipeline, e reprocesse a quarentena.',
+  consolidate: 'Estes documentos não entraram na tabela. Corrija-os e reprocesse a quarentena.',
+  stream: 'Estes eventos não puderam ser lidos. Peça ao produtor que os reenvie.',
+};
+
+/** The labels of a run's counts, in the order in which they are shown. */
+export const countWords: Record<string, string> = {
+  files: 'Arquivos',
+  skipped: 'Arquivos já lidos',
+  calls: 'Chamadas à origem',
+  records: 'Registros',
+  documents: 'Documentos lidos',
+  read: 'Ordens lidas',
+  rows: 'Linhas gravadas',
+  added: 'Linhas novas',
+  updated: 'Linhas alteradas',
+  restated: 'Linhas alteradas',
+  archived: 'Ordens arquivadas',
+  removed: 'Removidas',
+  duplicates: 'Repetidas',
+  unfit: 'Ordens inválidas',
+  quarantined: 'Em quarentena',
+};
+
+const sources: Record<string, string> = {
+  full: 'Carga completa',
+  daily: 'Por dia',
+  hourly: 'Por hora',
+  minutely: 'Por minuto',
+  silver: 'Reconstrução',
+};
+
+/** Names a run's source briefly: a file without its folder, or a pipeline's cadence. */
+export const sourceWords = (source: string): string =>
+  sources[source] ?? source.split('/').findLast(Boolean) ?? source;

@@ -1,0 +1,199 @@
+import { Button } from '@mantine/core';
+import { getRouteApi, Link } from '@tanstack/react-router';
+import { useState } from 'react';
+import type { DataFlow, RunSummary } from '../../../../src/client/openapi.ts';
+import { count, instantInWords } from '../../format.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { ButtonLink } from '../../parts/links.tsx';
+import { Page } from '../../parts/page.tsx';
+import { QueryResult } from '../../parts/query-result.tsx';
+import { Section } from '../../parts/section.tsx';
+import { StateWord, Verdict } from '../../parts/state.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { useDesk } from '../../session/session.tsx';
+import { flowKinds, flowState, hoursWords, problemSentences, runStates, sourceWords } from './flow-words.ts';
+import { FlowLink } from './links.tsx';
+import { Quarantine } from './quarantine.tsx';
+import { RunPanel } from './run-panel.tsx';
+
+const route = getRouteApi('/dados');
+
+/** One data flow: what is wrong with it, its runs and its quarantine. */
+export const FlowPage = ({ flow }: { flow: DataFlow }) => {
+  const { may } = useDesk();
+  const { execucao } = route.useSearch();
+  const navigate = route.useNavigate();
+  const open = (runId: string | undefined): void =>
+    void navigate({
+      search: (before) => ({ ...before, execucao: runId }),
+      replace: true,
+      resetScroll: false,
+    });
+
+  return (
+    <Page
+      title={flow.name}
+      above={
+        <>
+          <Link to="/dados" activeOptions={{ exact: true }}>
+            Cargas e pipelines
+          </Link>{' '}
+          / {flowKinds[flow.kind].one}
+        </>
+      }
+      about={flow.about}
+      actions={
+        may('lake:read') &&
+        flow.succeededAt && (
+          <ButtonLink to="/lake" search={{ tabela: flow.table }} variant="default">
+            Ver a tabela
+          </ButtonLink>
+        )
+      }
+      panel={
+        execucao && <RunPanel key={execucao} runId={execucao} flow={flow} close={() => open(undefined)} />
+      }
+    >
+      <Standing flow={flow} />
+      {flow.failingChecks.length > 0 && (
+        <Section title="Verificações reprovadas">
+          <ul className="lines">
+            {flow.failingChecks.map(({ name, outcome, severity }) => (
+              <li key={name}>
+                <StateWord
+                  tone={severity === 'critical' ? 'bad' : severity === 'info' ? 'off' : 'warn'}
+                  detail={outcome === 'error' ? 'não pôde ser executada' : undefined}
+                >
+                  {name}
+                </StateWord>
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
+      {flow.lastRun && <Runs flow={flow} chosen={execucao} open={open} />}
+      {flow.quarantine && <Quarantine key={flow.quarantine.entries} flow={flow} />}
+    </Page>
+  );
+};
+
+const Standing = ({ flow }: { flow: DataFlow }) => {
+  const { lastRun, succeededAt, freshness } = flow;
+  const [worst, ...others] = problemSentences(flow);
+  const success = succeededAt
+    ? `Última execução concluída: ${instantInWords(succeededAt)}`
+    : lastRun && 'Nenhuma execução foi concluída';
+  const age =
+    freshness?.ageHours != null &&
+    !freshness.isLate &&
+    `Os dados têm ${hoursWords(freshness.ageHours)}${freshness.targetHours ? `, dentro da meta de ${hoursWords(freshness.targetHours)}` : ''}`;
+  const [title, ...details] = [worst, ...others, success, age].filter(
+    (sentence) => typeof sentence === 'string',
+  );
+
+  return (
+    <Verdict
+      {...flowState(flow)}
+      title={title ?? 'Nada precisa de atenção'}
+      detail={
+        <>
+          {details.map((sentence) => `${sentence}. `).join('')}
+          {lastRun?.state === 'failed' && (
+            <FlowLink flow={flow} runId={lastRun.runId}>
+              Ver o erro
+            </FlowLink>
+          )}
+        </>
+      }
+    />
+  );
+};
+
+const Runs = ({
+  flow,
+  chosen,
+  open,
+}: {
+  flow: DataFlow;
+  chosen: string | undefined;
+  open: (runId: string) => void;
+}) => {
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const runs = useApiQuery('GET /v1/flows/{kind}/{name}/runs', {
+    path: { kind: flow.kind, name: flow.name },
+    query: { limit: 8, cursor: cursors.at(-1) },
+    keep: true,
+    again: () => 3_000,
+  });
+  const next = runs.data?.next;
+
+  return (
+    <Section
+      title="Execuções"
+      aside={
+        (next || cursors.length > 0) && (
+          <span className="actions">
+            <Button
+              variant="default"
+              size="xs"
+              disabled={cursors.length === 0}
+              onClick={() => setCursors(cursors.slice(0, -1))}
+            >
+              Mais recentes
+            </Button>
+            <Button
+              variant="default"
+              size="xs"
+              disabled={!next}
+              onClick={() => next && setCursors([...cursors, next])}
+            >
+              Mais antigas
+            </Button>
+          </span>
+        )
+      }
+    >
+      <QueryResult to={runs} waiting="Carregando as execuções">
+        {({ items }) => (
+          <Table
+            label="Execuções"
+            className="runs"
+            items={items}
+            keyOf={({ runId }) => runId}
+            isChosen={({ runId }) => runId === chosen}
+            pick={({ runId }) => open(runId)}
+            columns={runColumns}
+          />
+        )}
+      </QueryResult>
+    </Section>
+  );
+};
+
+const runColumns: readonly Column<RunSummary>[] = [
+  {
+    name: 'Início',
+    className: 'started',
+    of: (run) => (
+      <FlowLink flow={run} runId={run.runId}>
+        {instantInWords(run.startedAt)}
+      </FlowLink>
+    ),
+  },
+  {
+    name: 'Situação',
+    className: 'outcome',
+    of: ({ state }) => <StateWord tone={runStates[state].tone}>{runStates[state].word}</StateWord>,
+  },
+  {
+    name: 'Origem',
+    className: 'cut soft wide-only',
+    of: ({ source }) => <span title={source}>{sourceWords(source)}</span>,
+  },
+  { name: 'Linhas', className: 'number written', of: ({ rows }) => (rows === null ? '–' : count(rows)) },
+  {
+    name: 'Quarentena',
+    className: 'number set-aside wide-only',
+    of: ({ quarantined }) => (quarantined > 0 ? count(quarantined) : '–'),
+  },
+];

@@ -1,0 +1,60 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { register } from '../../../src/load/cli.ts';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { as, badLayout, button, desk, go, inaccessible, link, page, verdict } from './fixture.ts';
+
+const load = (name: string, table: string, ...options: string[]) =>
+  runCommand(register, ['load', join(desk.home, name), '--table', table, '--readers', 'lake', ...options], {
+    pool: desk.db,
+    env: { LASTRO_HOME: desk.home },
+  });
+
+const badLayouts = async (): Promise<string[]> =>
+  (await Array.fromAsync([390, 960, 1_366], badLayout)).flat();
+
+export const flowTests = (): void => {
+  it("leads the data team from a table to its quarantined rows, and keeps the rows' values from an analyst", async () => {
+    await writeFile(join(desk.home, 'parcelas.csv'), 'id,valor\n1,10\n2,Marta Viana\n3,30\n');
+    await load('parcelas.csv', 'cobranca.parcelas', '--type', 'valor=long');
+
+    await as('Iara Campos', '/operacao');
+    await page.getByRole('row', { name: 'cobranca.parcelas 1 linha está em quarentena' }).waitFor();
+    expect(await page.getByText('Tudo funciona').count()).toBe(0);
+
+    await go('/lake?tabela=cobranca.parcelas');
+    await link('1 linha').click();
+    await verdict('1 linha está em quarentena').waitFor();
+    await page.getByRole('table', { name: 'Execuções' }).getByRole('link').click();
+    const run = page.getByRole('complementary', { name: 'Execução' });
+    await run.getByText('Valor inválido na coluna valor, que espera número inteiro').waitFor();
+    await run.getByText('Linha 3 de parcelas.csv').waitFor();
+    expect(await page.getByText(/Marta Viana|Mostrar os valores/).count()).toBe(0);
+    expect([...(await inaccessible()), ...(await badLayouts())]).toEqual([]);
+
+    await as('Renata Prado', '/dados?tipo=load&nome=cobranca.parcelas');
+    await button('Mostrar os valores').click();
+    await page.getByText('["2","Marta Viana"]').waitFor();
+    expect(await inaccessible()).toEqual([]);
+  });
+
+  it('lets the data team see why a load failed, and retry it', async () => {
+    // The worker's child process finds the database in its environment, as in a deployment.
+    vi.stubEnv('DATABASE_URL', desk.databaseUrl);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await expect(load('acordos.csv', 'cobranca.acordos')).rejects.toThrow('acordos.csv');
+    await writeFile(join(desk.home, 'acordos.csv'), 'id,valor\n1,10\n2,20\n');
+
+    await as('Iara Campos', '/dados');
+    await page.getByRole('row', { name: /^cobranca.acordos Carga Falhou/ }).waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await link('cobranca.acordos').click();
+    await link('Ver o erro').click();
+    await page.getByRole('alert').getByText('acordos.csv').waitFor();
+    expect(await inaccessible()).toEqual([]);
+
+    await button('Repetir a execução').click();
+    await page.getByRole('row', { name: /Concluída acordos.csv 2/ }).waitFor();
+  });
+};

@@ -1,0 +1,87 @@
+import { loadPipelines, type PipelineHealth, pipelineHealth } from '../pipelines/pipelines.ts';
+import type { Config } from '../platform/config.ts';
+import type { Principal } from '../platform/http/auth.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import { type AccessDeps, type FlowKey, maySee, tableOf } from './access.ts';
+import { latestRuns } from './latest-runs.ts';
+import type { QuarantineTotals } from './quarantine-totals.ts';
+import { runSummary } from './runs.ts';
+import { type Flow, problems, runKinds } from './schema.ts';
+
+export type ListDeps = AccessDeps & {
+  readonly db: Db;
+  readonly clock: () => Date;
+  readonly config: Pick<Config, 'LASTRO_PIPELINES' | 'LASTRO_HOME'>;
+  readonly totals: () => Promise<QuarantineTotals>;
+};
+
+type Facts = Omit<Flow, 'problems'>;
+
+/** Nothing clears a load's quarantine or repeats a failed load, so these stop counting as problems after a week. */
+const recentMs = 7 * 86_400_000;
+
+const problemsOf = (flow: Facts, now: Date): Flow['problems'] => {
+  const { kind, lastRun, freshness, failingChecks, missingWindows, quarantine } = flow;
+  const isRecent = (at: string): boolean => now.getTime() - Date.parse(at) < recentMs;
+
+  const found = {
+    failed: lastRun?.state === 'failed' && (kind !== 'load' || isRecent(lastRun.startedAt)),
+    stale: freshness !== null && (freshness.isLate || freshness.staleTables.length > 0),
+    missing_windows: missingWindows > 0,
+    checks: failingChecks.some(({ severity }) => severity !== 'info'),
+    quarantine: quarantine !== null && isRecent(quarantine.newestAt),
+  };
+  return problems.filter((problem) => found[problem]);
+};
+
+const rank = ({ problems: [worst] }: Flow): number => (worst ? problems.indexOf(worst) : problems.length);
+
+const noHealth: Pick<Flow, keyof PipelineHealth> = { freshness: null, failingChecks: [], missingWindows: 0 };
+
+/** Every flow that has run, and every stream with quarantined events. */
+const knownFlows = async (
+  db: Db,
+  totals: QuarantineTotals,
+): Promise<(FlowKey & Pick<Flow, 'lastRun' | 'succeededAt'>)[]> => {
+  const ran = await Array.fromAsync(runKinds, async (kind) =>
+    (await latestRuns(db, kind)).map((run) => ({
+      kind,
+      name: run.subject,
+      lastRun: runSummary({ ...run, kind }),
+      succeededAt: run.succeededAt?.toISOString() ?? null,
+    })),
+  );
+  const streams = totals
+    .filter(({ kind }) => kind === 'stream')
+    .map(({ kind, target }) => ({ kind, name: target, lastRun: null, succeededAt: null }));
+
+  return [...ran.flat(), ...streams];
+};
+
+/** Lists the data flows that a token may see, those with the worst problems first. */
+export const listFlows = async (deps: ListDeps, principal: Principal): Promise<Flow[]> => {
+  const { db, config } = deps;
+  const now = deps.clock();
+  const totals = await deps.totals();
+  const { listed } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
+
+  const flows: Flow[] = [];
+  for (const flow of await knownFlows(db, totals)) {
+    if (!(await maySee(deps, principal, flow))) continue;
+
+    const table = tableOf(flow);
+    const pipeline = listed.find(
+      (each) => flow.kind === 'pipeline' && each.pipeline.name === flow.name,
+    )?.pipeline;
+    const facts: Facts = {
+      ...flow,
+      table,
+      about: pipeline?.about ?? null,
+      ...(pipeline ? await pipelineHealth(db, pipeline, now) : noHealth),
+      quarantine: totals.find(({ kind, target }) => kind === flow.kind && target === table)?.total ?? null,
+    };
+    flows.push({ ...facts, problems: problemsOf(facts, now) });
+  }
+
+  return flows.sort((one, other) => rank(one) - rank(other) || one.name.localeCompare(other.name));
+};

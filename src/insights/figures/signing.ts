@@ -1,0 +1,91 @@
+import type { z } from 'zod';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { minIdAt } from '../../shared/ids.ts';
+import { endOfDay, startOfDay } from '../../shared/local-days.ts';
+import type { signingFiguresSchema } from '../schema.ts';
+import { type Period, periodBefore } from './period.ts';
+
+type Figures = z.output<typeof signingFiguresSchema>;
+type Amounts = Figures['total'];
+
+// An order's key sorts by creation, so a period is a range of the primary key.
+const within = 'envelope_id >= $1 AND envelope_id < $2 AND ($3::text[] IS NULL OR area_id = ANY ($3))';
+
+const values = ({ from, to, areas }: Period): unknown[] => [
+  minIdAt('ord', new Date(startOfDay(from))),
+  minIdAt('ord', new Date(endOfDay(to))),
+  areas,
+];
+
+const amounts = `count(*)::int AS orders, coalesce(sum(valor_centavos), 0)::float8 AS "amountCents",
+  count(*) FILTER (WHERE is_signed)::int AS signed,
+  coalesce(sum(valor_centavos) FILTER (WHERE is_signed), 0)::float8 AS "signedCents"`;
+
+// A paper may have been signed before its order was entered.
+const timeToSign = (share: number): string => `percentile_disc(${share}) WITHIN GROUP (
+  ORDER BY greatest(0, round(1000 * date_part('epoch', desfecho_em - data_criacao)))) FILTER (WHERE is_signed)`;
+
+const totalOf = async (db: Db, period: Period): Promise<Amounts> => {
+  const { rows } = await db.query<Amounts>(
+    `SELECT ${amounts}, ${timeToSign(0.5)} AS "medianMs", ${timeToSign(0.9)} AS "p90Ms" FROM order_states WHERE ${within}`,
+    values(period),
+  );
+  if (!rows[0]) throw new Error('expected one row of totals');
+  return rows[0];
+};
+
+const groupsOf = async (
+  db: Db,
+  period: Period,
+): Promise<Pick<Figures, 'byArea' | 'byPlatform' | 'byMethod'>> => {
+  const { rows } = await db.query<Figures['byArea'][number] & { grouped: string }>(
+    `SELECT CASE WHEN area_id IS NOT NULL THEN 'area' WHEN plataforma_id IS NOT NULL THEN 'platform' ELSE 'method' END AS grouped,
+       coalesce(area_id, plataforma_id, meio_assinatura_id) AS key, ${amounts}
+     FROM order_states WHERE ${within}
+     GROUP BY GROUPING SETS ((area_id), (plataforma_id), (meio_assinatura_id)) ORDER BY "signedCents" DESC, key`,
+    values(period),
+  );
+  const by = (wanted: string) => rows.flatMap(({ grouped, ...row }) => (grouped === wanted ? [row] : []));
+  return { byArea: by('area'), byPlatform: by('platform'), byMethod: by('method') };
+};
+
+const backlogOf = async (db: Db, { areas }: Period, now: Date): Promise<Figures['backlog']> => {
+  const { rows } = await db.query<Omit<Figures['backlog'][number], 'oldestAt'> & { oldestAt: Date }>(
+    `SELECT CASE WHEN is_open THEN 'awaiting_signatures' ELSE wait_reason END AS stage, count(*)::int AS orders,
+       coalesce(sum(valor_centavos), 0)::float8 AS "amountCents", min(data_criacao) AS "oldestAt",
+       count(*) FILTER (WHERE data_criacao < $2::timestamptz - interval '7 days')::int AS "olderThanWeek",
+       count(recorded_hold)::int AS "onHold"
+     FROM order_states WHERE (is_open OR wait_reason IS NOT NULL) AND ($1::text[] IS NULL OR area_id = ANY ($1))
+     GROUP BY 1 ORDER BY 1`,
+    [areas, now],
+  );
+  return rows.map((row) => ({ ...row, oldestAt: row.oldestAt.toISOString() }));
+};
+
+// A decision names an expired term as a membership to renew, or as a restriction of validity on the person.
+const expiredTermsOf = async (db: Db, period: Period): Promise<Figures['expiredTerms']> => {
+  const { rows } = await db.query<Figures['expiredTerms'][number]>(
+    `SELECT first_failure AS reason, count(*)::int AS orders FROM order_states o
+     WHERE ${within} AND first_failure IN ('no_grouping', 'all_reserved')
+       AND EXISTS (SELECT FROM partes p WHERE p.envelope_id = o.envelope_id AND p.veredito = 'no_quorum'
+                     AND p.saida ~ '"(renew_membership|validity)"')
+     GROUP BY 1 ORDER BY 1`,
+    values(period),
+  );
+  return rows;
+};
+
+/**
+ * Returns the amounts and the time to sign of the orders created in a period, and what is waiting now. Unlike the
+ * other figures, these read the orders themselves, so their cost grows with the orders of the period.
+ */
+export const signingFigures = async (db: Db, period: Period, now: Date): Promise<Figures> => {
+  const [total, previous, groups, backlog, expiredTerms] = await Promise.all([
+    totalOf(db, period),
+    totalOf(db, periodBefore(period)),
+    groupsOf(db, period),
+    backlogOf(db, period, now),
+    expiredTermsOf(db, period),
+  ]);
+  return { from: period.from, to: period.to, total, previous, ...groups, backlog, expiredTerms };
+};
