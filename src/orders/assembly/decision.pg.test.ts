@@ -222,6 +222,8 @@ describe('the result message', () => {
       type: 'envelope.quorum_decided',
       state: 'awaiting_signatures',
       updatedAt: order.decidedAt,
+      power: 'sign_credit_contract',
+      amountCents: order.amountCents,
       signingState: 'awaiting_signatures',
       id: expect.stringMatching(/^msg_[0-9A-Z]{26}$/),
       orderKey: order.orderKey,

@@ -95,6 +95,11 @@ export const dependingOn = (input: QuorumInput, { id }: Fact): QuorumInput => ({
   ...input,
   rules: input.rules.map((rule) => ({
     ...rule,
-    ...(rule.alternatives && { alternatives: rule.alternatives.map((one) => ({ ...one, needs: [id] })) }),
+    ...(rule.alternatives && {
+      alternatives: rule.alternatives.map((one) => ({
+        ...one,
+        needs: [...new Set([...(one.needs ?? []), id])],
+      })),
+    }),
   })),
 });

@@ -13,8 +13,8 @@ export type OrderMessage = {
 };
 
 /**
- * Builds the message of a transition, if it has one. Every message carries the order's next state, `contractId` and
- * `metadata`, so that its receiver needs no second request.
+ * Builds the message of a transition, if it has one. Every message carries the order's next state, act, amount,
+ * `contractId` and `metadata`, so that its receiver needs no second request.
  */
 export const messageOf = (
   { orderKey, areaId, request }: Pick<OpenOrder, 'orderKey' | 'areaId' | 'request'>,
@@ -25,8 +25,9 @@ export const messageOf = (
   if (!content) return null;
 
   const head = { type: content.type, id: newId('msg', at), orderKey, areaId };
-  const { contractId = null, metadata = {} } = request;
-  const body = JSON.stringify({ ...head, ...content.fields, contractId, metadata, state, updatedAt: at });
+  const { contractId = null, metadata = {}, power, amountCents = null } = request;
+  const order = { contractId, metadata, power, amountCents, state, updatedAt: at };
+  const body = JSON.stringify({ ...head, ...content.fields, ...order });
   return { ...head, body, at };
 };
 

@@ -91,17 +91,26 @@ const bodyOf = (
   }
 };
 
-const instructionLines = ({ orderKey, request, terms: { howToSign } }: NoticeSubject): string[] => {
+/** The link at which an order is signed: its own, or else its area's. */
+export const signingUrlOf = ({
+  orderKey,
+  request: { signingUrl, contractId },
+  terms,
+}: Pick<NoticeSubject, 'orderKey' | 'request' | 'terms'>): string | undefined => {
+  const url = signingUrl ?? terms.howToSign?.areaUrl;
+  return url && fillSigningUrl(url, { orderKey, contractId });
+};
+
+const instructionLines = (order: NoticeSubject): string[] => {
+  const { howToSign } = order.terms;
   if (!howToSign) return [];
 
-  const url = request.signingUrl ?? howToSign.areaUrl;
+  const url = signingUrlOf(order);
   return [
     '',
     `Onde assinar: ${howToSign.platform}`,
     `Como assinar: ${howToSign.method}`,
-    url
-      ? `Confira o documento e assine em ${fillSigningUrl(url, { orderKey, contractId: request.contractId })}`
-      : 'Procure o documento nesse canal, confira-o e assine.',
+    url ? `Confira o documento e assine em ${url}` : 'Procure o documento nesse canal, confira-o e assine.',
   ];
 };
 

@@ -97,6 +97,7 @@ describe('the request to sign', () => {
     const order = await desk.orderFor(orderOf('alone').requester.document, { contractId: 'CCB 1/2' });
 
     expect(order.verdict).toBe('quorum');
+    expect(order.signingUrl).toBe('https://sign.example/?c=CCB%201%2F2');
     expect(await textOf(order)).toContain('assine em https://sign.example/?c=CCB%201%2F2');
     await expect(desk.orderFor(orderOf('alone').requester.document)).rejects.toThrow(
       'the signing URL contains {contractId}',

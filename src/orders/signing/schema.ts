@@ -120,6 +120,12 @@ export const messageHead = {
     .record(z.string(), z.unknown())
     .optional()
     .describe("The order's. Absent in messages of releases up to 0.3."),
+  power: z.string().optional().describe("The order's. Absent in messages of releases up to 0.4."),
+  amountCents: z
+    .int()
+    .nullable()
+    .optional()
+    .describe("The order's. Absent in messages of releases up to 0.4."),
   state: orderStateSchema
     .optional()
     .describe("The order's, after this event. Absent in messages of releases up to 0.4."),

@@ -179,6 +179,7 @@ const order = orderSummary.extend({
   signing: signingSchema.nullable().describe('null unless the status is `completed`.'),
   remindable: z.boolean().describe('Whether `remind` has anybody to notify.'),
   metadata: z.record(z.string(), z.unknown()),
+  signingUrl: z.string().optional().describe('The link that signers get, if the order or its area has one.'),
   contract: z
     .object({ sha256: z.string(), length: z.int() })
     .optional()

@@ -12,6 +12,7 @@ import {
   secondsToNextAttempt,
 } from '../model.ts';
 import { groundsOf } from '../presentation/grounds.ts';
+import { signingUrlOf } from '../presentation/notices.ts';
 import { presentOrder } from '../presentation/order.ts';
 import { reviewSentences } from '../presentation/reviews.ts';
 import { orderWordings } from '../presentation/wording.ts';
@@ -96,11 +97,13 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
   }));
   const signing = state && signingOf(row, { state, parties: checked, timeline: row.eventos });
   const order = { ...summaryOf(row), waiting: waitingOf(row), signing, parties };
+  const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
   return {
     ...order,
     presentation: presentOrder(order, row.parametros, orderWordings[voice.language]),
     remindable: row.parametros.notifyParticipants && remindedPeople(order).length > 0,
     metadata: row.pedido.metadata,
+    ...(signingUrl && { signingUrl }),
     ...(row.pedido.contract && { contract: row.pedido.contract }),
     certificate: row.partes[decidingParty(row.partes.map(({ verdict }) => verdict))]?.certificate ?? null,
     evidence: row.evidencias.map((kept) => ({ ...kept, receivedAt: inUtc(kept.receivedAt) })),

@@ -28,6 +28,7 @@ const unused = [...queues];
 const newQueue = (): Queue<Work> => unused.pop() ?? expect.unreachable('expected a queue for each test');
 const grouped: Queue<Work> = { ...queueOf('grouped'), maxPerGroup: 2 };
 const ordered: Queue<Work> = { ...queueOf('ordered'), orderedByKey: true };
+const sequenced: Queue<Work> = { ...queueOf('sequenced'), orderedByKey: true };
 
 let database: TestDatabase;
 let jobs: Jobs;
@@ -36,7 +37,7 @@ const metrics = openMetrics('test');
 const open = (works: boolean): Promise<Jobs> =>
   openJobs({
     url: database.url,
-    queues: [...queues, grouped, ordered],
+    queues: [...queues, grouped, ordered, sequenced],
     works,
     log: silentLog(),
     ...(works ? { metrics } : {}),
@@ -168,6 +169,20 @@ describe.concurrent('jobs', () => {
     expect(ran).toEqual(['1', '2', 'bad', '4']);
     expect(most).toBe(1);
     expect(await deadOf(ordered)).toHaveLength(1);
+  });
+
+  it('runs jobs with the same key in the order of enqueueing, also within a transaction that began earlier', async () => {
+    const names = ['1', '2', '3', '4', '5', '6'];
+    const ran: string[] = [];
+    await transaction(database.pool, async (tx) => {
+      await add(sequenced, '0', { key: 'ord_1' });
+      for (const name of names) await jobs.enqueue(tx, sequenced, { name }, { key: 'ord_1' });
+    });
+
+    await jobs.work(sequenced, 8, async ({ name }) => void ran.push(name));
+
+    await expect.poll(() => ran.length).toBe(7);
+    expect(ran).toEqual(['0', ...names]);
   });
 });
 

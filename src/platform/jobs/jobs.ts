@@ -14,7 +14,7 @@ export type Queue<Data extends object> = {
    */
   readonly urgent?: boolean;
   /**
-   * Jobs with the same key run one at a time, in the order in which their transactions began. A job that awaits a
+   * Jobs with the same key run one at a time, in the order in which they were enqueued. A job that awaits a
    * retry blocks the later ones; a dead job does not.
    */
   readonly orderedByKey?: boolean;
