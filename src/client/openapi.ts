@@ -345,6 +345,7 @@ export type Order = {
   signing: Signing | null;
   remindable: boolean;
   metadata: Record<string, unknown>;
+  signingUrl?: string;
   contract?: { sha256: string; length: number };
   certificate: string | null;
   parties: OrderParty[];
@@ -1302,6 +1303,8 @@ export type QuorumDecided = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1390,6 +1393,8 @@ export type OrderEnded = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1451,6 +1456,8 @@ export type OrderRedecided = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1539,6 +1546,8 @@ export type OrderSigned = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1564,6 +1573,8 @@ export type OrderWithdrawn = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1590,6 +1601,8 @@ export type OrderExpired = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1614,6 +1627,8 @@ export type OrderHeld = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1654,6 +1669,8 @@ export type OrderContradicted = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1678,6 +1695,8 @@ export type OrderPartiallySigned = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1703,6 +1722,8 @@ export type OrderSignaturesChanged = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1727,6 +1748,8 @@ export type OrderOutdated = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -1769,6 +1792,8 @@ export type OrderWaiting = {
   areaId: string;
   contractId?: string | null;
   metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
   state?:
     | 'deciding'
     | 'needs_review'
@@ -3642,6 +3667,7 @@ export type OrderWithSignedDocument = {
   signing: Signing | null;
   remindable: boolean;
   metadata: Record<string, unknown>;
+  signingUrl?: string;
   contract?: { sha256: string; length: number };
   certificate: string | null;
   parties: OrderParty[];

@@ -181,7 +181,7 @@ describe.concurrent('jobs', () => {
 
     await jobs.work(sequenced, 8, async ({ name }) => void ran.push(name));
 
-    await expect.poll(() => ran.length).toBe(7);
+    await eventually('all of them', async () => (ran.length === 7 ? true : undefined));
     expect(ran).toEqual(['0', ...names]);
   });
 });
