@@ -9,6 +9,8 @@ export const slowFiles: readonly string[] = [
   'src/archive/adopt/own-tables.pg.test.ts',
   'src/archive/archive-crash.pg.test.ts',
   'src/archive/commands/admin-restore.pg.test.ts',
+  'src/archive/desk/commands.pg.test.ts',
+  'src/archive/desk/desk.pg.test.ts',
   'src/archive/erasure/purge.pg.test.ts',
   'src/archive/hostile.pg.test.ts',
   'src/archive/run/compact.pg.test.ts',

@@ -63,7 +63,7 @@ const queries: [string, () => Promise<unknown>][] = [
   [
     'One order, with parties, people and timeline',
     () =>
-      readOrder(db, last, ['CRD01'], {
+      readOrder({ db, store: store.store }, last, ['CRD01'], {
         language: 'en',
         explain: async (decision) => explainDecision({ ...decision, language: 'en' }),
       }),
@@ -78,9 +78,12 @@ const queries: [string, () => Promise<unknown>][] = [
   ['Orders that wait for a partner', () => resumeWaiting({ db, jobs, clock, log }, 'powers')],
   [
     'Orders and drafts past their time limit, and the seal of the audit trail',
-    () => runHousekeeping({ db, jobs, clock, log, seal: { keys, store: store.store } }),
+    () => runHousekeeping({ db, store: store.store, jobs, clock, log, seal: { keys, store: store.store } }),
   ],
-  ['What is past its retention: keys, evidence, messages', () => removeExpired({ db, clock, log })],
+  [
+    'What is past its retention: keys, evidence, messages',
+    () => removeExpired({ db, store: store.store, clock, log }),
+  ],
 ];
 
 /**

@@ -19,12 +19,16 @@ const rounds = 3;
 
 export type SignedOptions = { orders: number; companies: number; concurrency: number; latencyMs: number };
 
-type Client = { desk: Desk; post: (path: string, body: object) => Promise<OrderView> };
+export type Client = {
+  desk: Desk;
+  get: (path: string) => Promise<OrderView>;
+  post: (path: string, body: object) => Promise<OrderView>;
+};
 
-const openClient = async (
+export const openClient = async (
   closing: AsyncDisposableStack,
   source: string,
-  options: SignedOptions,
+  options: Pick<SignedOptions, 'companies' | 'latencyMs'>,
 ): Promise<Client> => {
   const env = {
     RATE_LIMIT_PER_MINUTE: '100000000',
@@ -46,19 +50,19 @@ const openClient = async (
     scope: 'orders:write orders:read',
   });
   const http = closing.adopt(new HttpPool(desk.url), (pool) => pool.close());
-  const post: Client['post'] = async (path, body) => {
+  const request = async (method: string, path: string, body?: object): Promise<OrderView> => {
     const headers = {
       authorization: `Bearer ${token}`,
       'content-type': 'application/json',
       'idempotency-key': randomUUID(),
     };
-    const response = await http.request({ method: 'POST', path, headers, body: JSON.stringify(body) });
+    const response = await http.request({ method, path, headers, body: body ? JSON.stringify(body) : null });
 
     const text = await response.body.text();
     if (response.statusCode >= 300) throw new Error(`${path} returned ${response.statusCode}: ${text}`);
     return JSON.parse(text) as OrderView;
   };
-  return { desk, post };
+  return { desk, get: (path) => request('GET', path), post: (path, body) => request('POST', path, body) };
 };
 
 const forEachOrder = async (
@@ -76,7 +80,7 @@ const forEachOrder = async (
 const pendingJobSql = `SELECT FROM pgboss.job WHERE name IN ('assembly', 'notification') AND state < 'completed' LIMIT 1`;
 
 /** Returns the orders' keys once their signers have been notified. */
-const placeOrders = async ({ desk, post }: Client, options: SignedOptions): Promise<string[]> => {
+export const placeOrders = async ({ desk, post }: Client, options: SignedOptions): Promise<string[]> => {
   const keys: string[] = [];
   await forEachOrder(options, async (index) => {
     const { orderKey } = await post('/v1/orders', {
@@ -94,7 +98,11 @@ const placeOrders = async ({ desk, post }: Client, options: SignedOptions): Prom
   return keys;
 };
 
-const signOrders = ({ post }: Client, options: SignedOptions, keys: readonly string[]): Promise<void> =>
+export const signOrders = (
+  { post }: Client,
+  options: SignedOptions,
+  keys: readonly string[],
+): Promise<void> =>
   forEachOrder(options, async (index) => {
     for (const [director, expected] of ['awaiting_signatures', 'signed'].entries()) {
       const document = cpfNumber((index % options.companies) * 5 + director);

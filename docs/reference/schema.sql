@@ -225,6 +225,23 @@ CREATE TABLE archive_scans (
   PRIMARY KEY (source)
 );
 
+CREATE TABLE archived_copies (
+  archived_at timestamp with time zone,
+  "position" integer NOT NULL,
+  byte_offset integer NOT NULL,
+  byte_length integer NOT NULL,
+  has_evidence boolean NOT NULL,
+  envelope_id text NOT NULL,
+  batch_id text NOT NULL,
+  key bytea NOT NULL,
+  mentions text NOT NULL,
+  codes bytea NOT NULL,
+  PRIMARY KEY (envelope_id),
+  FOREIGN KEY (batch_id) REFERENCES archive_batches(batch_id),
+  FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF archived_at ON archived_copies DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('62');
+
 CREATE TABLE areas (
   area_id text NOT NULL,
   sigla_area text NOT NULL,
@@ -590,6 +607,7 @@ CREATE TRIGGER envelopes_excluidos AFTER DELETE ON envelopes REFERENCING OLD TAB
 CREATE TRIGGER envelopes_novos AFTER INSERT ON envelopes REFERENCING NEW TABLE AS mudados FOR EACH STATEMENT EXECUTE FUNCTION anotar_envelopes();
 CREATE TRIGGER envelopes_released_files BEFORE DELETE ON envelopes FOR EACH ROW EXECUTE FUNCTION remember_released_files();
 CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW WHEN (new.desfecho_assinatura IS NOT NULL) EXECUTE FUNCTION encerrar_suspensao();
+CREATE TRIGGER erase_receipts AFTER DELETE ON envelopes REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION erase_desk_receipts();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
@@ -1657,6 +1675,20 @@ CREATE TABLE vez_relatorios (
   PRIMARY KEY (cliente_id, solicitante)
 );
 
+CREATE VIEW archived_orders AS
+ SELECT archived_at,
+    "position",
+    byte_offset,
+    byte_length,
+    has_evidence,
+    envelope_id,
+    batch_id,
+    key,
+    mentions,
+    codes
+   FROM archived_copies
+  WHERE archived_at IS NOT NULL;
+
 CREATE VIEW consolidated_objects AS
  SELECT consolidate_objects.table_name,
     consolidate_objects.folder || o.name AS object,
@@ -2007,6 +2039,19 @@ BEGIN
   NEW.decisao_suspensa := NULL;
   NEW.motivo_espera := NULL;
   RETURN NEW;
+END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.erase_desk_receipts()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  UPDATE archive_receipts r SET outcome = 'erased', outcome_at = clock_timestamp(), ordem_id = NULL, version_hash = NULL,
+    salt = NULL, versao = NULL
+  FROM archive_batches b
+  WHERE r.ordem_id = ANY (ARRAY(SELECT envelope_id COLLATE "default" FROM deleted)) AND b.batch_id = r.batch_id AND b.source = 'desk';
+  RETURN NULL;
 END
 $function$;
 

@@ -32,7 +32,7 @@ export const registerWith =
   (program, given) => {
     const archive = program
       .command('archive')
-      .description('move old orders from DynamoDB to the lake, with signed receipts')
+      .description('archive the old orders of the desk and of DynamoDB, with signed receipts')
       .option('--table <name>', 'the DynamoDB table of orders (default: LASTRO_ORDERS_TABLE)')
       .addHelpText(
         'after',
@@ -83,11 +83,13 @@ const addRun = (archive: Command, context: CliContext): void => {
     .option('--write-price <dollars>', 'price of a million on-demand write units', nonNegativeOption)
     .action(async (options) => (await load()).planCommand(context, options));
   selecting(archive.command('run'))
-    .description('archive due orders: write, verify, sign, then delete them from DynamoDB')
+    .description(
+      'archive due orders: write, verify, sign, then delete them from DynamoDB, or their evidence from PostgreSQL',
+    )
     .option('--dry-run', 'preview the run, like `plan`')
     .option(
       '--remove-after <hours>',
-      'keep verified orders in DynamoDB for this long (default: ARCHIVE_REMOVE_DELAY_HOURS)',
+      'keep verified orders in DynamoDB or PostgreSQL for this long (default: ARCHIVE_REMOVE_DELAY_HOURS)',
       nonNegativeOption,
     )
     .option('--compact', 'then compact the partitions that have many small files')
@@ -146,6 +148,10 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--area <id>', 'restore the orders of this area')
     .option('--month <month>', 'restore orders created in this month, such as 2025-03')
     .option('--from-table <name>', 'restore the orders that were archived from this DynamoDB table')
+    .option(
+      '--desk',
+      "restore the desk's orders to PostgreSQL instead; all of them, unless some are selected",
+    )
     .option('--keep-days <days>', 'days before restored orders can be archived again', positiveOption, 90)
     .option('--dry-run', 'show what would be restored')
     .option(...jsonOption)

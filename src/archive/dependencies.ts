@@ -1,15 +1,16 @@
 import { openConfiguredLake } from '../lake/lake.ts';
 import { type CliContext, withOpened } from '../platform/cli/context.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
-import type { Config } from '../platform/config.ts';
+import { type Config, parseConfig } from '../platform/config.ts';
 import { openJournal } from '../platform/journal/journal.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import { isWalCopied } from '../recovery/recovery.ts';
 import { type DynamoDbOptions, openDynamoDb } from './dynamodb/client.ts';
-import type { OrdersTable } from './dynamodb/orders-table.ts';
+import { type OrdersTable, OrdersTableError } from './dynamodb/orders-table.ts';
 import { withRetries } from './dynamodb/throttling.ts';
 import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
+import { sourceOf } from './journal/runs.ts';
 import { readMapping, type TableMapping } from './mapping/mapping.ts';
 import { defaultLimits } from './run/run.ts';
 
@@ -74,6 +75,38 @@ export const openArchive = async (context: CliContext) => {
       await closeLake();
     },
   };
+};
+
+/**
+ * Whether this installation has no DynamoDB table of orders: nobody has named one, nothing was ever archived from the
+ * default one, and AWS has no credentials or refuses to describe it. Says why on standard error.
+ */
+export const lacksOrdersTable = async (
+  { env, stderr }: CliContext,
+  { config, pool }: Pick<OpenedArchive, 'config' | 'pool'>,
+): Promise<boolean> => {
+  const name = config.LASTRO_ORDERS_TABLE;
+  const isNamed = env['LASTRO_ORDERS_TABLE'] || name !== parseConfig({}).LASTRO_ORDERS_TABLE;
+  if (isNamed || config.LASTRO_ORDERS_MAPPING !== undefined) return false;
+  const { rowCount } = await pool.query('SELECT FROM archive_batches WHERE source = $1 LIMIT 1', [
+    sourceOf(name),
+  ]);
+  if (rowCount) return false;
+
+  const { table, close } = openDynamoDb(dynamoDbOptions(config));
+  const [described] = await Promise.allSettled([table.describe().finally(close)]);
+  const error: unknown = described.status === 'rejected' && described.reason;
+  const cause = error instanceof OrdersTableError && error.cause instanceof Error ? error.cause.name : '';
+  const reason = absentTableReasons[cause];
+
+  if (reason) stderr.write(`DynamoDB table ${name} was skipped: ${reason}\n`);
+  return reason !== undefined;
+};
+
+const absentTableReasons: Partial<Record<string, string>> = {
+  CredentialsProviderError: 'there are no AWS credentials',
+  ResourceNotFoundException: 'it does not exist',
+  AccessDeniedException: 'access was denied',
 };
 
 export type OpenedArchive = Awaited<ReturnType<typeof openArchive>>;

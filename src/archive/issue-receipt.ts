@@ -1,6 +1,7 @@
 import type { Lake } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { deskSource } from './desk/copy.ts';
 import { findBatch } from './journal/batches.ts';
 import { receiptsOf, saltBytes } from './journal/receipts.ts';
 import { versionsOf } from './journal/versions.ts';
@@ -26,6 +27,7 @@ export const makeReceipt = async (
   const { position } = version;
   // A different id means that the order was erased after the lookup above.
   if (receipts.ids[position] !== orderId) throw new ExpectedError(missing, 1);
+  const isDesk = batch.source === deskSource;
   const path = merkleProof(receipts.leaves, position);
   return {
     kind: 'lastro-archive-receipt',
@@ -44,9 +46,11 @@ export const makeReceipt = async (
     statement: batch.statement,
     // The row's current location. It is not signed, because compaction moves rows.
     locator: {
-      table: archivedOrdersTable,
+      ...(!isDesk && { table: archivedOrdersTable }),
       areaId: batch.areaId,
-      files: (await batchFiles(lake, batch)).map(({ path }) => path),
+      files: isDesk
+        ? batch.files.map((key) => `${lake.store.url}/${key}`)
+        : (await batchFiles(lake, batch)).map(({ path }) => path),
       publishedRoot: `${lake.store.url}/${batch.publishedKey}`,
     },
     removal: { outcome: version.outcome, at: version.outcomeAt?.toISOString() ?? null },

@@ -55,6 +55,7 @@ export type OrderSummary = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
   signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
@@ -333,6 +334,7 @@ export type Order = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
   signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
@@ -410,6 +412,7 @@ export type CreatedOrder = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
 };
 
 export type NewOrder = {
@@ -1060,6 +1063,7 @@ export type WaitingReview = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
   signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
@@ -3583,6 +3587,7 @@ export type OrderWithWaitingDocument = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
   signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
@@ -3655,6 +3660,7 @@ export type OrderWithSignedDocument = {
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
+  archivedAt: string | null;
   signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;

@@ -84,6 +84,11 @@ const addedAfterFourthRelease: Restriction[] = [
     advice: 'Review or withdraw them',
     sql: 'SELECT envelope_id AS name FROM orders_held_by_upgrade',
   },
+  {
+    what: 'Archived desk orders',
+    advice: 'Run `lastro archive restore --desk`',
+    sql: 'SELECT envelope_id AS name FROM archived_orders',
+  },
 ];
 
 /** The restrictions that each release is the last to ignore. */

@@ -213,6 +213,7 @@ export const openParts = async (
       partners,
       clock,
       idOf,
+      store: store.store,
       ...subscribersOf(config),
       archivedOrder: (orderKey) => archivedOrder(db, orderKey),
       callbackProblem: webhookProblem,

@@ -61,6 +61,7 @@ export const startWorker = async (
     metrics: parts.metrics,
     ...subscribersOf(config),
     idOf: parts.orders.idOf,
+    store: store.store,
     sendWebhook: senders.sendWebhook,
     sendToQueue: sqs.send,
     seal: { keys, store: store.store },

@@ -4,6 +4,7 @@ import type { Jobs } from '../platform/jobs/jobs.ts';
 import type { Subscribers } from '../platform/messaging/outbox.ts';
 import type { PersonIds } from '../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
+import type { Store } from '../platform/store/store.ts';
 import type { Decisions } from '../quorum/quorum.ts';
 
 export type OrdersDeps = Subscribers & {
@@ -12,6 +13,8 @@ export type OrdersDeps = Subscribers & {
   partners: Partners;
   clock: () => Date;
   idOf: PersonIds;
+  /** Holds the evidence and decisions of archived orders. */
+  store: Store;
   /** Looks up an order in the archive. Absent if there is no archive. */
   archivedOrder?: (orderKey: string) => Promise<ArchivedOrder | undefined>;
   /**

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { areasOnLegalHold } from '../archive/archive.ts';
+import { areasOnLegalHold, recallOrder } from '../archive/archive.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
@@ -7,6 +7,7 @@ import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { ensureEpoch } from '../platform/postgres/epochs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
+import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
 import { notificationQueue } from './assembly/notification.ts';
@@ -29,6 +30,7 @@ export const retentionCron = '17 * * * *';
 
 export type HousekeepingDeps = {
   db: Pool;
+  store: Store;
   jobs: Pick<Jobs, 'enqueue' | 'enqueueAll'>;
   clock: () => Date;
   log: Log;
@@ -61,10 +63,11 @@ export const runHousekeeping = async (
 /** Deletes data that is past its retention period, in small transactions. */
 export const removeExpired = async ({
   db,
+  store,
   clock,
   log,
   retention = 'orders',
-}: Pick<HousekeepingDeps, 'db' | 'clock' | 'log' | 'retention'>): Promise<{
+}: Pick<HousekeepingDeps, 'db' | 'store' | 'clock' | 'log' | 'retention'>): Promise<{
   idempotencyKeys: number;
   orders: number;
   evidence?: number;
@@ -75,6 +78,8 @@ export const removeExpired = async ({
   if (await awaitsReconciliation(db))
     return { idempotencyKeys: 0, orders: 0, messages: 0, partnerChanges: 0 };
   const now = clock();
+  if (retention === 'evidence') await recallExpiredEvidence({ db, store, log }, now);
+
   const report = {
     idempotencyKeys: await removeBatches(db, expiredKeysSql, now),
     ...(retention === 'orders'
@@ -145,13 +150,37 @@ const expiredOrdersSql = `
     SELECT envelope_id FROM envelopes WHERE excluir_em <= $1 AND area_id <> ALL ($2)
     ORDER BY excluir_em LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
 
+const hasExpiredEvidenceSql = `e.excluir_em <= $1 AND e.area_id <> ALL ($2) AND e.decidido_em < $1::timestamptz
+  - make_interval(days => greatest(365, (e.parametros->>'evidenceRetentionDays')::int))`;
+
 /** With `ORDER_RETENTION=evidence`: only the evidence and signed papers are deleted, and never in the first year. */
 const expiredEvidenceSql = (table: 'evidencias' | 'papeis_assinados'): string => `
   DELETE FROM ${table} WHERE ctid = ANY (ARRAY(
     SELECT v.ctid FROM envelopes e JOIN ${table} v USING (envelope_id)
-    WHERE e.excluir_em <= $1 AND e.area_id <> ALL ($2) AND e.decidido_em < $1::timestamptz
-      - make_interval(days => greatest(365, (e.parametros->>'evidenceRetentionDays')::int))
-    LIMIT ${batch}))`;
+    WHERE ${hasExpiredEvidenceSql} LIMIT ${batch}))`;
+
+/**
+ * Brings back the archived orders whose evidence has expired, which deletes the keys of their copies. The archive
+ * later takes them again, without it.
+ */
+const recallExpiredEvidence = async (
+  deps: Pick<HousekeepingDeps, 'db' | 'store' | 'log'>,
+  now: Date,
+): Promise<void> => {
+  const { rows } = await deps.db.query<{ orderKey: string }>(
+    `SELECT envelope_id AS "orderKey" FROM envelopes e JOIN archived_orders USING (envelope_id)
+     WHERE has_evidence AND ${hasExpiredEvidenceSql} LIMIT 50000`,
+    [now, await areasOnLegalHold(deps.db)],
+  );
+
+  for (const { orderKey } of rows)
+    await recallOrder(deps, orderKey).catch((err: unknown) =>
+      deps.log.error(
+        { err, orderKey },
+        'could not delete the evidence of an archived order; retrying in an hour',
+      ),
+    );
+};
 
 /**
  * Deletes messages after 90 days, which gives polling clients time to read them. Undelivered messages are

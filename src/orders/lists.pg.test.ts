@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 import { explainedPool } from '../../test/services/explained.ts';
+import { openMemoryStore } from '../../test/services/memory-store.ts';
 import { testDatabase } from '../../test/services/postgres.ts';
 import { transactionsOver } from '../../test/services/visibility.ts';
 import { silentLog } from '../platform/log.ts';
@@ -190,7 +191,11 @@ describe('query plans with 10,000 orders', () => {
 
   it('uses an index to read one order', async () => {
     const plan = await planOf(() =>
-      readOrder(explained.pool, keys[7] ?? '', ['A7'], async () => ({ text: '', people: {}, remedies: [] })),
+      readOrder({ db: explained.pool, store: openMemoryStore().store }, keys[7] ?? '', ['A7'], async () => ({
+        text: '',
+        people: {},
+        remedies: [],
+      })),
     );
     expect(plan).not.toMatch(/Seq Scan on envelopes/);
   });

@@ -171,6 +171,7 @@ const createdView = (
   createdAt: createdAt.toISOString(),
   decideBy: decideBy.toISOString(),
   decidedAt: null,
+  archivedAt: null,
 });
 
 /**

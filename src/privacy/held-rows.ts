@@ -1,7 +1,10 @@
 import type { Pool } from 'pg';
+import { type ArchivedOrderDeps, readWholeOrders } from '../archive/archive.ts';
 import { ordersOfPerson } from '../orders/orders.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { auditTextSql } from '../platform/security/audit-texts.ts';
+
+const ordersPerRead = 200;
 
 const isSignerSql = `s.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', $1::text))`;
 
@@ -40,9 +43,17 @@ const ordersSql = `
  * Returns the desk's orders that involve a CPF: the person's roles, the contacts and evidence stored about
  * them, and the systems that were sent a message naming them. Other people's data is excluded.
  */
-export const ordersOf = async (db: Pool, cpf: string): Promise<object[]> => {
-  const keys = (await ordersOfPerson(db, cpf, new Date())).map(({ orderId }) => orderId);
-  const { rows } = await db.query<{ sharedWith: { host: string }[] }>(ordersSql, [cpf, keys]);
+export const ordersOf = async (deps: ArchivedOrderDeps, cpf: string): Promise<object[]> => {
+  const keys = (await ordersOfPerson(deps.db, cpf, new Date())).map(({ orderId }) => orderId);
+  const rows: { sharedWith: { host: string }[] }[] = [];
+  for (let at = 0; at < keys.length; at += ordersPerRead) {
+    const page = keys.slice(at, at + ordersPerRead);
+    rows.push(
+      ...(await readWholeOrders(deps, page, (db) => db.query<(typeof rows)[number]>(ordersSql, [cpf, page])))
+        .rows,
+    );
+  }
+
   // Show only the host of each URL, because the rest may contain a secret.
   return rows.map((row) => ({
     ...row,

@@ -70,7 +70,7 @@ const freeText = {
 } satisfies PlaceIn<'database'>;
 
 const desk = {
-  find: async ({ db, cpf }) => ({ currentOrders: await ordersOf(db, cpf) }),
+  find: async ({ db, lake: { store }, cpf }) => ({ currentOrders: await ordersOf({ db, store }, cpf) }),
   erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun }) => {
     const erased = orders.filter(({ kept }) => kept === null);
     if (!dryRun) {

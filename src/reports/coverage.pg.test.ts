@@ -106,7 +106,7 @@ describe('report coverage', () => {
     ).toMatchObject([{ status_ordem: 'concluido', situacao_assinatura: 'retirada' }]);
     // A second notification of the same person must not break the subject access report.
     await notified(desk, withdrawn.orderKey, 'order_withdrawn', 3);
-    expect(await ordersOf(desk.db, cpf('ana'))).toHaveLength(4);
+    expect(await ordersOf(desk.parts.orders, cpf('ana'))).toHaveLength(4);
     if (!hasPoppler) return;
     const [page] = pagesOf(await bytesOf(await ask({ ...request, format: 'pdf' }, token), token));
     for (const text of ['R$ 125.000,00', 'R$ 1,00', 'Assinada', 'Retirada pela área'])

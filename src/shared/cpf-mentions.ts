@@ -1,3 +1,5 @@
+import { isCpf } from './cpf-cnpj.ts';
+
 const separators = ['', '.', ' ', '-', '/'];
 
 /**
@@ -17,3 +19,15 @@ export const cpfPattern = (cpf: string): string => {
 /** Returns substrings for a fast pre-filter: every text that `cpfPattern` matches contains one of them. */
 export const cpfFragments = (cpf: string): string[] =>
   separators.map((separator) => `${cpf.slice(3, 6)}${separator}${cpf.slice(6, 9)}`);
+
+/** Matches without consuming, because two spellings of CPFs can overlap. */
+const writtenCpfs = /(?<![0-9])(?=(?:000)?((?:[0-9]{3}[ ./-]?){3}[0-9]{2})(?![0-9]))/g;
+const cpfsWithoutZeros = /(?<![0-9])([0-9]{8,10})(?![0-9])/g;
+
+/** Returns every valid CPF whose `cpfPattern` matches a text. */
+export const cpfsIn = (text: string): string[] => {
+  const candidates = [...text.matchAll(writtenCpfs), ...text.matchAll(cpfsWithoutZeros)].map(
+    ([, found = '']) => found.replace(/[ ./-]/g, '').padStart(11, '0'),
+  );
+  return [...new Set(candidates)].filter((cpf) => isCpf(cpf) && new RegExp(cpfPattern(cpf)).test(text));
+};

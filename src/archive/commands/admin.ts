@@ -12,11 +12,13 @@ import { parsePublicJwks, publicJwks } from '../../platform/security/signing-key
 import { messageOf } from '../../shared/errors.ts';
 import { maskJsonText } from '../../shared/mask.ts';
 import { withArchive } from '../dependencies.ts';
+import { deskSource } from '../desk/copy.ts';
 import type { Item } from '../dynamodb/item.ts';
 import { parseAge, parseMonth } from '../eligibility.ts';
 import { type AreaChange, changeArea } from '../erasure/retention.ts';
 import { makeReceipt } from '../issue-receipt.ts';
 import { listAreas } from '../journal/area-rules.ts';
+import { findBatch } from '../journal/batches.ts';
 import type { Counts } from '../journal/runs.ts';
 import { versionsOf } from '../journal/versions.ts';
 import { receiptShape, type Statement, verifyReceipt } from '../receipts/receipt.ts';
@@ -26,6 +28,7 @@ import { archiveStatus } from '../run/status.ts';
 import { encodeMembers } from '../table/json-codec.ts';
 import { readVersions } from '../table/read-versions.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import { notArchivedText, restoreDesk, showDeskOrder } from './desk.ts';
 
 type Json = { json?: boolean };
 
@@ -50,7 +53,7 @@ export const statusCommand = (
   withArchive(context, async (archive) => {
     const status = await archiveStatus({ db: archive.pool, lake: archive.lake }, archive.request.table);
     const databaseBehind = await isBehind(archive.journal);
-    const { lastRun, batches, orders, waiting, holes, table } = status;
+    const { lastRun, batches, orders, waiting, holes, table, desk } = status;
     const counted = (counts: object): string =>
       Object.entries(counts)
         .map(
@@ -69,6 +72,7 @@ export const statusCommand = (
       table
         ? `table      ${table.rows} rows in ${table.files} files (${(table.bytes / 1e6).toFixed(1)} MB), ${table.smallFiles} below 128 KB`
         : 'table      not created yet',
+      `desk       ${desk.orders} orders in ${desk.files} files (${(desk.bytes / 1e6).toFixed(1)} MB), ${desk.waiting} waiting for removal`,
       ...holes.map((hole) => `hole       ${hole.source} ${hole.from.slice(0, 7)}: ${hole.error}`),
       ...(databaseBehind ? ['database   older than the object store: run `lastro database restored`'] : []),
     ];
@@ -148,6 +152,7 @@ type RestoreOptions = Json & {
   area?: string;
   month?: string;
   fromTable?: string;
+  desk?: boolean;
   keepDays: number;
   dryRun?: boolean;
 };
@@ -160,6 +165,7 @@ const leftOutText = (table: string, count: number): string =>
 /** Implements `lastro archive restore`. */
 export const restoreCommand = (context: CliContext, options: RestoreOptions): Promise<void> =>
   withArchive(context, async (archive) => {
+    if (options.desk) return restoreDesk(context, archive, { ...options, by: operator() });
     const { order, area, month, fromTable, keepDays } = options;
     if (!order && area === undefined && month === undefined)
       throw new ExpectedError('expected --order, --area or --month to select the orders to restore');
@@ -181,8 +187,9 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
     });
     for await (const { orderId, outcome, otherTable } of restored) {
       counts[outcome] = (counts[outcome] ?? 0) + 1;
-      if ((order && outcome === 'newer') || outcome === 'not archived')
-        context.stderr.write(`${orderId}: ${outcome}\n`);
+      if (order && outcome === 'newer') context.stderr.write(`${orderId}: ${outcome}\n`);
+      if (outcome === 'not archived')
+        context.stderr.write(`${orderId}: ${await notArchivedText(archive.pool, orderId)}\n`);
       if (otherTable === undefined) continue;
       if (order)
         context.stderr.write(
@@ -220,6 +227,8 @@ export const showCommand = (
       },
     });
     if (!version) throw new ExpectedError(`order ${orderId} is not in the archive`, 1);
+    if ((await findBatch(archive.pool, version.batchId))?.source === deskSource)
+      return showDeskOrder(context, archive, orderId, unmasked);
     for await (const { item } of readVersions(archive.lake, [version])) {
       const text = `{${encodeMembers(item)}}\n`;
       await write(context.stdout, unmasked === undefined ? maskJsonText(text) : text);

@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { type OpenedArchive, withArchive } from '../dependencies.ts';
+import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
 import { parseAge } from '../eligibility.ts';
 import type { ArchiveInput } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
@@ -13,12 +13,13 @@ import { archiveStatus } from '../run/status.ts';
 
 type SelectOptions = { olderThan?: string; area?: string; scan?: boolean; json?: boolean };
 
-const requestOf = (
+const requestOf = async (
   context: CliContext,
   archive: OpenedArchive,
   { olderThan, area, scan }: SelectOptions,
-): ArchiveRequest => ({
+): Promise<ArchiveRequest> => ({
   ...archive.request,
+  withoutTable: await lacksOrdersTable(context, archive),
   // `--older-than` replaces only the default minimum age for archiving. Ages configured for individual areas
   // still apply, since they were set deliberately.
   ...(olderThan === undefined ? {} : { olderThan: parseAge(olderThan) }),
@@ -35,11 +36,13 @@ export const planCommand = (
   withArchive(context, async (archive) => {
     const { config } = archive;
     const { readPrice = defaultPrices.readUnits, writePrice = defaultPrices.writeUnits } = options;
-    const plan = await planArchive(archive, requestOf(context, archive, options), {
+    const request = await requestOf(context, archive, options);
+    const plan = await planArchive(archive, request, {
       prices: { readUnits: readPrice, writeUnits: writePrice },
       pace: { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS },
     });
-    await writeOutput(context, options.json, plan, planText(plan));
+    const lines = [...(request.withoutTable ? [] : [planText(plan)]), `desk: ${plan.deskDue} orders are due`];
+    await writeOutput(context, options.json, plan, lines.join('\n'));
   });
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
@@ -76,6 +79,7 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
     const { olderThan, area, removeAfter, scan, compact, check } = options;
     const { table } = archive.request;
     const input: ArchiveInput = { table, area, olderThan, removeAfter: removeAfter?.toString(), scan };
+    const request = await requestOf(context, archive, options);
     const progress = openProgress(context.stderr);
     try {
       const { runId, counts } = await archiveOrders(
@@ -84,14 +88,18 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
           report: progress,
           ...(removeAfter === undefined ? {} : { removeDelayMs: removeAfter * 3_600_000 }),
         },
-        { ...requestOf(context, archive, options), input },
+        { ...request, input },
       );
       progress.end();
-      await writeOutput(context, options.json, { runId, ...counts }, countsText(runId, counts));
+      const text = request.withoutTable
+        ? `${runId}: ${deskText(counts)}`
+        : `${countsText(runId, counts)}\n${deskText(counts)}`;
+      await writeOutput(context, options.json, { runId, ...counts }, text);
     } finally {
       progress.end();
     }
-    if (compact) await compactArchive({ ...archive, table }, { which: 'paying', signal: context.signal });
+    if (compact && !request.withoutTable)
+      await compactArchive({ ...archive, table }, { which: 'paying', signal: context.signal });
     if (check) await requireNoHoles(archive);
   });
 };
@@ -109,6 +117,9 @@ const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive)
     1,
   );
 };
+
+const deskText = ({ deskArchived, deskBytes, deskChanged, deskWaiting }: Counts): string =>
+  `${deskArchived} desk orders archived and verified (${megabytes(deskBytes)}), ${deskChanged} changed during the run, ${deskWaiting} waiting for removal`;
 
 const countsText = (runId: string, counts: Counts): string =>
   `${runId}: ${counts.archived} orders archived and verified in ${counts.batches} files (${megabytes(counts.bytes)}), ${counts.removed} removed, ${counts.changed} changed during the run, ${counts.gone} already deleted, ${counts.unprovable} not safe to delete (unprovable)

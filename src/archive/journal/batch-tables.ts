@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { deskSource } from '../desk/copy.ts';
 import { tableOf } from './runs.ts';
 
 /**
@@ -13,7 +14,8 @@ export const batchTables = async (db: Db): Promise<Map<string, BatchTables>> => 
   // batch's ledger interval, whose `source` is that table followed by the area.
   const { rows } = await db.query<BatchTables & { batchId: string }>(
     `SELECT b.batch_id AS "batchId", split_part(i.source, ' ', 1) AS first, b.source AS last
-     FROM archive_batches b JOIN intervals i ON i.id = b.interval_id WHERE b.state IN ('verified', 'finished')`,
+     FROM archive_batches b JOIN intervals i ON i.id = b.interval_id WHERE b.state IN ('verified', 'finished') AND b.source <> $1`,
+    [deskSource],
   );
   return new Map(
     rows.map(({ batchId, first, last }) => [batchId, { first: tableOf(first), last: tableOf(last) }]),

@@ -42,6 +42,13 @@ export const noCounts = () => ({
    * conditional delete to compare.
    */
   unprovable: 0,
+  /** The desk's own orders, which none of the counts above includes: those whose body left PostgreSQL. */
+  deskArchived: 0,
+  /** Desk orders that changed after they were read, and stay whole. */
+  deskChanged: 0,
+  /** Desk orders that have a verified copy, and stay whole until the deletion delay has passed. */
+  deskWaiting: 0,
+  deskBytes: 0,
   seconds: 0,
 });
 
@@ -61,10 +68,15 @@ export const sourceOf = (table: string): string => `dynamodb:${table}`;
 /** Returns the table name in a `dynamodb:<table>` string; the inverse of `sourceOf`. */
 export const tableOf = (source: string): string => source.slice(sourceOf('').length);
 
-/** Returns the `source` value under which the ledger tracks one area's orders in a DynamoDB table. */
-export const ledgerSource = (table: string, areaId: string): string => `${sourceOf(table)} ${areaId}`;
+export type ArchiveRun = Pick<LeasedRun, 'runId' | 'fence' | 'at'> & {
+  readonly table: string;
+  /** The source whose orders are being archived, if it is not the table. */
+  readonly source?: string;
+};
 
-export type ArchiveRun = Pick<LeasedRun, 'runId' | 'fence' | 'at'> & { readonly table: string };
+/** Returns the `source` value under which the ledger tracks one area's orders. */
+const ledgerSource = ({ table, source = sourceOf(table) }: ArchiveRun, areaId: string): string =>
+  `${source} ${areaId}`;
 
 /**
  * Starts the ledger interval for one area and creation month. The interval may be newly planned, finished but
@@ -75,7 +87,7 @@ export const startWindow = async (
   run: ArchiveRun,
   { areaId, month }: { areaId: string; month: Date },
 ): Promise<string> => {
-  const source = ledgerSource(run.table, areaId);
+  const source = ledgerSource(run, areaId);
   const { intervals } = await ledger.plan(tx, { pipeline, source, windows: [monthOf(month)] });
   const interval = intervals[0] as ledger.Interval;
   return restartWindow(tx, run, interval);
@@ -127,7 +139,7 @@ export const saveScan = async (db: Db, table: string, position: ScanPosition | n
  */
 const planEmptyMonths = async (tx: Tx, run: ArchiveRun): Promise<void> => {
   for (const { source, from, to } of await findGaps(tx, { pipeline })) {
-    if (!source.startsWith(ledgerSource(run.table, ''))) continue;
+    if (!source.startsWith(ledgerSource(run, ''))) continue;
     const windows: ledger.Window[] = [];
     for (let month = monthOf(from); month.from < to; month = monthOf(month.to)) windows.push(month);
     await ledger.plan(tx, { pipeline, source, windows });
@@ -151,12 +163,7 @@ export const closeEmptyWindows = async (
      WHERE pipeline = $1 AND (source = $2 OR ($2::text IS NULL AND starts_with(source, $3))) AND state <> 'done'
        AND run_id IS DISTINCT FROM $4
        AND NOT EXISTS (SELECT FROM archive_batches b WHERE b.interval_id = i.id AND b.state = 'committed')`,
-    [
-      pipeline,
-      areaId === undefined ? null : ledgerSource(run.table, areaId),
-      `${sourceOf(run.table)} `,
-      run.runId,
-    ],
+    [pipeline, areaId === undefined ? null : ledgerSource(run, areaId), ledgerSource(run, ''), run.runId],
   );
   for (const { id } of rows) {
     const interval = await ledger.readInterval(tx, id);

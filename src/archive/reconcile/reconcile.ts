@@ -6,6 +6,7 @@ import { LeaseHeldError } from '../../platform/ledger/leases.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { readText } from '../../platform/store/store.ts';
+import { missingDeskFiles } from '../desk/files.ts';
 import { dropLookup, finishErasures, type PurgeDeps } from '../erasure/purge.ts';
 import { finishedEntry, rejectBatch } from '../journal/batches.ts';
 import { erasedEntry, eraseReceipts } from '../journal/receipts.ts';
@@ -105,7 +106,7 @@ export const reconcileArchive = async (
   const undone =
     request.writesStore && rolledForward ? await undoUnsigned(deps, backlog) : { batches: 0, problems: [] };
   if (await isUnreadable(lake, orderLookupTable)) await dropLookup(deps.pool);
-  const problems = [...recovered.problems, ...undone.problems];
+  const problems = [...recovered.problems, ...undone.problems, ...(await missingDeskFiles(pool, lake.store))];
   return {
     rolledForward,
     ...recovered,

@@ -210,7 +210,7 @@ const dueForRemoval = async ({ deps, run }: RunContext, intervalId: string): Pro
   return open.filter((batch) => batch.intervalId === intervalId && mayRemove(batch, deps.clock()));
 };
 
-const mayRemove = (batch: Batch, now: Date): boolean =>
+export const mayRemove = (batch: Batch, now: Date): boolean =>
   batch.state === 'verified' && batch.removeAfter !== null && batch.removeAfter <= now;
 
 const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => {

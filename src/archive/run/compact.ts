@@ -16,6 +16,7 @@ import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { runLease, runLeaseTtlMs } from '../../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { holderName, withLease } from '../../platform/ledger/leases.ts';
+import { deskSource } from '../desk/copy.ts';
 import { hashBytes } from '../dynamodb/item.ts';
 import { pipeline } from '../journal/runs.ts';
 import { compactOrderLookup, refreshOrderLookup } from '../table/lookup-index.ts';
@@ -135,8 +136,8 @@ const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, Wind
     `SELECT (extract(year FROM month) - 1970)::int * 12 + extract(month FROM month)::int - 1 AS month, area_id,
        bool_or(state = 'committed') AS "isUnproven",
        max(archived_at) < clock_timestamp() - $1 * interval '1 ms' AS "isQuiet"
-     FROM archive_batches GROUP BY 1, 2`,
-    [quietMs],
+     FROM archive_batches WHERE source <> $2 GROUP BY 1, 2`,
+    [quietMs, deskSource],
   );
   return new Map(rows.map((row) => [partitionKey([row.month, row.area_id]), row]));
 };

@@ -26,13 +26,29 @@ export type Failpoint =
   | 'before-remap'
   | 'before-remove'
   | 'after-remove'
-  | 'after-finish';
+  | 'after-finish'
+  | DeskFailpoint;
+
+export const deskFailpoints = [
+  'desk-after-read',
+  'desk-after-write',
+  'desk-after-publish',
+  'desk-before-commit',
+  'desk-after-commit',
+  'desk-before-remove',
+  'desk-during-remove',
+  'desk-after-remove',
+] as const;
+
+export type DeskFailpoint = (typeof deskFailpoints)[number];
 
 export type Report = {
   /** Reports the number of orders read so far, and how many of them are due for archiving. */
   readonly selected?: (read: number, due: number) => void;
   readonly proven?: (areaId: string, month: Date, orders: number) => void;
   readonly removed?: (orders: number) => void;
+  /** Reports the number of desk orders archived so far. */
+  readonly deskArchived?: (orders: number) => void;
   /** Reports a warning that does not stop the run. */
   readonly notice?: (message: string) => void;
 };
@@ -78,6 +94,8 @@ export type ArchiveDeps = {
 export type ArchiveRequest = {
   /** Name of the table in DynamoDB. */
   readonly table: string;
+  /** The installation has no such table, so only the desk's orders are archived. */
+  readonly withoutTable?: boolean;
   readonly olderThan: Age;
   /** Minimum age for archiving in individual areas, which overrides the default in `olderThan`. */
   readonly areaAges: ReadonlyMap<string, Age>;

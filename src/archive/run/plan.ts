@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { countDueDeskOrders } from '../desk/due.ts';
 import { textOf } from '../dynamodb/item.ts';
 import { itemBytes } from '../dynamodb/item-size.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
@@ -38,8 +39,7 @@ export const planArchive = async (
   { prices = defaultPrices, pace }: { prices?: typeof defaultPrices; pace: typeof defaultPrices },
 ) => {
   const now = clock();
-  const { cutoff, ...selection } = await selectionOf(table, request, now);
-  const { facts } = selection;
+  const selection = request.withoutTable ? undefined : await selectionOf(table, request, now);
   const found = new Map<string, Window>();
   const total = {
     read: 0,
@@ -50,27 +50,29 @@ export const planArchive = async (
     unfit: 0,
     restored: 0,
     waiting: 0,
-    unindexed: unindexedOf(facts),
+    unindexed: selection ? unindexedOf(selection.facts) : 0,
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
   const warnings = openWarnings(request.table, notice);
   let [readUnits, writeUnits] = [0, 0];
-  for await (const { items } of selectOrders(table, { ...selection, segments })) {
-    for (const order of await classifyOrders(pool, items, { cutoff, now, table: request.table })) {
-      const bytes = itemBytes(order.item);
-      readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
-      total.read++;
-      warnings.add(order);
-      if (order.verdict === 'due' || order.verdict === 'again') {
-        total.due++;
-        writeUnits += Math.ceil(bytes / 1_024);
-        add(found, order.row, bytes);
-      } else total[order.verdict === 'unprovable' ? 'waiting' : order.verdict]++;
-      const status = textOf(order.item.status_ordem) ?? '';
-      if (order.verdict === 'unknown') unknownStatuses[status] = (unknownStatuses[status] ?? 0) + 1;
+  if (selection)
+    for await (const { items } of selectOrders(table, { ...selection, segments })) {
+      const { cutoff, facts } = selection;
+      for (const order of await classifyOrders(pool, items, { cutoff, now, table: request.table })) {
+        const bytes = itemBytes(order.item);
+        readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
+        total.read++;
+        warnings.add(order);
+        if (order.verdict === 'due' || order.verdict === 'again') {
+          total.due++;
+          writeUnits += Math.ceil(bytes / 1_024);
+          add(found, order.row, bytes);
+        } else total[order.verdict === 'unprovable' ? 'waiting' : order.verdict]++;
+        const status = textOf(order.item.status_ordem) ?? '';
+        if (order.verdict === 'unknown') unknownStatuses[status] = (unknownStatuses[status] ?? 0) + 1;
+      }
     }
-  }
   warnings.end();
 
   const windows = [...found.values()]
@@ -85,6 +87,8 @@ export const planArchive = async (
   return {
     windows,
     total,
+    /** The desk's own orders that are due. The other figures are about DynamoDB. */
+    deskDue: await countDueDeskOrders(pool, request, now),
     unknownStatuses,
     bytes: windows.reduce((sum, each) => sum + each.bytes, 0),
     objects: windows.reduce((sum, each) => sum + each.objects, 0),

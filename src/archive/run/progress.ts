@@ -25,6 +25,7 @@ export const openProgress = (stream: ProgressStream): Report & { end: () => void
       state.removed += orders;
       show();
     },
+    deskArchived: (orders) => line.show(() => `${orders} desk orders archived`),
     notice: line.notice,
     end: line.end,
   };

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { deskSource } from '../desk/copy.ts';
 import { type BatchTables, batchTables } from '../journal/batch-tables.ts';
 import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
 
@@ -83,9 +84,9 @@ const sourceTable = (
 const archivedIds = async (db: Db, { areaId, month }: RestoreSelection): Promise<string[]> => {
   const { rows } = await db.query<{ id: string }>(
     `SELECT DISTINCT r.ordem_id AS id FROM archive_receipts r JOIN archive_batches b USING (batch_id)
-     WHERE r.ordem_id IS NOT NULL AND ($1::text IS NULL OR b.area_id = $1) AND ($2::date IS NULL OR b.month = $2)
+     WHERE r.ordem_id IS NOT NULL AND b.source <> $3 AND ($1::text IS NULL OR b.area_id = $1) AND ($2::date IS NULL OR b.month = $2)
      ORDER BY 1`,
-    [areaId ?? null, month?.toISOString().slice(0, 10) ?? null],
+    [areaId ?? null, month?.toISOString().slice(0, 10) ?? null, deskSource],
   );
   return rows.map(({ id }) => id);
 };

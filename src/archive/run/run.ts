@@ -8,6 +8,7 @@ import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { publishJournal } from '../../platform/journal/journal.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { archiveDeskOrders } from '../desk/run.ts';
 import { openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../journal/runs.ts';
 import { remapArchived } from '../mapping/remap.ts';
@@ -43,7 +44,7 @@ const maxClockError = 5 * 60_000;
 /**
  * Archives every due order: select, write to the lake, commit, verify, delete. After a crash at any point,
  * each order is in DynamoDB or verified in the lake, and no version is in the lake twice. Only one run per
- * table can be active.
+ * table can be active. It archives the desk's own orders first.
  * @throws ExpectedError or DatabaseBehindError before anything is done
  * @throws LeaseHeldError
  * @throws RunCancelledError
@@ -53,7 +54,7 @@ const maxClockError = 5 * 60_000;
  * others are archived
  */
 export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest): Promise<Archived> => {
-  requireTransactions(deps.lake, 'the archive');
+  if (!request.withoutTable) requireTransactions(deps.lake, 'the archive');
   await requireClock(deps);
   await publishJournal(deps.journal);
   const { pool } = deps;
@@ -79,7 +80,12 @@ export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest):
     async (held) => {
       const { runId } = held;
       const report = recorded(held, deps.report);
-      await archiveAll({ ...deps, report }, { ...request, signal: held.signal }, { ...held, table }, counts);
+      await archiveBothSources(
+        { ...deps, report },
+        { ...request, signal: held.signal },
+        { ...held, table },
+        counts,
+      );
       await publishJournal(deps.journal);
       takeTime();
       await transaction(pool, (tx) => held.finish(tx, { counts }));
@@ -94,6 +100,10 @@ const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report =>
   selected: (read, due) => {
     progress({ done: read, unit: 'orders read' });
     report.selected?.(read, due);
+  },
+  deskArchived: (orders) => {
+    progress({ done: orders, unit: 'desk orders archived' });
+    report.deskArchived?.(orders);
   },
   notice: (message) => {
     note(message);
@@ -110,6 +120,13 @@ const requireClock = async ({ pool, clock }: ArchiveDeps): Promise<void> => {
     `this machine's clock differs from the database's by ${Math.round(difference / 1_000)} s (max 300 s). A wrong clock could archive recent orders; correct it and run again`,
     1,
   );
+};
+
+/** A failure in the desk's orders is thrown last, so that it does not keep orders in DynamoDB. */
+const archiveBothSources: typeof archiveAll = async (deps, request, run, counts) => {
+  const [desk] = await Promise.allSettled([archiveDeskOrders(deps, request, run, counts)]);
+  if (!request.withoutTable) await archiveAll(deps, request, run, counts);
+  if (desk.status === 'rejected') throw desk.reason;
 };
 
 const archiveAll = async (

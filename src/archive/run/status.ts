@@ -2,6 +2,7 @@ import { ancestry, findTable, type Lake, tableFiles } from '../../lake/lake.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { deskSource } from '../desk/copy.ts';
 import { type Outcome, openOutcomes } from '../journal/receipts.ts';
 import { type Counts, pipeline, sourceOf } from '../journal/runs.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
@@ -58,7 +59,20 @@ export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table:
       error: interval?.error ?? null,
     })),
     table: await tableSize(lake),
+    desk: await deskSize(db),
   };
+};
+
+type DeskSize = { orders: number; waiting: number; files: number; bytes: number };
+
+/** Counts the desk's archived orders, those that await the deletion delay, and their files. */
+const deskSize = async (db: Db): Promise<DeskSize> => {
+  const { rows } = await db.query<DeskSize>(
+    `SELECT * FROM (SELECT count(archived_at)::int AS orders, (count(*) - count(archived_at))::int AS waiting FROM archived_copies) o,
+       (SELECT count(*)::int AS files, coalesce(sum(bytes), 0)::float8 AS bytes FROM archive_batches WHERE source = $1 AND files <> '{}') f`,
+    [deskSource],
+  );
+  return rows[0] as DeskSize;
 };
 
 const tableSize = async (lake: Lake) => {

@@ -171,9 +171,9 @@ export const rootKey = (batchId: string): string => `${rootsFolder}${batchId}.jw
 export const publishRoot = async (
   { store, keys }: { store: Store; keys: SigningKeys },
   statement: Statement,
+  publishedKey = rootKey(statement.batch),
 ): Promise<{ statement: string; publishedKey: string }> => {
   const signed = await signStatement(keys, statement);
-  const publishedKey = rootKey(statement.batch);
   try {
     await store.put(publishedKey, signed, { ifNoneMatch: true });
     return { statement: signed, publishedKey };
@@ -208,7 +208,7 @@ const faultOf =
  * match the Merkle root in it.
  * @throws VerificationError
  */
-const requireStatement = async (
+export const requireStatement = async (
   { lake, jwks }: { lake: Lake; jwks: PublicJwks },
   batch: Batch,
   receipts: Receipts,

@@ -68,7 +68,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       load: () => import('../../reports/cli.ts'),
     },
     archive: {
-      about: 'move old orders from DynamoDB to the lake, with receipts',
+      about: 'archive old orders of the desk and DynamoDB, with receipts',
       load: () => import('./archive.ts'),
     },
     consorcio: {

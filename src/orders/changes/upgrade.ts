@@ -1,3 +1,4 @@
+import { recallOrder } from '../../archive/archive.ts';
 import type { Log } from '../../platform/log.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
@@ -13,6 +14,7 @@ const uncheckedSql = 'is_open AND recorded_hold IS NULL AND versao_decisao IS DI
 
 /** Marks an open order of an earlier release for a recheck if this release would have decided it differently. */
 export const checkEarlierDecision = async (deps: RevalidationDeps, orderKey: string): Promise<void> => {
+  await recallOrder(deps, orderKey);
   const now = deps.clock();
   const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: 0 });
   if (!loaded) return;

@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
-import type { Pool } from 'pg';
 import { z } from 'zod';
+import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import { inBrasilia } from '../../platform/http/confirmation-page.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
 import type { Verdict } from '../../quorum/contract.ts';
 import { verifyCertificate } from '../../quorum/quorum.ts';
@@ -69,7 +70,7 @@ type PartyRow = {
 };
 
 /** Finds the current or superseded decision whose PDF has this verification code. */
-const findDecision = async (db: Pool, orderKey: string, code: string) => {
+const findDecision = async (db: Db, orderKey: string, code: string) => {
   const { rows } = await db.query<PartyRow>(
     `SELECT decisao, max(decisao) OVER () AS ultima, veredito, certificado, saida::json->>'stableUntil' AS estavel FROM (
        SELECT NULL::int AS decisao, parte, veredito, certificado, saida FROM partes WHERE envelope_id = $1
@@ -89,16 +90,32 @@ const findDecision = async (db: Pool, orderKey: string, code: string) => {
   return undefined;
 };
 
+/** Like `findDecision`, in the archive. A wrong code reads no file, because anybody may call the endpoint. */
+const findArchivedDecision = async (deps: ArchivedOrderDeps, orderKey: string, code: string) => {
+  const bytes = Buffer.from(code.replaceAll('-', ''), 'hex');
+  const { rowCount } = await deps.db.query(
+    'SELECT FROM archived_orders WHERE envelope_id = $1 AND length($2::bytea) = 10 AND position($2 IN codes) > 0',
+    [orderKey, bytes],
+  );
+
+  const find = (db: Db) => findDecision(db, orderKey, code);
+  // The order may have been recalled since the caller looked for it in the database.
+  return rowCount ? readWholeOrders(deps, [orderKey], find) : find(deps.db);
+};
+
 /**
  * Verifies a document's code for the public endpoint.
  * @throws Problem `not-found`, whether the order or the code is wrong
  */
 export const confirm = async (
-  { db, jwks, clock }: { db: Pool; jwks: () => Promise<PublicJwks>; clock: () => Date },
+  { db, store, jwks, clock }: ArchivedOrderDeps & { jwks: () => Promise<PublicJwks>; clock: () => Date },
   orderKey: string,
   code: string,
 ): Promise<Confirmation> => {
-  const found = isOrderKey(orderKey) ? await findDecision(db, orderKey, code) : undefined;
+  const found = isOrderKey(orderKey)
+    ? ((await findDecision(db, orderKey, code)) ??
+      (await findArchivedDecision({ db, store }, orderKey, code)))
+    : undefined;
   const verified = found && (await verifyCertificate({ jwks: await jwks() }, found.certificado));
   const signing = verified?.valid && (await readSigning(db, orderKey));
   if (!found || !verified?.valid || !signing || (found.veredito === 'undetermined' && signing.state === null))

@@ -1,11 +1,15 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
+import { archiveDesk } from '../../../test/archive/desk-archive.ts';
 import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';
 import { eventually } from '../../../test/services/desk.ts';
 import { exportNow } from '../../../test/services/export-now.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import { publicJwks } from '../../platform/security/signing-keys.ts';
+import { verifyDocument } from '../../quorum/certificate/verify-order.ts';
 import type { ReportView } from '../../reports/view.ts';
 import { assemble } from '../assembly/assembly.ts';
+import { codeOf } from '../document/confirmation.ts';
 import type { OrderSummary } from '../view/summary.ts';
 import type { OrderView } from '../view/view.ts';
 import { announceOutdated, expireOverdue } from './deadlines.ts';
@@ -257,3 +261,81 @@ it('the lake and the dashboard show the same states, and follow a later hold', a
   await desk.store({ cnpj: named('open').requester.document, name: 'Empresa', active: false });
   expect(await onHold()).toBe(4);
 });
+
+const reportRows = async (kind: string, from: string): Promise<object[]> => {
+  const as = await desk.own('reports:read reports:write');
+  const lines = (await report(as, { kind, parameters: { areaId: 'JUR01' }, from }))
+    .toString()
+    .split('\n')
+    .filter(Boolean);
+  return lines.map((line) => ({ ...JSON.parse(line), arquivado_em: undefined }));
+};
+
+/** Everything that readers get of the orders, without the time of archiving. A new `from` makes new reports. */
+const readEverything = async (from: string) => {
+  const shown = await Promise.all(orders.map(desk.read));
+  const certified = shown.flatMap(({ orderKey, certificate, signing }) =>
+    [certificate, ...(signing?.otherDecisions.map((other) => other.certificate) ?? [])].flatMap((one) =>
+      one ? `/v1/orders/${orderKey}/verification/${codeOf(one)}` : [],
+    ),
+  );
+
+  const documents = [];
+  for (const { orderKey } of shown.filter(({ certificate }) => certificate)) {
+    const headers = { authorization: `Bearer ${await desk.own()}` };
+    const response = await fetch(`${desk.url}/v1/orders/${orderKey}/document`, { headers });
+    const verified = await verifyDocument(
+      publicJwks(desk.parts.keys),
+      Buffer.from(await response.arrayBuffer()),
+    );
+    documents.push({
+      ...verified,
+      document: 'document' in verified && { ...verified.document, issuedAt: null },
+    });
+  }
+
+  const reports: Record<string, object[]> = {};
+  for (const kind of [
+    'area-orders',
+    'order-rules',
+    'order-metadata',
+    'order-notifications',
+    'orders-overview',
+  ])
+    reports[kind] = await reportRows(kind, from);
+
+  return {
+    orders: [...shown, ...(await list(''))].map((order) => ({ ...order, archivedAt: null })),
+    checks: await Promise.all(
+      certified.map(async (path) => ({
+        ...(await desk.call<{ keyId?: string }>('GET', path, { as: null })).body,
+        requestId: null,
+      })),
+    ),
+    documents,
+    reports,
+  };
+};
+
+it('archiving changes no order, list, document, public check or report row, and reading brings no order back', async () => {
+  await desk.settle();
+  await desk.db.query(
+    `INSERT INTO notificacoes (envelope_id, destinatario, modelo, notificacao_id, enviada_em)
+     SELECT DISTINCT envelope_id, pessoa_id, 'signature_requested', envelope_id || pessoa_id, now() FROM participantes WHERE signatario`,
+  );
+  const before = await readEverything('2020-01-01T00:00:00Z');
+
+  await archiveDesk(desk);
+  const after = await readEverything('2020-01-02T00:00:00Z');
+
+  expect(after).toEqual(before);
+  expect(before.reports['area-orders']).toHaveLength(orders.length);
+  expect(JSON.stringify(before.reports['order-rules'])).toContain('diretor');
+  expect(before.reports['order-notifications']).not.toEqual([]);
+  // An order that ran out of time has a certificate, but no decision to confirm.
+  expect(after.checks.filter(({ keyId }) => !keyId)).toHaveLength(1);
+  expect(new Set(after.documents.map(({ status }) => status))).toEqual(new Set(['verified']));
+  // Only the orders that wait for a partner or a reviewer stay whole.
+  const whole = (await list('')).filter(({ archivedAt }) => archivedAt === null);
+  expect(namesOf(whole)).toEqual(['review', 'partnerDown', 'heldForReview']);
+}, 180_000);

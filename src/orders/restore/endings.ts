@@ -1,7 +1,9 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
+import { recallOrder } from '../../archive/archive.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
 import { readActing } from '../assembly/limit-charges.ts';
 import { applyEvent, type LifecycleDeps } from '../lifecycle/apply-event.ts';
@@ -24,7 +26,11 @@ export type Ended = z.output<typeof endedEntry>;
 /** Returns the API signing state for a journal entry. */
 export const stateOf = ({ event }: Ended): string => (event === 'not_signed' ? 'withdrawn' : event);
 
-export type ReplayDeps = LifecycleDeps & { readonly db: Pool; readonly idOf: PersonIds };
+export type ReplayDeps = LifecycleDeps & {
+  readonly db: Pool;
+  readonly store: Store;
+  readonly idOf: PersonIds;
+};
 
 type Ending = OrderEvent<'signed' | 'withdrawn' | 'expired'>;
 
@@ -87,8 +93,12 @@ const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
  * it is not offered for signing again. Returns the order's resulting state, or undefined if it does not
  * exist.
  */
-export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undefined> =>
-  transaction(deps.db, async (tx) => {
+export const endAgain = async (deps: ReplayDeps, ended: Ended): Promise<string | undefined> => {
+  // Signatures are charged against limits according to the order's decision.
+  if (ended.event === 'signed' && (await readSigning(deps.db, ended.order))?.state === 'awaiting_signatures')
+    await recallOrder(deps, ended.order);
+
+  return transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, ended.order, { lock: true });
     if (!order) return undefined;
     const actor = { author: 'lastro', requestId: newId('req', deps.clock()) };
@@ -98,3 +108,4 @@ export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undef
     await applyEvent(deps, tx, order, ending, actor);
     return ending.type;
   });
+};

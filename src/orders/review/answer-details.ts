@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import type { OpenCeiling } from '../../mandates/mandates.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { maskEmail } from '../../shared/mask.ts';
 import { type StoredParty, storedPartiesSql } from '../view/stored-parties.ts';
@@ -48,11 +48,14 @@ const detailsOf = (
  * Replaces each stored review answer with its readable details, using the names of people and groups from the
  * reviewed order.
  */
-export const withAnswerDetails = async (db: Db, ceilings: readonly OpenCeiling[]) => {
-  const { rows } = await db.query<{ orderKey: string; parties: StoredParty[] }>(
-    `SELECT envelope_id AS "orderKey", coalesce(e.held_parties, ${storedPartiesSql}) AS parties
+export const withAnswerDetails = async (deps: ArchivedOrderDeps, ceilings: readonly OpenCeiling[]) => {
+  const orderKeys = ceilings.map(({ orderKey }) => orderKey);
+  const { rows } = await readWholeOrders(deps, orderKeys, (db) =>
+    db.query<{ orderKey: string; parties: StoredParty[] }>(
+      `SELECT envelope_id AS "orderKey", coalesce(e.held_parties, ${storedPartiesSql}) AS parties
      FROM order_states e WHERE envelope_id = ANY ($1)`,
-    [ceilings.map(({ orderKey }) => orderKey)],
+      [orderKeys],
+    ),
   );
   const partiesOf = new Map(rows.map(({ orderKey, parties }) => [orderKey, parties]));
   return ceilings.map((ceiling) => ({

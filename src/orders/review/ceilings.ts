@@ -46,7 +46,10 @@ const exampleId = 'rev_01KAPZ3V9W7H2M5T8QXR4C6DNE';
  * Registers the routes by which a second person approves the amount limit of a stored review answer, if that
  * limit exceeds the reviewed order's amount.
  */
-export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>): void => {
+export const addCeilingRoutes = (
+  app: App,
+  { db, store, clock }: Pick<OrdersDeps, 'db' | 'store' | 'clock'>,
+): void => {
   app.get(
     '/v1/reviews/ceilings',
     operation('orders:review', {
@@ -57,7 +60,7 @@ export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' 
     }),
     async (request) => ({
       items: await withAnswerDetails(
-        db,
+        { db, store },
         await listOpenCeilings(db, { areas: visibleAreas(principalOf(request)), at: clock() }),
       ),
     }),

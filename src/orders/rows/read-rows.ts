@@ -1,5 +1,8 @@
+import type { Pool } from 'pg';
+import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import type { Condition, Predicate } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Store } from '../../platform/store/store.ts';
 import { type DeskOrderRow, rowColumns } from './row.ts';
 
 type Field = keyof DeskOrderRow;
@@ -52,11 +55,33 @@ const selectRows = async <Name extends Field>(
   );
 };
 
+/** The fields that read an order's decisions or notifications, which leave the database when it is archived. */
+const bodyFields: readonly Field[] = ['regras_ordem', 'notificacoes_ordem', 'logs_eventos_participante'];
+
 const pageRows = 2_000;
 
-/** Streams the selected orders' rows by id. Each order appears once, as of when its page was read. */
+/** Fewer, because the statement gets the whole body of each archived order. */
+const pageRowsWithBodies = 200;
+
+async function* readWholeRows<Name extends Field>(
+  deps: ArchivedOrderDeps,
+  fields: readonly Name[],
+  orders: readonly Pick<DeskOrderRow, 'ordem_id'>[],
+): AsyncGenerator<Pick<DeskOrderRow, Name>> {
+  for (let at = 0; at < orders.length; at += pageRowsWithBodies) {
+    const keys = orders.slice(at, at + pageRowsWithBodies).map(({ ordem_id }) => ordem_id);
+    yield* await readWholeOrders(deps, keys, (db) =>
+      selectRows(db, fields, 'WHERE e.envelope_id = ANY ($1) ORDER BY e.envelope_id', [keys]),
+    );
+  }
+}
+
+/**
+ * Streams the selected orders' rows by id. Each order appears once, as of when its page was read. Without a store,
+ * the rows of archived orders lack what is in their bodies.
+ */
 export async function* readOrderRows<Name extends Field>(
-  db: Db,
+  { db, store }: { db: Pool; store: Store | null },
   { predicate, clients }: RowSelection,
   { fields, signal }: { fields: readonly Name[]; signal: AbortSignal },
 ): AsyncGenerator<Pick<DeskOrderRow, Name | 'ordem_id'>> {
@@ -69,11 +94,13 @@ export async function* readOrderRows<Name extends Field>(
   ];
   const rest = `WHERE ${conditions.join(' AND ')} ORDER BY e.envelope_id LIMIT ${pageRows}`;
   const names = [...new Set<Name | 'ordem_id'>(['ordem_id', ...fields])];
+  const needsBodies = store !== null && names.some((name) => bodyFields.includes(name));
 
   for (let after = ''; ; ) {
     signal.throwIfAborted();
-    const rows = await selectRows(db, names, rest, values.with(0, after));
-    yield* rows;
+    const page = values.with(0, after);
+    const rows = await selectRows(db, needsBodies ? ['ordem_id'] : names, rest, page);
+    yield* needsBodies ? readWholeRows({ db, store }, names, rows) : rows;
 
     const last = rows.at(-1);
     if (!last || rows.length < pageRows) return;

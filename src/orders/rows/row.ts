@@ -20,7 +20,7 @@ export type OrderOutcome = OrderOverview & {
 };
 
 /** A desk order with the archive's columns. `status_ordem` is the outcome of its first decision. */
-export type DeskOrderRow = OrderRow & OrderOutcome;
+export type DeskOrderRow = OrderRow & OrderOutcome & { readonly arquivado_em: Date | null };
 
 const commonStatuses: Readonly<Record<OrderState, string>> = {
   deciding: 'pendente',
@@ -78,6 +78,7 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
       '_atributos', json_build_object('papel', papel)) ORDER BY n)::text FROM (${participantsSql}) p)`),
   logs_eventos_participante: participantEvents,
   versao: selected('NULL'),
+  arquivado_em: selected('(SELECT archived_at FROM archived_copies c WHERE c.envelope_id = e.envelope_id)'),
 
   ...overviewColumns,
   status_comum: computed('e.state', (state: OrderState) => commonStatuses[state]),

@@ -1,3 +1,4 @@
+import { recallOrder } from '../../archive/archive.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { notificationQueue } from '../assembly/notification.ts';
 import { actorOf, type Reader } from '../callers.ts';
@@ -46,6 +47,7 @@ export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: str
   const found = await readSigning(deps.db, orderKey);
   if (!isRefused) assertAwaiting(found);
   if (!found?.notifies) throw conflict('notifications_disabled', 'This area notifies its signers itself.');
+  if (found.isArchived) await recallOrder(deps, orderKey);
   if (!isRefused) {
     if (needsReplay(found)) await checkEarlierDecision(deps, orderKey);
     await markAffectedOrders(deps.db);

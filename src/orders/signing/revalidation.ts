@@ -1,6 +1,8 @@
+import { recallOrder } from '../../archive/archive.ts';
 import { isOnlyFromMandates } from '../../mandates/mandates.ts';
 import type { PartnerName } from '../../partners/partners.ts';
 import { preparing, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import type { Store } from '../../platform/store/store.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
@@ -24,6 +26,7 @@ export type RevalidationDeps = Pick<
   'db' | 'jobs' | 'partners' | 'clock' | 'idOf' | 'keys' | 'sqsUrl'
 > & {
   decisions: Pick<AssemblyDeps['decisions'], 'decide'>;
+  store: Store;
 };
 
 type Options = Actor & {
@@ -184,7 +187,7 @@ const commit = async (
 /**
  * Checks a decided order against the current signing powers, and stores the result: which signatures count, a
  * new decision, the start or end of a hold, or the contradiction flag of a signed order. An order past its
- * deadline expires instead. Safe to interrupt, retry and run concurrently.
+ * deadline expires instead. An archived order is brought back first. Safe to interrupt, retry and run concurrently.
  * @throws Problem `partner-unavailable`, unless `cause` is `change` or `signatures`, in which case the check
  * is retried later
  */
@@ -197,6 +200,10 @@ export const revalidate = async (
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     const before = await readSigning(deps.db, orderKey);
     if (!before) return;
+    if (before.isArchived) {
+      await recallOrder(deps, orderKey);
+      continue;
+    }
     const now = deps.clock();
     if (isOverdue(before, now) && (await expireOverdue(deps, orderKey)) > 0) continue;
     if (!isDue(before, cause, now)) return cause === 'change' ? finishRecheck(deps.db, before) : undefined;

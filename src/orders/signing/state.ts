@@ -77,6 +77,8 @@ export type SigningRow = {
   markedAt: string | null;
   /** True if a mandate or partner change affects the order and has not been processed yet. */
   isChanged: boolean;
+  /** The order's evidence and decisions are in the archive. */
+  isArchived: boolean;
 };
 
 /** The columns of `order_states` that a transition needs. */
@@ -92,6 +94,7 @@ const signingSql = prepared(
      (parametros->>'notifyParticipants')::boolean AS notifies, data_criacao AS "createdAt", versao_decisao AS release,
      (SELECT max(em) FROM usos_de_limite u WHERE u.envelope_id = $1) AS "chargedAt",
      EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1) AS "hasSignatures",
+     EXISTS (SELECT FROM archived_orders a WHERE a.envelope_id = $1) AS "isArchived",
      r.marcada_em::text AS "markedAt", coalesce(r.mudou, false) AS "isChanged"
    FROM order_states e LEFT JOIN reconferencias r USING (envelope_id) WHERE envelope_id = $1`,
 );

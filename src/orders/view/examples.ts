@@ -32,6 +32,7 @@ export const draftExample = {
   createdAt: '2026-11-22T12:00:00.000Z',
   decideBy: '2026-11-25T12:00:00.000Z',
   decidedAt: null,
+  archivedAt: null,
 };
 
 export const summaryExample = {

@@ -37,13 +37,11 @@ export const missingOrder = async (
  * @throws Problem `not-found`, also for another area's order, so that its existence is not disclosed
  */
 export const getOrder = async (
-  deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
+  deps: Pick<OrdersDeps, 'db' | 'store' | 'archivedOrder'>,
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
   orderKey: string,
 ): Promise<OrderView> => {
-  const order = isOrderKey(orderKey)
-    ? await readOrder(preparing(deps.db), orderKey, visibleAreas(principal), voice)
-    : null;
+  const order = isOrderKey(orderKey) ? await readOrder(deps, orderKey, visibleAreas(principal), voice) : null;
   if (order) return order;
   throw await missingOrder(deps, { principal }, orderKey);
 };

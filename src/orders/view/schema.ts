@@ -64,6 +64,9 @@ const createdOrder = z.object({
   createdAt: instant,
   decideBy: instant,
   decidedAt: instant.nullable(),
+  archivedAt: instant
+    .nullable()
+    .describe('When its evidence moved to the archive. It can be read and signed as before.'),
 });
 
 const orderSummary = createdOrder.extend({

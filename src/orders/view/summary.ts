@@ -31,6 +31,7 @@ export type SummaryRow = {
   data_criacao: Date;
   prazo_decisao: Date;
   decidido_em: Date | null;
+  archived_at: Date | null;
   nomes: Record<string, string | null>;
   autor: string | null;
   combinacoes: number | null;
@@ -49,6 +50,7 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.state, e.first_status
      (SELECT nome FROM partes p WHERE p.envelope_id = e.envelope_id AND p.documento = d.documento LIMIT 1),
      (SELECT nome FROM empresas c WHERE c.cnpj = d.documento)))
    FROM (SELECT e.requisitante_id UNION SELECT g->>'document' FROM jsonb_array_elements(e.pedido->'guarantors') g) AS d (documento)) AS nomes,
+  (SELECT archived_at FROM archived_copies c WHERE c.envelope_id = e.envelope_id) AS archived_at,
   (SELECT nome FROM usuarios_portal u WHERE u.usuario_id = e.criado_por) AS autor,
   (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes,
   ${progressSql} AS progress`;
@@ -83,5 +85,6 @@ export const summaryOf = (row: SummaryRow): OrderSummary => {
     updatedAt: row.data_atualizacao.toISOString(),
     decideBy: row.prazo_decisao.toISOString(),
     decidedAt: row.decidido_em?.toISOString() ?? null,
+    archivedAt: row.archived_at?.toISOString() ?? null,
   };
 };

@@ -1,5 +1,6 @@
+import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import { isRevoked, type MandateProvenance } from '../../mandates/mandates.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import { type Db, preparing } from '../../platform/postgres/pool.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { DecisionToExplain, Explained, Language } from '../../quorum/quorum.ts';
 import { maskEmail, maskPhone } from '../../shared/mask.ts';
@@ -51,11 +52,25 @@ type WholeRow = SummaryRow &
  * exist.
  */
 export const readOrder = async (
-  db: Db,
+  deps: ArchivedOrderDeps,
   orderKey: string,
   areas: readonly string[] | null,
   voice: Voice,
 ): Promise<OrderView | null> => {
+  const db = preparing(deps.db);
+  const stored = await readRow(db, orderKey, areas);
+  const row = stored?.archived_at
+    ? await readWholeOrders(deps, [orderKey], (whole) => readRow(whole, orderKey, areas))
+    : stored;
+
+  return row ? orderOf(db, row, voice) : null;
+};
+
+const readRow = async (
+  db: Db,
+  orderKey: string,
+  areas: readonly string[] | null,
+): Promise<WholeRow | undefined> => {
   const { rows } = await db.query<WholeRow>(
     `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas,
        (SELECT count(*)::int FROM (SELECT FROM order_states o WHERE o.wait_reason IS NOT NULL
@@ -76,8 +91,7 @@ export const readOrder = async (
      WHERE envelope_id = $1 AND ($2::text[] IS NULL OR area_id = ANY ($2))`,
     [orderKey, areas],
   );
-  const row = rows[0];
-  return row ? orderOf(db, row, voice) : null;
+  return rows[0];
 };
 
 const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> => {

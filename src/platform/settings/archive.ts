@@ -36,7 +36,8 @@ export const archiveTopic = {
       schema: z.coerce.number().int().min(1).default(500),
     },
     ARCHIVE_REMOVE_DELAY_HOURS: {
-      about: 'Delay between verifying an archived order and deleting it from DynamoDB, in hours.',
+      about:
+        'Delay between verifying an archived order and deleting it from DynamoDB, or its evidence from PostgreSQL, in hours.',
       schema: count(0, 24 * 365).default(0),
     },
   },

@@ -31,7 +31,7 @@ export const replayDesk = async (
   { journal, ...rest }: DeskReplayDeps,
   backlog: Backlog,
 ): Promise<Undone[]> => {
-  const deps = { ...rest, db: journal.db };
+  const deps = { ...rest, db: journal.db, store: journal.store };
   const rotations = await replayRotations(journal, backlog);
   // Loading the keys for person ids throws if PERSON_ID_KEY has been replaced, or belongs to another
   // installation.

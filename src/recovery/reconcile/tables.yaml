@@ -41,6 +41,7 @@ back:
   - alert_messages
   - alerts
   - archive_scans
+  - archived_copies
   - areas
   - chaves_idempotencia
   - consolidate_batches

@@ -6,7 +6,6 @@ import {
   readOrderRows,
   stateFilterShape,
 } from '../../orders/orders.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import { listParameterNames } from '../view-schema.ts';
 import { orderConditions } from './conditions.ts';
@@ -43,15 +42,15 @@ export type DeskRequest = {
 
 /** Streams the rows of the desk's orders that a request selects and its viewer may see. */
 export async function* readDeskRows(
-  db: Db,
+  deps: Parameters<typeof readOrderRows>[0],
   { request, viewer, fields, signal }: DeskRequest,
 ): AsyncGenerator<object> {
   const { predicate, clients } = orderConditions(request, viewer);
   const options = { fields: [...filterFields, ...fields].filter(isRowField), signal };
-  if (!isOfDeskOnly(request)) return yield* readOrderRows(db, { predicate, clients }, options);
+  if (!isOfDeskOnly(request)) return yield* readOrderRows(deps, { predicate, clients }, options);
 
-  for await (const values of listedKeys(db, listFilterOf(request, viewer))) {
+  for await (const values of listedKeys(deps.db, listFilterOf(request, viewer))) {
     const listed = { column: 'ordem_id', op: 'in', values } as const;
-    yield* readOrderRows(db, { predicate: [...predicate, listed], clients }, options);
+    yield* readOrderRows(deps, { predicate: [...predicate, listed], clients }, options);
   }
 }

@@ -61,13 +61,13 @@ export type SourceInput = {
 /**
  * Opens all sources of orders. The operational store is read before the archive's newest snapshot: an order
  * that leaves the operational store in between is already archived, so it is seen at least once. Reading the
- * archive first could miss it in both. Archiving never removes orders from the desk's own database.
+ * archive first could miss it in both. An archived desk order is still read through the desk's database.
  */
 export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Promise<OrderSource> => {
   const { session, desk, currentOrders } = deps;
   const until = new Date().toISOString();
   const withDesk = !input.withoutDesk && input.request.options.deskOrders !== false;
-  const ofDesk = desk && withDesk && readDeskRows(desk, input);
+  const ofDesk = desk && withDesk && readDeskRows({ db: desk, store: deps.lake.store }, input);
   const isDeskOnly = isOfDeskOnly(input.request);
   const { areaId, orderId } = input.request.parameters;
   const areas = areaId === undefined ? input.viewer.areas : [areaId];

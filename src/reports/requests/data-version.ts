@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import type { Pool } from 'pg';
 import { archivedOrdersTable } from '../../archive/archive.ts';
 import { jdbcCatalog, parseTableName } from '../../lake/lake.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import { findKind } from '../kinds/kinds.ts';
 import { readDeskRows } from '../rendering/desk-source.ts';
@@ -15,7 +15,7 @@ const maxCompared = 1_000;
  * rows. Null if there are too many rows to compare.
  */
 export const dataVersion = async (
-  db: Db,
+  db: Pool,
   request: ReportRequest,
   viewer: ReportViewer,
 ): Promise<string | null> => {
@@ -25,12 +25,13 @@ export const dataVersion = async (
   if (!kind || request.options.deskOrders === false) return hash.digest('hex');
 
   // An order's rules change only with a new decision, which its events record, and these are cheaper to read.
-  const fields = neededFields(kind, request).map((name) =>
+  // An archived order's body cannot change, so the time of its archiving stands for it.
+  const fields = [...neededFields(kind, request), 'arquivado_em'].map((name) =>
     name === 'regras_ordem' ? 'logs_eventos_ordem' : name,
   );
   const { signal } = new AbortController();
   let compared = 0;
-  for await (const row of readDeskRows(db, { request, viewer, fields, signal })) {
+  for await (const row of readDeskRows({ db, store: null }, { request, viewer, fields, signal })) {
     if (++compared > maxCompared) return null;
     hash.update(JSON.stringify(row));
   }

@@ -113,7 +113,10 @@ const Elsewhere = ({
   return (
     <ProblemNotice problem={problem}>
       {problem.type === 'not-found' && <p>Não há ordem com este número entre as que você pode ver.</p>}
-      <p>Ordens com mais de {archiveAge(settings.archiveOlderThan)} estão disponíveis só por relatório.</p>
+      <p>
+        Ordens de outros sistemas com mais de {archiveAge(settings.archiveOlderThan)} estão disponíveis só por
+        relatório.
+      </p>
       {may('reports:write') && (
         <ButtonLink
           to="/relatorios"

@@ -36,7 +36,7 @@ export const NoOrders = ({ search }: { search: OrderSearch }) => {
     <EmptyState
       icon={<IconSearch size={24} stroke={1.5} />}
       title={search.busca ? `Nada com “${search.busca}”` : 'Nenhuma ordem com estes filtros'}
-      description={`Ordens com mais de ${archiveAge(settings.archiveOlderThan)} ficam no arquivo.`}
+      description={`Ordens de outros sistemas com mais de ${archiveAge(settings.archiveOlderThan)} ficam no arquivo.`}
     >
       <EmptyState.Actions>
         {may('reports:write') && (
