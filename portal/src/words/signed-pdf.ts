@@ -1,8 +1,9 @@
 import type { PdfSignature, SignatureCheck, SignedDocument } from '../../../src/client/openapi.ts';
+import { rejectionWords } from '../../../src/shared/wording/history.ts';
 import { day } from '../format.ts';
 import { together } from './decision.ts';
 import type { Tone } from './order-state.ts';
-import { rejectionWords, upperFirst } from './words.ts';
+import { upperFirst } from './words.ts';
 
 export type PdfStanding =
   | SignedDocument['standings'][number]

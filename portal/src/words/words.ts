@@ -1,14 +1,8 @@
-import type { OrderPerson, OrderSummary, Signing } from '../../../src/client/openapi.ts';
+import type { OrderPerson, OrderSummary } from '../../../src/client/openapi.ts';
+import { systemNames } from '../../../src/shared/wording/history.ts';
 import { money, document as written } from '../format.ts';
 
-export const partner: Record<string, string> = {
-  parameters: 'parâmetros',
-  domains: 'domínios',
-  powers: 'poderes',
-  people: 'pessoas',
-  registry: 'cadastro único',
-  notifications: 'notificações',
-};
+export const partner = systemNames;
 
 /** Returns a partner's capitalised display name: `Cadastro único`. */
 export const partnerName = (key: string): string => upperFirst(partner[key] ?? key);
@@ -39,16 +33,6 @@ export const personReason: Record<string, string> = {
   not_begun: 'Mandato ainda não começou',
   unconfirmed: 'Mandato vencido, talvez renovado',
   source: 'Quem delegou não pode mais assinar',
-};
-
-/** Labels of the reasons why a signature reported for an order does not count towards its quorum. */
-export const rejectionWords: Record<NonNullable<Signing['signatures'][number]['reason']>, string> = {
-  not_a_representative: 'não representa nenhuma das partes',
-  no_power: 'não tinha poderes naquele momento',
-  power_ended: 'os poderes terminaram antes de o quórum se completar',
-  limit_not_reserved: 'a alçada não foi reservada para esta ordem',
-  after_deadline: 'veio depois do prazo',
-  unconfirmed: 'ainda falta confirmar os poderes',
 };
 
 export const parameterName = {

@@ -1,7 +1,7 @@
 import { decodeJwt } from 'jose';
 import { colours, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
-import { systemNames } from '../presentation/wording.ts';
+import { systemNames } from '../../shared/wording/history.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import type { Attachment } from './attachments.ts';
 

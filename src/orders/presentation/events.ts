@@ -1,6 +1,13 @@
+import {
+  channelWords,
+  eventWords,
+  noticeWords,
+  reasonGiven,
+  rejectionWords,
+} from '../../shared/wording/history.ts';
 import type { Signing } from '../signing/schema.ts';
 import type { OrderView } from '../view/schema.ts';
-import { orderWordings, systemNames } from './wording.ts';
+import { orderWordings } from './wording.ts';
 
 // An order's history as sentences in Portuguese, for reports.
 
@@ -10,78 +17,9 @@ type Signature = Pick<Signing['signatures'][number], 'signedOn' | 'reason'>;
 
 const words = orderWordings['pt-BR'];
 
-const byPerson: Readonly<Record<string, string>> = {
-  order_created: 'criou a ordem',
-  reviewed: 'revisou',
-  cancelled: 'cancelou a ordem',
-  not_signed: 'avisou que a ordem não foi assinada',
-  withdrawn: 'retirou a ordem',
-  paper_attached: 'anexou o papel assinado',
-  contract_attached: 'anexou o contrato',
-  document_received: 'enviou um PDF assinado',
-  document_confirmed: 'confirmou que o PDF é o contrato da ordem',
-  document_accepted: 'revisou e aceitou o PDF assinado',
-  document_rejected: 'recusou o PDF assinado',
-  reminded: 'pediu um aviso',
-};
-
-const byTheDesk: Readonly<Record<string, string>> = {
-  redecided: 'Decidida de novo: com quórum',
-  outdated: 'A decisão venceu: um mandato ou uma regra começou ou terminou',
-  contradicted: 'Um registro posterior indica que as assinaturas não bastavam',
-  contradiction_lifted: 'Com o registro corrigido, as assinaturas voltam a bastar',
-  abandoned: 'Abandonada: o rascunho passou do prazo',
-  expired: 'O prazo para assinar terminou',
-  signed: 'As assinaturas completam o quórum',
-  certificate_revoked: 'Uma assinatura deixou de contar: o certificado foi revogado ou não é mais aceito',
-};
-
-const verdicts: Readonly<Record<string, string>> = {
-  quorum: 'Decidida: com quórum',
-  no_quorum: 'Decidida: sem quórum',
-};
-
-const holds: Readonly<Record<string, string>> = {
-  no_quorum: 'Decidida de novo: sem quórum. A ordem foi suspensa',
-  needs_review: 'Suspensa até a revisão por uma segunda pessoa',
-  source_unavailable: 'Suspensa: a fonte dos poderes não respondeu',
-};
-
-/** Describes an event of an order's timeline. An unknown type is shown by its name. */
-export const eventSentence = ({ type, who, detail }: Event): string => {
-  const text = (name: string): string => (typeof detail[name] === 'string' ? detail[name] : '');
-  const reason = text('reason');
-
-  if (type === 'decided') return verdicts[text('verdict')] ?? 'O prazo terminou sem decisão';
-  if (type === 'held') return holds[reason] ?? 'Suspensa';
-  if (type === 'waiting')
-    return reason === 'needs_review'
-      ? 'Precisa de revisão por uma segunda pessoa'
-      : `O sistema de ${systemNames[text('partner')] ?? 'um parceiro'} não respondeu; nova tentativa marcada`;
-  if (type === 'signatures_reported')
-    return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
-  if (type === 'withdrawn' && text('cause') === 'quorum_lost')
-    return 'Decidida de novo: sem quórum. A ordem foi retirada';
-
-  const action = byPerson[type];
-  if (action === undefined) return byTheDesk[type] ?? `${who}: ${type}`;
-  return `${who} ${action}${reason === '' ? '' : `: ${reason}`}`;
-};
-
-const notices: Readonly<Record<Notification['template'], string>> = {
-  signature_requested: 'Pedido de assinatura',
-  quorum_missing: 'Aviso de pendência',
-  order_refused: 'Aviso do resultado',
-  order_held: 'Aviso de suspensão',
-  order_withdrawn: 'Aviso de retirada',
-  order_expired: 'Aviso de prazo vencido',
-};
-
-const channels: Readonly<Record<string, string>> = {
-  email: ' por e-mail',
-  sms: ' por SMS',
-  push: ' no aplicativo',
-};
+/** Describes an event of an order's timeline, with its reason. An unknown type is shown by its name. */
+export const eventSentence = (event: Event): string =>
+  [eventWords(event) ?? `${event.who}: ${event.type}`, reasonGiven(event) ?? []].flat().join(': ');
 
 const deliveries: Readonly<Record<Notification['status'], string>> = {
   sent: '',
@@ -94,16 +32,7 @@ export const notificationSentence = (
   { template, channel, status }: Notification,
   recipient: string | null,
 ): string =>
-  `${notices[template]} enviado ${recipient === null ? 'à área' : `a ${recipient}`}${channels[channel ?? ''] ?? ''}${deliveries[status]}`;
-
-const rejections: Readonly<Record<NonNullable<Signature['reason']>, string>> = {
-  not_a_representative: 'não representa nenhuma das partes',
-  no_power: 'não tinha poderes naquele momento',
-  power_ended: 'os poderes terminaram antes de o quórum se completar',
-  limit_not_reserved: 'a alçada não foi reservada para esta ordem',
-  after_deadline: 'veio depois do prazo',
-  unconfirmed: 'ainda falta confirmar os poderes',
-};
+  `${noticeWords[template]} enviado ${recipient === null ? 'à área' : `a ${recipient}`}${channelWords[channel ?? ''] ?? ''}${deliveries[status]}`;
 
 export const signatureSentence = ({ signedOn, reason }: Signature, signer: string): string =>
-  `${signer} assinou${signedOn ? ` em ${words.day(`${signedOn}T12:00:00-03:00`)}` : ''}${reason ? `. Não conta: ${rejections[reason]}` : ''}`;
+  `${signer} assinou${signedOn ? ` em ${words.day(`${signedOn}T12:00:00-03:00`)}` : ''}${reason ? `. Não conta: ${rejectionWords[reason]}` : ''}`;

@@ -1,5 +1,5 @@
 import type { Citation } from '../../mandates/mandates.ts';
-import type { PartnerName } from '../../partners/partners.ts';
+import { systemNames } from '../../shared/wording/history.ts';
 
 const timeZone = 'America/Sao_Paulo';
 
@@ -14,16 +14,6 @@ const formats = (locale: string) => {
     all: (items: readonly string[]): string => list.format(items),
   };
 };
-
-/** The names of the partner systems in Portuguese. */
-export const systemNames: Readonly<Record<string, string>> = {
-  parameters: 'parâmetros',
-  domains: 'domínios',
-  powers: 'poderes',
-  people: 'pessoas',
-  registry: 'cadastro único',
-  notifications: 'notificações',
-} satisfies Record<PartnerName, string>;
 
 type Instrument = Citation['instrument'];
 

@@ -1,4 +1,5 @@
 import type { Order, OrderParty, PresentedPerson } from '../../../../src/client/openapi.ts';
+import { rejectionWords } from '../../../../src/shared/wording/history.ts';
 import { count, date, instantInWords } from '../../format.ts';
 import { NotifyCompany } from '../../parts/notify-company.tsx';
 import { StandingGlyph } from '../../parts/people.tsx';
@@ -6,7 +7,7 @@ import { Section } from '../../parts/section.tsx';
 import { Glyph } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
-import { partyName, rejectionWords } from '../../words/words.ts';
+import { partyName } from '../../words/words.ts';
 import { MandateLink } from './company-links.tsx';
 import { Grounds } from './grounds.tsx';
 import './party-section.css';
