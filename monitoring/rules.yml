@@ -179,6 +179,14 @@ groups:
         annotations:
           summary: 'A última execução de {{ $labels.kind }} em {{ $labels.subject }} falhou'
           runbook: docs/runbooks/run-failed.md
+      - alert: PipelineFileBroken
+        expr: max(lastro_pipeline_files_broken) > 0
+        for: 15m
+        labels: { type: application, severity: warning }
+        annotations:
+          summary: 'Arquivos de pipeline que não carregam: {{ $value }}'
+          description: Os pipelines deles estão parados. O comando lastro pipeline list mostra o erro.
+          runbook: docs/runbooks/pipeline-file-broken.md
       - alert: SourceHasHole
         expr: max by (kind, source) (lastro_ledger_missing{state="hole"}) > 0
         labels: { type: application, severity: warning }

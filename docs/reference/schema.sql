@@ -1227,6 +1227,9 @@ CREATE TABLE pipeline_checks (
   check_hash text NOT NULL,
   outcome text NOT NULL,
   checked_at timestamp with time zone NOT NULL,
+  check_name text,
+  failing_rows bigint NOT NULL DEFAULT 0,
+  shown text,
   PRIMARY KEY (pipeline, check_hash),
   CHECK (outcome = ANY (ARRAY['pass'::text, 'fail'::text, 'error'::text]))
 );

@@ -10,6 +10,7 @@ import { undoAction } from './actions/run.ts';
 import { configuredRoutes, configuredRules, exampleRoutes, sendDepsOf } from './alerts.ts';
 import type { AlertType, Severity, Silence } from './contract.ts';
 import { sendTest } from './deliver.ts';
+import { findingOf } from './findings.ts';
 import { acknowledgeAlert, type HandlingDeps, silenceAlerts, unsilenceAlerts } from './handling.ts';
 import { listAlertViews } from './reading.ts';
 import { onCall, type Routes } from './routing/routes-file.ts';
@@ -66,7 +67,14 @@ const rowOf = ({ id, severity, state, summary, since, acknowledged, silenced, to
 export const listCommand = async (context: CliContext, { json, ...filter }: ListOptions): Promise<void> => {
   const [routes, db] = [await routesOf(context), await context.postgres()];
   const { items } = await listAlertViews({ db, clock, routes }, { ...filter, areas: null });
-  await writeOutput(context, json, items, items.length > 0 ? table(items.map(rowOf)) : 'No alerts.');
+
+  const paragraphs = [items.length > 0 ? table(items.map(rowOf)) : 'No alerts.'];
+  for (const alert of items.filter(({ state }) => state !== 'resolved')) {
+    const finding = await findingOf(db, alert);
+    if (finding !== undefined) paragraphs.push(`${alert.summary}\n${finding}`);
+  }
+
+  await writeOutput(context, json, items, paragraphs.join('\n\n'));
 };
 
 export const acknowledgeCommand = async (

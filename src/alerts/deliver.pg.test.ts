@@ -4,7 +4,7 @@ import { silentLog } from '../platform/log.ts';
 import type { Mail } from '../platform/messaging/mail.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { alertMessageQueue, type DeliverDeps, deliverMessage } from './deliver.ts';
-import { messagesForAlerts, saveMessages } from './store.ts';
+import { messagesForAlerts, saveAlerts, saveMessages } from './store.ts';
 
 let database: TestDatabase;
 const now = new Date('2026-12-18T12:00:00Z');
@@ -77,4 +77,40 @@ it("records a provider's error without personal data, and marks the message dead
     { attempt: 0 },
   );
   expect(await messagesForAlerts(database.pool, ['alm_2'])).toMatchObject([{ state: 'sent' }]);
+});
+
+it("adds a failed check's values, row count and query to its message", async () => {
+  await add('alm_3');
+  const alert = {
+    ...({
+      id: 'alm_3',
+      name: 'CheckFailed',
+      type: 'business',
+      severity: 'warning',
+      source: 'rules',
+      state: 'firing',
+    } as const),
+    ...{
+      labels: { pipeline: 'pix', check: "teto d'água" },
+      annotations: {},
+      since: now,
+      resolvedAt: null,
+      acknowledged: null,
+    },
+  };
+  await transaction(database.pool, (tx) => saveAlerts(tx, [{ ...alert, settled: false }]));
+  await database.pool.query(
+    `INSERT INTO pipeline_checks (pipeline, check_hash, outcome, checked_at, check_name, failing_rows, shown)
+     VALUES ('pix', 'a', 'fail', now(), 'teto d''água', 2, 'taxa = 50')`,
+  );
+
+  const texts: string[] = [];
+  await deliverMessage(
+    deps(async ({ text }) => void texts.push(text)),
+    { messageId: 'alm_3' },
+    { attempt: 0 },
+  );
+
+  expect(texts[0]).toContain('Valores: taxa = 50\nLinhas reprovadas: 2.');
+  expect(texts[0]).toContain("verificacao = 'teto d''água' ORDER BY verificado_em DESC LIMIT 2");
 });

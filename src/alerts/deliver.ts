@@ -8,6 +8,7 @@ import { maskText } from '../shared/mask.ts';
 import type { ChannelDeps } from './channels/channel.ts';
 import { type ChannelName, channels } from './channels/channels.ts';
 import type { Alert, Message } from './contract.ts';
+import { withFinding } from './findings.ts';
 import { personOf, type Routes } from './routing/routes-file.ts';
 import { findAlerts, recordAttempt, unsentMessage } from './store.ts';
 
@@ -101,7 +102,10 @@ export const deliverMessage = async (
   await sendExclusively(db, messageId, async () => {
     const message = await unsentMessage(db, messageId);
     if (!message) return;
-    const alerts = await findAlerts(db, [...message.begun, ...message.ended]);
+    const alerts: Alert[] = [];
+    for (const alert of await findAlerts(db, [...message.begun, ...message.ended]))
+      alerts.push(await withFinding(db, alert));
+
     try {
       await sendMessage(deps, message, alerts);
     } catch (error) {

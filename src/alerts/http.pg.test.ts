@@ -177,7 +177,9 @@ it('reports partner health across all processes, the state of job queues, and ga
   await database.pool.query(
     `INSERT INTO intervals (pipeline, source, window_from, window_to, state, max_attempts, output, finished_at)
      VALUES ('bcb', 'sgs', '2026-12-16T03:00Z', '2026-12-17T02:00Z', 'done', 5, '{"rows": 12}', now()),
-       ('bcb', 'sgs', '2026-12-17T02:00Z', '2026-12-17T03:00Z', 'hole', 5, NULL, NULL)`,
+       ('bcb', 'sgs', '2026-12-17T02:00Z', '2026-12-17T03:00Z', 'hole', 5, NULL, NULL),
+       ('utc', 'daily', '2026-12-17T00:00Z', '2026-12-18T00:00Z', 'hole', 5, NULL, NULL),
+       ('utc', 'full', '2026-12-14T00:00Z', '2026-12-18T00:00Z', 'hole', 5, NULL, NULL)`,
   );
   expect((await call(ana, 'GET', '/v1/operations')).body).toMatchObject({
     partners: [
@@ -185,7 +187,11 @@ it('reports partner health across all processes, the state of job queues, and ga
       { partner: 'powers', state: 'away', slowestMs: null, failureRate: null, ordersWaiting: 14 },
     ],
     queues: [{ queue: 'delivery', dead: 3 }],
-    sources: [{ kind: 'bcb', source: 'sgs', days: [{ day: '2026-12-16', state: 'hole', rows: 12 }] }],
+    sources: [
+      { kind: 'bcb', source: 'sgs', days: [{ day: '2026-12-16', state: 'hole', rows: 12 }] },
+      { source: 'daily', days: [{ day: '2026-12-17' }] },
+      { source: 'full', days: [{ day: '2026-12-17' }] },
+    ],
   });
   expect((await call(ana, 'POST', '/v1/queues/delivery/redrive')).body).toEqual({
     queue: 'delivery',

@@ -145,7 +145,10 @@ const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners'
   });
 };
 
-/** Returns the ingestion status of each data source for each day of the last six weeks. */
+/**
+ * Returns the ingestion status of each data source for each day of the last six weeks. A window is placed by the
+ * middle of its first day, because a UTC day starts on the eve in São Paulo; a full snapshot, by its last day.
+ */
 const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> => {
   const { rows } = await db.query<{
     kind: string;
@@ -154,10 +157,12 @@ const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> =
     worst: number;
     rows: number | null;
   }>(
-    `SELECT pipeline AS kind, source, to_char(window_from AT TIME ZONE 'America/Sao_Paulo', 'YYYY-MM-DD') AS day,
+    `SELECT pipeline AS kind, source, to_char(least(noon, $1) AT TIME ZONE 'America/Sao_Paulo', 'YYYY-MM-DD') AS day,
        max(array_position(ARRAY['done', 'planned', 'running', 'failed', 'hole'], state::text)) AS worst,
        sum((output->>'rows')::float) AS rows
-     FROM intervals WHERE window_from >= $1::timestamptz - interval '42 days' AND window_from <= $1
+     FROM intervals, LATERAL (SELECT least((window_to - window_from) / 2, interval '12 hours') AS half) h,
+       LATERAL (SELECT CASE source WHEN 'full' THEN window_to - half ELSE window_from + half END AS noon) n
+     WHERE window_from >= $1::timestamptz - interval '42 days' AND window_from <= $1
      GROUP BY 1, 2, 3 ORDER BY 1, 2, 3`,
     [now],
   );

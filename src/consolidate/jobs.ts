@@ -30,6 +30,7 @@ export const consolidateRun: RunKind<ConsolidateInput> = {
   name: 'consolidate',
   input: consolidateInput,
   subject: ({ table }) => table,
+  source: ({ source }) => source,
   command: ({ source, ...options }) => ['consolidate', source, ...commandOptions(options), '--json'],
   failure: (table) => `Consolidation of ${table} failed`,
   docs: 'docs/data/consolidate.md',

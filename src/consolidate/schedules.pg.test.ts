@@ -99,16 +99,17 @@ describe('scheduled consolidation runs', () => {
       transaction(database.pool, (tx) => enqueueRun(jobs, tx, consolidateRun, data));
     const states = async (): Promise<string[]> =>
       (await listRuns(database.pool)).map(
-        ({ state, counts }) => `${state} ${(counts as { rows: number }).rows}`,
+        ({ state, counts, error }) => `${state} ${error ?? (counts as { rows: number }).rows}`,
       );
 
     await start();
     await expect.poll(jobs.overview).toContainEqual(expect.objectContaining({ deferred: 1, active: 0 }));
-    expect(await states()).toEqual([]);
+    const full = 'failed the disk is full';
+    expect(await states()).toEqual([full]);
 
     await start();
     await expect.poll(() => ended, { timeout: 60_000 }).toEqual([0]);
-    expect(await states()).toEqual(['done 1']);
+    expect(await states()).toEqual(['done 1', full]);
 
     const lease = { name: leaseName(round.table), holder: 'someone', ttlMs: 60_000 };
     const taken = await acquireLease(database.pool, lease);
@@ -119,8 +120,22 @@ describe('scheduled consolidation runs', () => {
       .poll(() => jobs.dead(10), { timeout: 60_000 })
       .toMatchObject([{ error: { message: expect.stringContaining('expected namespace.name') } }]);
     expect(ended).toEqual([0, 2]);
-    expect(await states()).toEqual(['done 1']);
+    expect(await states()).toEqual(['failed expected namespace.name', 'done 1', full]);
     if (taken.acquired) await releaseLease(database.pool, taken.lease);
+
+    const gone = { ...round, source: `file://${join(folder, 'gone')}` };
+    await start(gone);
+    await expect
+      .poll(() => listRuns(database.pool, { limit: 1 }), { timeout: 60_000 })
+      .toMatchObject([
+        {
+          subject: round.table,
+          state: 'failed',
+          trigger: 'schedule',
+          input: gone,
+          error: expect.stringContaining('no directory at'),
+        },
+      ]);
     delete process.env.DATABASE_URL;
   });
 });

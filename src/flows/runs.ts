@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { isRecord } from '../platform/columns/json.ts';
 import { Problem } from '../platform/http/problem.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
+import { withoutValues } from '../platform/jobs/outcomes/run-errors.ts';
 import type { RetryRules } from '../platform/jobs/run-kinds.ts';
 import { listRuns, type Run } from '../platform/jobs/runs.ts';
 import { recordAudit } from '../platform/security/audit.ts';
@@ -33,13 +34,6 @@ const countsOf = ({ counts }: Run): Record<string, number> =>
       typeof value === 'number' ? [[name, value]] : [],
     ),
   );
-
-/**
- * Stored errors have their CPFs and addresses masked, but a load or a contract also quotes the value that did not
- * fit, which may be any personal data.
- */
-const withoutValues = (error: string): string =>
-  error.replace(/\b(found|campo_novo,) (?:"(?:[^"\\]|\\.)*"(?=$|[.;,] )|["'[{].*)/gs, '$1 "…"');
 
 export const runSummary = (run: FlowRun): RunSummary => {
   const counts = countsOf(run);

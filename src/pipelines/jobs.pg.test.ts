@@ -13,7 +13,8 @@ import { listRuns } from '../platform/jobs/runs.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { goldRun, pipelineQueues, pipelineRun } from './jobs.ts';
+import type { Listed } from './definition/registry.ts';
+import { goldRun, pipelineQueues, pipelineRun, startDue } from './jobs.ts';
 
 // This test starts real child processes, as workers do. One server acts as both the pipeline's API and
 // ServiceNow.
@@ -98,4 +99,22 @@ it('reports a failed blocking check in the run record and in the incident', asyn
   const [run] = await listRuns(database.pool);
   expect(run).toMatchObject({ state: 'failed', error: expect.stringMatching(said) });
   expect(incidents[0]).toContain(`Pipeline contas failed: ${run?.error}`);
+});
+
+it('keeps a pipeline on its schedule after its file breaks, and records the failed run', async () => {
+  const deps = { db: database.pool, clock: () => new Date(), jobs, folder: home, home };
+  const loaded: Listed[] = [];
+  await startDue({ ...deps, missingAddress: () => 'UNSET' }, new Map(), loaded);
+  await database.pool.query(`DELETE FROM pgboss.job WHERE name = 'pipeline'`);
+  await writeFile(join(home, 'contas.mjs'), 'export default (');
+
+  await startDue(
+    { ...deps, missingAddress: ({ name }) => (name === 'contas' ? undefined : 'UNSET') },
+    new Map(),
+    loaded,
+  );
+
+  await expect
+    .poll(() => listRuns(database.pool, { limit: 1 }), { timeout: 60_000 })
+    .toMatchObject([{ subject: 'contas', state: 'failed', error: expect.stringContaining('contas.mjs') }]);
 });

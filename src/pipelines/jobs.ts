@@ -13,7 +13,12 @@ import type { Metrics } from '../platform/metrics.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { lastTime } from './definition/cron.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { type Catalogue, type PipelineFiles, scheduledPipelines } from './definition/registry.ts';
+import {
+  type Catalogue,
+  type Listed,
+  type PipelineFiles,
+  scheduledPipelines,
+} from './definition/registry.ts';
 import { cadenceNames, cadencesOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
 import { completeEarlierTables } from './earlier-tables.ts';
@@ -80,7 +85,11 @@ export const pipelineQueues: readonly Queue<object>[] = [
   runQueue(pipelineAssist),
 ];
 
-export const pipelineRetries = { [pipelineKind]: retryOf(pipelineRun), [goldKind]: retryOf(goldRun) };
+export const pipelineRetries = {
+  [pipelineKind]: retryOf(pipelineRun),
+  [goldKind]: retryOf(goldRun),
+  [goldRun.name]: retryOf(goldRun),
+};
 
 export type PipelineWorkDeps = RunWorkDeps &
   PipelineFiles &
@@ -104,6 +113,7 @@ export type PipelineWorkDeps = RunWorkDeps &
 export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => {
   const { jobs } = deps;
   const checkedAt = new Map<string, number>();
+  const loaded: Listed[] = [];
   const queued: Queued = new Map();
   const catalogue = await scheduledPipelines(deps);
   await completeTables(deps, catalogue).catch((error: unknown) =>
@@ -111,7 +121,7 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   );
 
   await jobs.work(dueQueue, 1, async () => {
-    await startDue(deps, checkedAt);
+    await startDue(deps, checkedAt, loaded);
     await startStale(deps, queued);
   });
   await jobs.work(alertQueue, 1, () => alertOnAll(deps));
@@ -144,6 +154,9 @@ const completeTables = async ({ db, openLake }: PipelineWorkDeps, { listed }: Ca
  * Queues a run for each of a pipeline's cadences (such as hourly or daily) that had due windows at its last
  * scheduled time. `checkedAt` records the scheduled times that this process has already checked. Runs of one
  * pipeline are serialised, so a duplicate run finds nothing to do.
+ *
+ * `loaded` keeps the pipelines of the previous call. One whose file has broken since stays on its schedule, so that
+ * its run fails with the file's error.
  */
 export const startDue = async (
   {
@@ -155,8 +168,15 @@ export const startDue = async (
     missingAddress,
   }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder' | 'home' | 'missingAddress'>,
   checkedAt: Map<string, number>,
+  loaded: Listed[] = [],
 ): Promise<void> => {
-  for (const { pipeline } of (await scheduledPipelines({ db, folder, home })).listed) {
+  const { listed, broken } = await scheduledPipelines({ db, folder, home });
+  const lost = loaded.filter(
+    ({ file }) => broken.some((each) => each.file === file) && !listed.some((each) => each.file === file),
+  );
+  loaded.splice(0, loaded.length, ...listed, ...lost);
+
+  for (const { pipeline } of loaded) {
     if (missingAddress?.(pipeline)) continue;
     for (const { name: cadence, cron } of cadencesOf(pipeline)) {
       const now = lastTime(cron, pipeline.zone, clock());

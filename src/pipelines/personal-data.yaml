@@ -9,7 +9,7 @@
     pipeline_deletions: { plain: set_id capture_id }
     pipeline_captures: { kept: slice, plain: capture_id pipeline set_id request_hash body_hash refused file same_as }
     pipeline_silver: { plain: pipeline code_hash }
-    pipeline_checks: { plain: pipeline check_hash outcome }
+    pipeline_checks: { redacted: shown, plain: pipeline check_hash check_name outcome }
     pipeline_gold: { plain: gold pipeline code_hash }
     pipeline_gold_changes: { kept: groups, plain: change_id gold }
     pipeline_replays: { plain: quarantine_id pipeline run_id }

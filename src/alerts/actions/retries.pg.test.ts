@@ -10,6 +10,7 @@ import { watchRuns } from '../../platform/jobs/run-metrics.ts';
 import { listRuns, type RunOrigin, runUnderLease } from '../../platform/jobs/runs.ts';
 import { silentLog } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { findingOf } from '../findings.ts';
 import { type Actions, openActions } from './actions.ts';
 
 const copy: RunKind<{ table: string }> = {
@@ -38,7 +39,14 @@ const run = (table: string, origin: RunOrigin | undefined, outcome: 'done' | 'fa
     },
   ).catch(() => {});
 
-const failingCommand: RunLastro = async ([table = ''], { origin }) => {
+/** What the command does instead of a failed run, by table. */
+const commands = new Map<string, RunLastro>();
+
+const failingCommand: RunLastro = async ([table = ''], options) => {
+  const { origin } = options;
+  const command = commands.get(table);
+  if (command) return command([table], options);
+
   await run(table, origin, 'failed');
   return { code: 1, stdout: '', stderr: 'lastro: refused' };
 };
@@ -136,4 +144,37 @@ it("reports a script's failure, while a failure at a terminal neither raises nor
 
   expect(text).toContain('subject="typed"} 0');
   expect(text).toContain('subject="scripted"} 1');
+});
+
+it('records a failure before the run, tells its cause, and ends it with a success that had no work', async () => {
+  const stderr = 'a notice\nlastro: a.ts is not valid:\n  found "Ana Lima"\n    at load (a.ts:1:1)\n';
+  commands.set('unborn', async () => ({ code: 1, stdout: '', stderr }));
+  await queue('unborn');
+  await work();
+
+  const [failed] = await listRuns(database.pool, { subject: 'unborn' });
+  expect(failed).toMatchObject({ state: 'failed', error: 'a.ts is not valid: found "Ana Lima"' });
+  expect(
+    await findingOf(database.pool, { name: 'RunFailed', labels: { kind: 'copy', subject: 'unborn' } }),
+  ).toBe(`Causa: a.ts is not valid: found …\nDetalhes: lastro runs show ${failed?.runId}`);
+
+  commands.set('unborn', async () => ({ code: 0, stdout: '', stderr: '' }));
+  await work();
+  await queue('unborn');
+  await work();
+  expect(await history('unborn')).toEqual(['schedule failed', 'schedule done']);
+});
+
+it('fails the run of a killed command at once', async () => {
+  commands.set('killed', async (_, { origin }) => {
+    await run('killed', origin, 'done');
+    await database.pool.query(
+      `UPDATE runs SET state = 'running', finished_at = NULL WHERE subject = 'killed'`,
+    );
+    return { code: 1, stdout: '', stderr: '' };
+  });
+  await queue('killed');
+  await work();
+
+  expect(await history('killed')).toEqual(['schedule failed']);
 });

@@ -28,7 +28,7 @@ export const openSource = async (location: string, s3: Omit<S3Options, 'clock'>)
     : resolve(location);
   const root = await realpath(path).catch(() => undefined);
   if (root === undefined || !(await stat(root)).isDirectory()) {
-    const found = /^[\w+.-]+:\/\//.test(location) ? location : `no directory at ${path}`;
+    const found = /^(?!file:)[\w+.-]+:\/\//.test(location) ? location : `no directory at ${path}`;
     throw new ExpectedError(`expected a directory or s3://bucket/prefix to consolidate, found ${found}`);
   }
   return { kind: 'directory', url: pathToFileURL(root).href.replace(/\/$/, ''), root };

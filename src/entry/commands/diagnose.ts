@@ -22,6 +22,7 @@ import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts'
 import { identityChecks } from '../doctor/identity-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
 import { checkOrders } from '../doctor/order-checks.ts';
+import { withPartnerAlerts } from '../doctor/partner-alerts.ts';
 import { signatureChecks } from '../doctor/signature-checks.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { listenError, servesPort } from '../ports.ts';
@@ -107,7 +108,7 @@ const checksFor = (config: Config): Partial<Record<Group, Checks>> & { data: Che
       database: () => checkDatabase(config),
       'object store': () => checkObjectStore(config),
       'api port': () => checkPort(config),
-      ...externalChecks(config, sandbox),
+      ...withPartnerAlerts(config, externalChecks(config, sandbox)),
       ...(config.MESSAGES_SQS_URL === undefined ? {} : { 'messages queue': () => checkQueue(config) }),
       ...(config.REDIS_URL === undefined ? {} : { redis: () => checkRedis(config) }),
     },

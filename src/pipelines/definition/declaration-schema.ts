@@ -245,7 +245,7 @@ const declarationSchema = z.strictObject({
         check('reference', { column: text, table: text, to: text }),
         check('row_count', { min: whole(0), max: whole(0) }),
         check('freshness', { column: text, hours: z.number().positive() }),
-        check('sql', { sql: text }),
+        check('sql', { sql: text, show: names.optional() }),
       ]),
     )
     .readonly()

@@ -388,7 +388,13 @@ export type Check = {
   | { readonly kind: 'row_count'; readonly min?: number; readonly max?: number }
   | { readonly kind: 'freshness'; readonly column: string; readonly hours: number }
   /** A SELECT that returns the violating rows. */
-  | { readonly kind: 'sql'; readonly name: string; readonly sql: string }
+  | {
+      readonly kind: 'sql';
+      readonly name: string;
+      readonly sql: string;
+      /** Number and date columns of the query whose values the alert's messages show. Name only aggregates. */
+      readonly show?: readonly string[];
+    }
 );
 
 /** The action when a check fails. `quarantine` is allowed only for row-level checks. Default `warn`. */

@@ -40,16 +40,37 @@ it('reports failing checks on silver and gold with their severity, from when the
   const sql = 'SELECT * FROM gold.totais WHERE total > 200';
   const second = definePipeline({
     ...first,
-    checks: [...(first.checks ?? []), { kind: 'sql', name: 'teto', sql, severity: 'critical' }],
+    checks: [
+      ...(first.checks ?? []),
+      { kind: 'sql', name: 'teto', sql, show: ['total'], severity: 'critical' },
+    ],
   });
   const { checkFailures } = await api.fixture.run(second, { layer: 'gold' });
   expect(checkFailures).toEqual([expect.stringContaining('check "teto" failed')]);
   expect(await failing(second)).toEqual(['warning: range valor', 'critical: teto']);
   expect(needsAttention(await pipelineStatus(api.fixture.deps, second, []))).toBe(true);
   expect(await failing(base)).toEqual([]);
+  const found = await api.database.pool.query(
+    'SELECT check_name, failing_rows::int, shown FROM pipeline_checks ORDER BY 1',
+  );
+  expect(found.rows).toEqual([
+    { check_name: 'range valor', failing_rows: 1, shown: null },
+    { check_name: 'teto', failing_rows: 1, shown: expect.stringMatching(/^total = 500/) },
+  ]);
 
   api.fixture.setClock('2024-01-03T03:00:00Z');
   api.handler = (_, response) => json(response, [{ id: 1, valor: 50, nota: 'a' }]);
   expect((await api.run(second)).windows).toMatchObject([{ report: { notices: [] } }]);
   expect(await failing(second)).toEqual([]);
+});
+
+it('refuses to show a text column in an alert', async () => {
+  const base = api.makePipeline({ source: { path: '/?day={from:date}', pagination: { kind: 'none' } } });
+  api.handler = (_, response) => json(response, [{ id: 1, valor: 500, nota: 'Ana Lima' }]);
+  await api.run(base);
+
+  const checks = [{ kind: 'sql', sql: `SELECT * FROM silver.${base.name}`, show: ['nota'] }] as const;
+  const { checkFailures } = await api.fixture.run(definePipeline({ ...base, checks }), { layer: 'gold' });
+
+  expect(checkFailures).toEqual([expect.stringContaining('show: expected a number or date column')]);
 });

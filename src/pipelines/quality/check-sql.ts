@@ -49,6 +49,17 @@ const columnOf = ({ relation, columns }: CheckTarget, name: string): Column => {
 const numeric = /^(tinyint|smallint|integer|bigint|hugeint|real|double|decimal)\b/;
 
 /**
+ * Returns the positions of the columns that a check's alert shows. Text is refused, because it can name a person.
+ * @throws CheckError
+ */
+export const shownPlaces = (check: Check, columns: readonly Column[]): number[] =>
+  (check.kind === 'sql' ? (check.show ?? []) : []).map((name) => {
+    const column = columnOf({ relation: 'the query', columns }, name);
+    if (numeric.test(column.type) || /^(date|timestamp)/.test(column.type)) return columns.indexOf(column);
+    throw new CheckError(`show: expected a number or date column, but ${column.name} is ${column.type}`);
+  });
+
+/**
  * Formats a literal of the column's type that both DuckDB and Trino accept. Numbers stay plain digits,
  * because a cast to the column's decimal type would round a more precise range limit. Instants become
  * `TIMESTAMP '… UTC'`, which has a zone in Trino and means the same in DuckDB, whose sessions are in UTC.

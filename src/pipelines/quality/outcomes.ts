@@ -33,9 +33,11 @@ export const recordOutcomes = async (
     );
     if (!result) continue;
     await db.query(
-      `INSERT INTO pipeline_checks (pipeline, check_hash, outcome, checked_at) VALUES ($1, $2, $3, clock_timestamp())
-       ON CONFLICT (pipeline, check_hash) DO UPDATE SET outcome = $3, checked_at = excluded.checked_at`,
-      [name, checkHash(check), result.outcome],
+      `INSERT INTO pipeline_checks (pipeline, check_hash, outcome, check_name, failing_rows, shown, checked_at)
+       VALUES ($1, $2, $3, $4, $5, $6, clock_timestamp())
+       ON CONFLICT (pipeline, check_hash) DO UPDATE
+       SET outcome = $3, check_name = $4, failing_rows = $5, shown = $6, checked_at = excluded.checked_at`,
+      [name, checkHash(check), result.outcome, result.name, result.failingRows, result.shown ?? null],
     );
   }
 };

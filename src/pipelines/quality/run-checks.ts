@@ -1,7 +1,8 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { type Batch, type Column, QueryError, type SqlValue } from '../../lake/lake.ts';
+import { maskText } from '../../shared/mask.ts';
 import type { Check } from '../definition/declaration.ts';
-import { CheckError, type CompiledCheck, checkName, compileCheck } from './check-sql.ts';
+import { CheckError, type CompiledCheck, checkName, compileCheck, shownPlaces } from './check-sql.ts';
 
 /** Runs one SELECT: `query` of a LakeEngine, or `sessionQuery` for rows that are not committed yet. */
 export type Query = (sql: string) => AsyncIterable<Batch>;
@@ -17,6 +18,8 @@ export type CheckResult = {
   readonly found: string | null;
   readonly checkedRows: number;
   readonly failingRows: number;
+  /** The values that the alert's messages may show: the check's figure, or its `show` columns. */
+  readonly shown?: string;
 };
 
 export type QualityReport = {
@@ -104,7 +107,7 @@ const figureOf = async (query: Query, sql: string): Promise<SqlValue> => {
   return null;
 };
 
-type Found = Pick<CheckResult, 'outcome' | 'expected' | 'found' | 'failingRows'>;
+type Found = Pick<CheckResult, 'outcome' | 'expected' | 'found' | 'failingRows' | 'shown'>;
 
 /**
  * The result of a check whose name another check already uses. Past results are keyed by check name, so names
@@ -126,11 +129,12 @@ const runCheck = async (check: Check, checkRun: CheckRun): Promise<Found> => {
       const figure = await figureOf(checkRun.query, compiled.figure);
       const outcome = compiled.judge(figure, checkRun.now) ? 'pass' : 'fail';
       const found = figure === null ? 'nothing' : String(figure);
-      return { outcome, expected, found, failingRows: 0 };
+      return { outcome, expected, found, failingRows: 0, ...(outcome === 'fail' && { shown: found }) };
     }
-    const failingRows = await writeFailing(check, expected, compiled.rows, checkRun);
+    const failing = await writeFailing(check, expected, compiled.rows, checkRun);
+    const { failingRows } = failing;
     const found = failingRows === 0 ? null : `${failingRows} rows`;
-    return { outcome: failingRows === 0 ? 'pass' : 'fail', expected, found, failingRows };
+    return { outcome: failingRows === 0 ? 'pass' : 'fail', expected, found, ...failing };
   } catch (error) {
     const isOwn = error instanceof CheckError || (error instanceof QueryError && error.fault === 'query');
     if (!isOwn) throw error;
@@ -139,14 +143,21 @@ const runCheck = async (check: Check, checkRun: CheckRun): Promise<Found> => {
   }
 };
 
+const maxShownRows = 3;
+
 const writeFailing = async (
   check: Check,
   expected: string,
   sql: string,
   { query, pointer, out }: CheckRun,
-): Promise<number> => {
+): Promise<Pick<Found, 'failingRows' | 'shown'>> => {
   let count = 0;
+  const shown: string[] = [];
   for await (const { columns, rows } of query(sql)) {
+    const visible = shownPlaces(check, columns);
+    for (const row of visible.length > 0 ? rows.slice(0, maxShownRows - shown.length) : [])
+      shown.push(visible.map((place) => `${columns[place]?.name} = ${row[place]}`).join(', '));
+
     const places = pointer.map((name) => columns.findIndex((column) => column.name === name));
     let text = '';
     for (const row of rows) {
@@ -168,5 +179,5 @@ const writeFailing = async (
     count += rows.length;
   }
   out.lines += count;
-  return count;
+  return { failingRows: count, ...(shown.length > 0 && { shown: maskText(shown.join('; ')) }) };
 };

@@ -34,7 +34,7 @@ export const supersedingRun = async (db: Db, jobId: string, after?: string): Pro
   return rows[0]?.run_id;
 };
 
-/** Whether a job's failure is on record as a failed run. A command can also fail before its run starts. */
+/** Whether a job's failure is on record as a failed run. A command can also fail after its run is done. */
 export const hasFailedRun = async (db: Db, jobId: string): Promise<boolean> =>
   (await db.query(`SELECT FROM runs WHERE job_id = $1 AND state = 'failed' LIMIT 1`, [jobId])).rowCount === 1;
 

@@ -8,6 +8,7 @@ import { type Tx, transaction } from '../postgres/pool.ts';
 import type { RunLastro } from './child-process.ts';
 import { reportOutcome, type ServiceNow, type Subject } from './incidents.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from './jobs.ts';
+import { beginAttempt, recordFailure, recordRecovery } from './outcomes/job-outcome.ts';
 import { automatic, hasFailedRun, supersedingRun } from './retry-policy.ts';
 import { listRuns, type Run, type RunOrigin, runLease } from './runs.ts';
 
@@ -21,6 +22,10 @@ export type RunKind<Input extends object> = {
   readonly input: z.ZodType<Input>;
   /** Returns the resource, such as a table, that only one run at a time may work on. */
   readonly subject: (input: Input) => string;
+  /** Returns the source to record for a command that fails before its run begins. */
+  readonly source?: (input: Input) => string;
+  /** If true, a job only helps another run, and has no run of its own. */
+  readonly assists?: boolean;
   /**
    * Returns the arguments of the `lastro` command that performs the run. Paths must be absolute, since the
    * worker has another working directory.
@@ -250,33 +255,46 @@ const runOnce = async <Input extends object>(
 
   const trigger = job.retriedBy === undefined ? 'schedule' : 'retry';
   const origin: RunOrigin = { trigger, startedBy: job.retriedBy ?? automatic, jobId };
+  const attempt = await beginAttempt(db, { ...about, source: kind.source?.(input) ?? '', input, origin });
   const { code, stdout, stderr, isStopped } = await runLastro(kind.command(input), {
     signal,
     origin,
     warm: kind.warm,
-  });
+  }).catch((cause: unknown) => ({
+    code: 1,
+    stdout: '',
+    stderr: messageOf(cause),
+    isStopped: signal.aborted,
+  }));
   if (code === 0) {
+    await recordRecovery(db, attempt);
     log.info({ ...about, answer: jsonOr(stdout) }, 'run done');
     await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs });
     await transaction(db, async (tx) => kind.onDone?.(tx, jobs, input));
     return;
   }
 
-  const reason =
-    stderr
-      .trim()
-      .split('\n')
-      .at(-1)
-      ?.replace(/^lastro: /, '') || `the run exited with ${code}`;
+  const reason = lastError(stderr) || `the run exited with ${code}`;
   // Exit code 3 means that the run was cancelled, so it is not retried.
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');
+  if (!kind.assists) await recordFailure(db, attempt, reason);
   await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs, error: reason });
 
   // A person asked for one attempt. Its failed run raises the alert; without one, the dead job does.
   if (isRequested(job) && (await hasFailedRun(db, jobId)))
     return log.warn({ ...about, reason }, 'run failed');
   throw code === 2 || isRequested(job) ? new PermanentJobError(reason) : new Error(reason);
+};
+
+/** Returns the last line of a command's error output, with its indented details but without stack frames. */
+const lastError = (stderr: string): string => {
+  const lines = stderr.split('\n').filter((line) => !/^\s*$|^\s+at /.test(line));
+  return lines
+    .slice(lines.findLastIndex((line) => /^\w/.test(line)))
+    .map((line) => line.trim())
+    .join(' ')
+    .replace(/^lastro: /, '');
 };
 
 const jsonOr = (text: string): unknown => {

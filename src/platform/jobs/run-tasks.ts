@@ -165,6 +165,7 @@ export const assistKind = (command: string, docs: string): RunKind<{ runId: stri
   command: ({ runId }) => [command, 'assist', runId, '--json'],
   failure: () => `A worker could not assist a run of lastro ${command}`,
   docs,
+  assists: true,
   // No retries: the run's own process takes over the tasks that a helping worker leaves unfinished.
   retry: { retryLimit: 0 },
 });

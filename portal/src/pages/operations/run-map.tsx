@@ -18,8 +18,9 @@ const cadences: Record<string, string> = {
   minutely: ', por minuto',
 };
 
+/** A consolidation's source is `folder > table`, and its row bears the table's name. */
 const nameOf = ({ kind, source }: Source): string =>
-  source in cadences ? `${kind}${cadences[source]}` : source;
+  source in cadences ? `${kind}${cadences[source]}` : source.replace(/^.* > /, '');
 
 /** Finds the data flow of a ledger source. A pipeline's entries bear its name; the others, their kind and table. */
 const flowOf = (flows: readonly DataFlow[], { kind, source }: Source): DataFlow | undefined =>
@@ -96,7 +97,7 @@ export const RunMap = ({
             <li key={`${source.kind} ${source.source}`}>
               {flow ? (
                 <FlowLink flow={flow} className="cut">
-                  {flow.kind === 'consolidate' ? flow.name : nameOf(source)}
+                  {nameOf(source)}
                 </FlowLink>
               ) : (
                 <span className="cut">{nameOf(source)}</span>

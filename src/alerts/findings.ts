@@ -1,0 +1,65 @@
+/**
+ * What an alert's run or check found. It is read when a message is sent: as a metric label it would be unbounded,
+ * and stored with the alert it would be visible to every area.
+ */
+import { briefCause } from '../platform/jobs/outcomes/run-errors.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import type { Alert } from './contract.ts';
+import type { Labels } from './promql/values.ts';
+
+type Finder = (db: Db, labels: Labels) => Promise<string | undefined>;
+
+const failedRun: Finder = async (db, { kind, subject }) => {
+  const { rows } = await db.query<{ runId: string; error: string | null }>(
+    `SELECT run_id AS "runId", error FROM runs
+     WHERE kind = $1 AND subject = $2 AND state = 'failed' AND NOT interactive ORDER BY seq DESC LIMIT 1`,
+    [kind, subject],
+  );
+  const [run] = rows;
+  return run && `Causa: ${briefCause(run.error ?? 'desconhecida')}\nDetalhes: lastro runs show ${run.runId}`;
+};
+
+/** Quotes an SQL string inside a double-quoted shell argument. */
+const quoted = (text: string): string => `'${text.replaceAll("'", "''").replace(/["$`\\]/g, '\\$&')}'`;
+
+const failedCheck: Finder = async (db, { pipeline = '', check = '' }) => {
+  const { rows } = await db.query<{ outcome: string; count: number; shown: string | null }>(
+    `SELECT outcome, failing_rows::float AS count, shown FROM pipeline_checks
+     WHERE pipeline = $1 AND check_name = $2 AND outcome <> 'pass' ORDER BY checked_at DESC LIMIT 1`,
+    [pipeline, check],
+  );
+  const [found] = rows;
+  if (!found) return undefined;
+
+  const command = (columns: string, table: string, limit: number): string =>
+    `lastro sql "SELECT ${columns} FROM qualidade.${table} WHERE pipeline = ${quoted(pipeline)} AND verificacao = ${quoted(check)} ORDER BY verificado_em DESC LIMIT ${limit}"`;
+  const result = `Detalhes: ${command('esperado, encontrado', 'resultados', 1)}`;
+  if (found.outcome === 'error') return `A verificação não pôde ser executada.\n${result}`;
+
+  return [
+    ...(found.shown === null ? [] : [`Valores: ${found.shown}`]),
+    found.count === 0
+      ? result
+      : `Linhas reprovadas: ${found.count}. Para vê-las: ${command('linha', 'linhas_reprovadas', found.count)}`,
+  ].join('\n');
+};
+
+const finders = new Map<string, Finder>([
+  ['RunFailed', failedRun],
+  ['CheckFailed', failedCheck],
+]);
+
+/** Returns the cause of a failed run, or what a failed check found, if the alert is about one. */
+export const findingOf = async (
+  db: Db,
+  { name, labels }: Pick<Alert, 'name' | 'labels'>,
+): Promise<string | undefined> => finders.get(name)?.(db, labels);
+
+/** Adds an open alert's finding to its description. */
+export const withFinding = async (db: Db, alert: Alert): Promise<Alert> => {
+  const finding = alert.state === 'resolved' ? undefined : await findingOf(db, alert);
+  if (finding === undefined) return alert;
+
+  const description = [alert.annotations['description'], finding].filter(Boolean).join('\n');
+  return { ...alert, annotations: { ...alert.annotations, description } };
+};

@@ -1,0 +1,80 @@
+/**
+ * A command records its own run, but it can fail before that run begins, or be killed during it. The worker
+ * then records the outcome, so that `lastro runs`, `lastro schedules` and the alert show it.
+ */
+import { newId } from '../../../shared/ids.ts';
+import { maskText } from '../../../shared/mask.ts';
+import { isHeld } from '../../ledger/leases.ts';
+import type { Db } from '../../postgres/pool.ts';
+import { type Run, type RunOrigin, runLease } from '../runs.ts';
+
+/** One execution of a job's command. */
+export type Attempt = Pick<Run, 'kind' | 'subject' | 'source' | 'input'> & {
+  readonly origin: RunOrigin;
+  readonly startedAt: Date;
+  /** The sequence number of the latest run before the attempt. */
+  readonly afterSeq: string;
+};
+
+/** The fencing token of the runs that a worker records. Those of leases start at 1. */
+const noFence = 0;
+
+export const beginAttempt = async (
+  db: Db,
+  attempt: Omit<Attempt, 'startedAt' | 'afterSeq'>,
+): Promise<Attempt> => {
+  const { rows } = await db.query<{ seq: string }>('SELECT coalesce(max(seq), 0)::text AS seq FROM runs');
+  return { ...attempt, startedAt: new Date(), afterSeq: rows[0]?.seq ?? '0' };
+};
+
+const insertRun = async (db: Db, attempt: Attempt, error: string | null): Promise<void> => {
+  const { kind, subject, source, input, origin, startedAt } = attempt;
+  await db.query(
+    `INSERT INTO runs (run_id, kind, subject, source, input, trigger, started_by, job_id, lease, fence, state, error,
+       started_at, finished_at)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, ${noFence}, $10, $11, $12, clock_timestamp())`,
+    [
+      newId('run', startedAt),
+      kind,
+      subject,
+      source,
+      JSON.stringify(input),
+      origin.trigger,
+      origin.startedBy,
+      origin.jobId,
+      runLease(kind, subject),
+      error === null ? 'done' : 'failed',
+      error,
+      startedAt,
+    ],
+  );
+};
+
+/** Fails the run that the command left unfinished, or adds a failed run if the command began none. */
+export const recordFailure = async (db: Db, attempt: Attempt, reason: string): Promise<void> => {
+  const { kind, subject, origin, afterSeq } = attempt;
+  const error = maskText(reason);
+  await db.query(
+    `UPDATE runs SET state = 'failed', finished_at = clock_timestamp(), error = $3
+     WHERE job_id = $1 AND seq > $2 AND state = 'running'`,
+    [origin.jobId, afterSeq, error],
+  );
+
+  const recorded = await db.query(
+    `SELECT FROM runs WHERE seq > $2 AND ((job_id = $1 AND state = 'failed') OR (kind = $3 AND subject = $4)) LIMIT 1`,
+    [origin.jobId, afterSeq, kind, subject],
+  );
+  // If another run took the lease first, the subject's state is that run's outcome.
+  if (recorded.rowCount === 0 && !(await isHeld(db, runLease(kind, subject))))
+    await insertRun(db, attempt, error);
+};
+
+/** Adds a successful run after a failure that `recordFailure` added, if the command had no work and began no run. */
+export const recordRecovery = async (db: Db, attempt: Attempt): Promise<void> => {
+  const { rows } = await db.query<{ isOpen: boolean }>(
+    `SELECT state = 'failed' AND fence = ${noFence} AS "isOpen" FROM runs
+     WHERE kind = $1 AND subject = $2 ORDER BY seq DESC LIMIT 1`,
+    [attempt.kind, attempt.subject],
+  );
+  if (rows[0]?.isOpen) await insertRun(db, attempt, null);
+};

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { briefCause } from './run-errors.ts';
+
+it.each([
+  ['page 3: status 503 after 5 tries', 'page 3: status 503 after 5 tries'],
+  ["the table's lease is held", "the table's lease is held"],
+  ["Could not convert string 'Ana D'Ávila' to INT32\nLINE 1: Ana", 'Could not convert string "…" to INT32'],
+  ['line 4: expected a date, found "Ana Lima"', 'line 4: expected a date, found …'],
+  ['expected long, found Ana Lima', 'expected long, found …'],
+  ['expected a directory, found no directory at /pix', 'expected a directory, found no directory at /pix'],
+  ['contas {"conta":"7"}: status 503', 'contas …: status 503'],
+  ['status 400: {"nome":"Ana', 'status 400: …'],
+  ['Key (nome)=(Ana) already exists', 'Key (nome)…'],
+  ['https://ana:s3cr@t@api.example/v1?key=s3cret failed', 'https://api.example/v1?… failed'],
+])('leaves values and credentials out of the cause %j', (error, cause) => {
+  expect(briefCause(error)).toBe(cause);
+});

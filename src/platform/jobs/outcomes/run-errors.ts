@@ -1,0 +1,24 @@
+/**
+ * Stored errors have their CPFs and addresses masked, but a load or a contract also quotes the value that did not
+ * fit, which may be any personal data.
+ */
+export const withoutValues = (error: string): string =>
+  error.replace(/\b(found|campo_novo,) (?:"(?:[^"\\]|\\.)*"(?=$|[.;,] )|["'[{].*)/gs, '$1 "…"');
+
+const maxCauseLength = 300;
+
+/**
+ * Shortens a run's error for a message that leaves Lastro. It keeps the first line, without found values, quoted text,
+ * JSON or markup, and without the credentials and query of a URL.
+ */
+export const briefCause = (error: string): string => {
+  const [line = ''] = error.split('\n');
+  const cause = line
+    .replace(/(?<=:\/\/)[^\s/]*@/g, '')
+    .replace(/\?\S+/g, '?…')
+    .replace(/\b(found|campo_novo,) (?!no |nothing\b|\d+ rows\b|a row: \{).*/, '$1 …')
+    .replace(/\{.*\}|\[".*\]/, '…')
+    .replace(/"(?:[^"\\]|\\.)*(?:"|$)|(?<!\w)'.*?(?:'(?!\p{L})|$)/gu, '"…"')
+    .replace(/(?:[{<]|\["|=\().*/, '…');
+  return cause.length > maxCauseLength ? `${cause.slice(0, maxCauseLength)}…` : cause;
+};
