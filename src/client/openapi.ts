@@ -88,6 +88,7 @@ export type Signing = {
     reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
     since: string;
     questions: { party: number; fact: string; text: string }[];
+    conditionalSigners?: { party: number; people: string[] }[];
   } | null;
   contradictedAt: string | null;
   sufficient: boolean;
@@ -2473,6 +2474,10 @@ export type SigningRow = {
   total: number;
   conditional: string[][];
   needs: string[];
+  subjectTo: {
+    conditions: { kind: 'fact' | 'reservation' | 'term'; text: string }[];
+    combinations: string[][];
+  }[];
 };
 
 export type MergedSigningRow = {
@@ -2486,6 +2491,10 @@ export type MergedSigningRow = {
   total: number;
   conditional: string[][];
   needs: string[];
+  subjectTo: {
+    conditions: { kind: 'fact' | 'reservation' | 'term'; text: string }[];
+    combinations: string[][];
+  }[];
 };
 
 export type CompanyMandate = {
@@ -2653,6 +2662,7 @@ export type MandatePreview = {
     amount: { from: number; upTo: number | null } | null;
     from: string | null;
     ifApproved: boolean;
+    ifReviewed?: boolean;
     gained: string[][];
     lost: string[][];
   }[];

@@ -1,5 +1,6 @@
 // Entry point of the mandates module: the exports that other modules may use.
 
+export { assuming, conditionsOf } from './analysis/conditions.ts';
 export { requireCompany, requireStaff } from './changes/access.ts';
 export { parseOption } from './commands/options.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';

@@ -5,7 +5,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openChangingDesk } from '../services/changing-desk.ts';
 import { eventually, isDecided, isWaiting } from '../services/desk.ts';
-import { afterStep, type Bank, type Order, openBank, verdictOf, worldOf } from './model-orders.ts';
+import {
+  afterStep,
+  awaitsReviewer,
+  type Bank,
+  type Order,
+  openBank,
+  verdictOf,
+  worldOf,
+} from './model-orders.ts';
 import { distinct } from './model-party.ts';
 import { areas, type Step, type Story } from './story.ts';
 import { type Names, namesOf, recordsFor, requestFor, today } from './wire.ts';
@@ -48,7 +56,7 @@ export type ModelDesk = Awaited<ReturnType<typeof openModelDesk>>;
 type View = Awaited<ReturnType<ModelDesk['order']>>;
 
 /** Returns the values to compare for an order, as [field, model's value, desk's value]. */
-const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unknown][] => {
+const claimsOf = (bank: Bank, order: Order, view: View, names: Names): [string, unknown, unknown][] => {
   const state = view.signingState ?? view.waiting?.reason ?? view.status;
   const claims: [string, unknown, unknown][] = [
     ['state', order.state, state],
@@ -60,10 +68,8 @@ const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unk
     .filter(({ counts }) => counts)
     .map(({ document }) => names.letterOf(document));
   claims.push(['counted without power', [], order.powerless.filter((who) => counted.includes(who))]);
-  // A signature from a person whose power to sign is uncertain puts the order on hold, even if the order has
-  // a quorum.
-  if (verdictOf(order) !== 'quorum' || order.powerless.length === 0)
-    claims.push(['signable', verdictOf(order) === 'quorum', view.presentation.signable]);
+  const isHeld = verdictOf(order) !== 'quorum' || awaitsReviewer(bank, order);
+  if (isHeld !== undefined) claims.push(['signable', !isHeld, view.presentation.signable]);
   for (const [n, { verdict, combinations, usable, empowered }] of order.parties.entries()) {
     const party = view.parties[n];
     const people = (party?.people ?? []).map((one) => ({ ...one, letter: names.letterOf(one.document) }));
@@ -143,7 +149,7 @@ const playOn = async (desk: ModelDesk, names: Names, story: Story): Promise<Diff
       const isEnded = order.state === 'failed' || order.state === 'withdrawn';
       const isRead =
         order.id === concerned || (step.do === 'change' && !isEnded) || step === story.steps.at(-1);
-      const claims = isRead ? claimsOf(order, await read(order.id), names) : [];
+      const claims = isRead ? claimsOf(bank, order, await read(order.id), names) : [];
       const [field, model, found] = claims.find(([, a, b]) => JSON.stringify(a) !== JSON.stringify(b)) ?? [];
       if (field) return { step: step.id, order: order.id, field, model, desk: found };
     }

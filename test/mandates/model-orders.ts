@@ -271,6 +271,21 @@ const judged = (bank: Bank, order: Order, now: number): Order => {
   return { ...order, state: 'signed', signedAt: now, charges };
 };
 
+/**
+ * Whether a signature waits for a reviewer although the order has a quorum ("Conditional signers" in the manual).
+ * Undefined where the model does not tell, as after a change of the mandate.
+ */
+export const awaitsReviewer = (bank: Bank, order: Order): boolean | undefined => {
+  const { parties, signatures, powerless, decidedAt } = order;
+  const changedAt = bank.versions.at(-1)?.at ?? -1;
+  const signedBy = (kind: Certainty) =>
+    signatures.filter(({ who }) => parties.some(({ conditional }) => conditional[kind].includes(who)));
+
+  if (parties.length === 1 && signedBy('certain').some(({ at }) => Math.max(at, decidedAt) >= changedAt))
+    return true;
+  return signedBy('possible').length + powerless.length === 0 ? false : undefined;
+};
+
 const isOpen = ({ state }: Order): boolean => state === 'needs_review' || state === 'awaiting_signatures';
 
 const afterChange = (before: Bank, step: Step & { do: 'change' }): Bank => {

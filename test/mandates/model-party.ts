@@ -57,6 +57,8 @@ export type Decision = {
   combinations: string[][];
   /** People who would have the power to sign if the other signers were available. */
   empowered: string[];
+  /** People in no combination whom a review certainly, or possibly, could put in one. */
+  conditional: Record<'certain' | 'possible', string[]>;
   /**
    * People with a grant that is in force and not restricted for this act, in the record of the party or of
    * any of its holding companies.
@@ -402,7 +404,14 @@ export const decideParty = (question: Question): Decision => {
   const company = headOffice(question.party);
   const record = question.world[company];
   if (!record || record.active === false)
-    return { verdict: 'no_quorum', combinations: [], empowered: [], usable: [], charges: [] };
+    return {
+      verdict: 'no_quorum',
+      combinations: [],
+      empowered: [],
+      conditional: { certain: [], possible: [] },
+      usable: [],
+      charges: [],
+    };
   const scope = { ...question, company, record, path: [], isHopeful: false };
   const rules = record.rules.filter((rule) => !rule.for);
   const [strict, hopeful] = [read(scope, rules), read({ ...scope, isHopeful: true }, rules)];
@@ -420,7 +429,24 @@ export const decideParty = (question: Question): Decision => {
       (grant) => statusOf({ ...scope, company: id, record: one, note: () => {} }, grant) === eligible,
     ),
   );
+  const hoped = waysOf(hopeful).map(({ present }) => distinct(present));
+  const unasked = (people: string[]) =>
+    distinct(people).filter((who) => !minimal.some(({ present }) => present.includes(who)));
+  const needed = hoped.filter(
+    (set) => !hoped.some((other) => other.length < set.length && contains(set, other)),
+  );
+  const records = recordsOf(question.world, company).map(([, one]) => one);
+  const everybody = records.flatMap(({ people }) => people.map(({ who }) => who));
+  const hasClause =
+    hopeful.isUnread ||
+    records.length > 1 ||
+    everybody.some(isCompany) ||
+    (!question.act.requestedBy && JSON.stringify(rules).includes('excludesRequester'));
   return {
+    conditional: {
+      certain: unasked(needed.flat()).filter((who) => !usable.some((grant) => grant.who === who)),
+      possible: unasked(hasClause ? everybody : hoped.flat()),
+    },
     verdict: ways.length > 0 ? 'quorum' : isOpen ? 'undetermined' : 'no_quorum',
     combinations: distinct(minimal.map(({ present }) => present.join(''))).map((set) => [...set]),
     empowered: distinct(empoweredBy(hopeful)),

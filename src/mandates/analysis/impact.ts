@@ -2,6 +2,7 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn, replayCase } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
+import { assuming, conditionsOf } from './conditions.ts';
 
 /** The signer combinations that a mandate change adds and removes for one kind of act. */
 export type ImpactRow = ActKind & {
@@ -9,6 +10,8 @@ export type ImpactRow = ActKind & {
   from: string | null;
   /** True if the difference appears only once the rule's approvals are on record. */
   ifApproved: boolean;
+  /** Set if the difference appears only once a reviewer confirms a reservation or a renewal. */
+  ifReviewed?: true;
   gained: string[][];
   lost: string[][];
 };
@@ -25,6 +28,8 @@ export type Impact = {
   losesCosigner: string[];
   isWhole: boolean;
 };
+
+type Reading = { label: Pick<ImpactRow, 'ifApproved' | 'ifReviewed'>; cases: QuorumInput[] };
 
 const maxInstants = 40;
 const listed = 20;
@@ -84,7 +89,20 @@ export const impactOf = (
   );
   const hasOtherPowers = powers.length === 0 || powers.some((power) => !named.includes(power));
   const instants = instantsOf(cases, after.at);
-  const readings = cases.some(({ facts }) => facts?.length) ? [false, true] : [false];
+  const readings: Reading[] = [
+    { label: { ifApproved: false }, cases },
+    ...(cases.some(({ facts }) => facts?.length)
+      ? [{ label: { ifApproved: true }, cases: cases.map(withAllFacts) }]
+      : []),
+    ...(cases.flatMap(conditionsOf).some(({ kind }) => kind !== 'fact')
+      ? [
+          {
+            label: { ifApproved: false, ifReviewed: true as const },
+            cases: cases.map((one) => assuming(withAllFacts(one))),
+          },
+        ]
+      : []),
+  ];
   const gains = new Set<string>();
   const loses = new Set<string>();
   const seen = new Map<string, Set<string>>();
@@ -100,12 +118,12 @@ export const impactOf = (
   });
   let isWhole = instants.length <= maxInstants;
   for (const at of instants.slice(0, maxInstants))
-    for (const ifApproved of readings)
+    for (const reading of readings)
       for (const { kind, act } of actsOf(cases)) {
         if (!budget.hasTime()) return result(false);
         if (kind.power === null && !hasOtherPowers) continue;
-        const asked = (input: QuorumInput) => caseFor(ifApproved ? withAllFacts(input) : input, act, at);
-        const replayed = replayCase(asked(before), asked(after));
+        const asked = (index: 0 | 1) => caseFor(reading.cases[index] as QuorumInput, act, at);
+        const replayed = replayCase(asked(0), asked(1));
         if (!replayed) continue;
         const isNew = (label: string) => {
           const scope = JSON.stringify([kind, label]);
@@ -125,7 +143,7 @@ export const impactOf = (
         isWhole &&= replayed.isWhole && Math.max(gained.length, lost.length) <= listed;
         const outcome = {
           from: at === after.at ? null : at,
-          ifApproved,
+          ...reading.label,
           gained: gained.slice(0, listed),
           lost: lost.slice(0, listed),
         };

@@ -52,6 +52,31 @@ const whoSigns = async (own: Company, others: readonly Company[] = []): Promise<
   return [row?.outcome, ...words(row?.combinations).sort(), ...conditional.sort()].join(' ');
 };
 
+describe('conditional signers', () => {
+  const officers = [...of('presidente', 'A'), ...of('tesoureiro', 'B'), ...of('vice', 'C')];
+  const attorney = of('procurador', 'P', { reservations: ['Só a conta 1.'] });
+  const rules = [
+    signers({ presidente: 1, tesoureiro: 1 }, { procurador: 1 }),
+    { ...signers({ vice: 1, tesoureiro: 1 }), needs: ['ausência'], prevails: false },
+  ];
+
+  it('lists each combination with its own conditions', async () => {
+    const { input, named } = await compiled(company(1, [...officers, ...attorney], rules));
+    const [row] = signingTable(input, openBudget(Infinity));
+    expect(row?.subjectTo.map((one) => [named(one.combinations), one.conditions])).toEqual([
+      [[['P']], [{ kind: 'reservation', text: 'Só a conta 1.' }]],
+      [[['B', 'C']], [{ kind: 'fact', text: 'ausência' }]],
+    ]);
+  });
+
+  it('counts a new conditional attorney as a gain', async () => {
+    const { input: before } = await compiled(company(1, officers, rules));
+    const { input, named } = await compiled(company(1, [...officers, ...attorney], rules));
+    const { gains, rows } = runTask('impact', { input, before }, openBudget(Infinity));
+    expect([named([gains]), rows[0]?.ifReviewed]).toEqual([[['P']], true]);
+  });
+});
+
 describe('who signs under rules that need an approval', () => {
   const people = [...of('diretor', 'AB'), ...of('procurador', 'P')];
   const alone = signers({ diretor: 1 });

@@ -2,6 +2,7 @@ import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { decideUnhashed, namesIn, ruleApplies } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
+import { assuming, type Condition, conditionsOf } from './conditions.ts';
 
 /** Who may sign one kind of act. People are identified by their ids in the quorum input. */
 export type SigningRow = ActKind & {
@@ -11,9 +12,12 @@ export type SigningRow = ActKind & {
   /** Further signer combinations that become valid once the approvals in `needs` are recorded. */
   conditional: string[][];
   needs: string[];
+  /** Further signer combinations, grouped by what a reviewer must confirm for them. */
+  subjectTo: { conditions: Condition[]; combinations: string[][] }[];
 };
 
 const listed = 20;
+const searched = 200;
 
 const valid = ({ verdict, coalitions }: Pick<QuorumOutput, 'verdict' | 'coalitions'>): string[][] =>
   verdict === 'quorum' ? coalitions.minimal : [];
@@ -24,6 +28,40 @@ const verdictOf = ({
 }: Pick<QuorumOutput, 'verdict' | 'reasons'>): SigningRow['outcome'] => {
   if (verdict === 'no_quorum') return reasons.includes('forbidden') ? 'forbidden' : 'nobody';
   return verdict === 'quorum' ? 'quorum' : 'needs_review';
+};
+
+/** Returns the conditions without which these people do not suffice. */
+const conditionsFor = (input: QuorumInput, open: readonly Condition[], signed: string[]): Condition[] => {
+  const suffices = (conditions: readonly Condition[]): boolean => {
+    const decided = decideUnhashed({ ...assuming(input, conditions), signed, limit: 1 });
+    return decided.verdict === 'quorum' && decided.signed?.sufficient === true;
+  };
+  if (suffices([])) return [];
+
+  return open.reduce(
+    (needed, condition) => {
+      const others = needed.filter((one) => one !== condition);
+      return suffices(others) ? others : needed;
+    },
+    [...open],
+  );
+};
+
+const subjectToReview = (input: QuorumInput, isNew: (set: string[]) => boolean): SigningRow['subjectTo'] => {
+  const open = conditionsOf(input);
+  if (open.length === 0) return [];
+
+  const found = valid(decideUnhashed({ ...assuming(input), limit: searched }))
+    .filter(isNew)
+    .values()
+    .map((set) => ({ set, conditions: conditionsFor(input, open, set) }))
+    .filter(({ conditions }) => conditions.length > 0)
+    .take(listed)
+    .toArray();
+  return [...Map.groupBy(found, ({ conditions }) => JSON.stringify(conditions)).values()].map((same) => ({
+    conditions: same[0]?.conditions ?? [],
+    combinations: same.map(({ set }) => set),
+  }));
 };
 
 const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
@@ -43,7 +81,15 @@ const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
   const outcome =
     decided.verdict !== 'quorum' && conditional.length > 0 ? 'needs_approval' : verdictOf(decided);
   const total = decided.verdict === 'quorum' ? decided.coalitions.total : 0;
-  return { outcome, combinations, total, conditional, needs: needs.map(({ id, text }) => text ?? id) };
+  const subjectTo = subjectToReview(input, isNew);
+  return {
+    outcome,
+    combinations,
+    total,
+    conditional,
+    needs: needs.map(({ id, text }) => text ?? id),
+    subjectTo,
+  };
 };
 
 /** Returns who may sign what, up to how much and with whom, at the instant `input.at`. */

@@ -1,5 +1,6 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Budget } from './acts.ts';
+import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';
 import { lintMandate } from './lint.ts';
 import { quorumLosses, signingTable } from './signing.ts';
@@ -26,6 +27,8 @@ export const tasks = {
     }: { input: QuorumInput; before: QuorumInput; powers?: readonly string[] | undefined },
     budget: Budget,
   ) => impactOf(before, input, budget, powers),
+  grantors: ({ input, grant }: { input: QuorumInput; grant: Grant }, _budget: Budget) =>
+    checkGrantors(input, grant),
   lint: ({ input }: { input: QuorumInput }, _budget: Budget) => lintMandate(input, lookAheadDays),
 };
 

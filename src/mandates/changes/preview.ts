@@ -28,6 +28,7 @@ import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } f
 import { namesOf } from '../view/company.ts';
 import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
+import { grantFindings } from './grant-findings.ts';
 import {
   type Compared,
   compareArea,
@@ -335,6 +336,7 @@ const companyImpact = async (
           field: fieldOf(path),
           message,
         })),
+      ...(await grantFindings({ before, after }, { caller, input, idOf })),
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,
         code,

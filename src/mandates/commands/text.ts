@@ -1,4 +1,5 @@
 import type { ActKind } from '../analysis/acts.ts';
+import type { Condition } from '../analysis/conditions.ts';
 import { withoutRepeats } from '../analysis/merge.ts';
 import type { CompanyView, Preview } from '../view/schema.ts';
 
@@ -28,6 +29,9 @@ const actText = (act: ActKind, rest: string): string =>
   ].join(', ');
 
 const outcomes = { needs_review: 'a reviewer decides', forbidden: 'forbidden', nobody: 'nobody can sign' };
+
+const conditionText = ({ kind, text }: Condition): string =>
+  ({ fact: text, reservation: `a review of "${text}"`, term: 'a confirmed renewal' })[kind];
 
 const mergedAct = ({
   powers,
@@ -60,7 +64,11 @@ export const companyText = ({
       `${actText(mergedAct(row), mergedSigning.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
       ...row.combinations.map((names) => `  ${names.join(' + ')}`),
       ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
-      ...row.conditional.map((names) => `  ${names.join(' + ')}, with ${row.needs.join(' and ')}`),
+      ...row.subjectTo.flatMap(({ conditions, combinations }) =>
+        combinations.map(
+          (names) => `  ${names.join(' + ')}, with ${conditions.map(conditionText).join(' and ')}`,
+        ),
+      ),
       ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
     ]),
     ...(isWhole ? [] : ['The mandate is too large to list every kind of act.']),
@@ -102,7 +110,7 @@ export const previewText = ({
     ...(losesCosigner.length > 0 ? [`    only for lack of a co-signer: ${losesCosigner.join(', ')}`] : []),
     ...(represents.length > 0 ? [`  also changes who signs for: ${represents.join(', ')}`] : []),
     ...withoutRepeats(acts).flatMap((act) => [
-      `  ${actText(act, allBut(namedPowers))}${act.from ? `, from ${act.from}` : ''}${act.ifApproved ? ', once approved' : ''}:`,
+      `  ${actText(act, allBut(namedPowers))}${act.from ? `, from ${act.from}` : ''}${act.ifApproved ? ', once approved' : ''}${act.ifReviewed ? ', subject to a review' : ''}:`,
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
       ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
     ]),

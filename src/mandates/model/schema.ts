@@ -42,7 +42,7 @@ const instrumentSchema = z
       .min(1)
       .max(20)
       .optional()
-      .describe('Who signed a power of attorney for the company. It decides nothing.'),
+      .describe('Who signed a power of attorney for the company. A preview warns if they may not grant one.'),
     powers: keys.optional().describe('The only acts that the holders of a power of attorney may sign.'),
     upTo: amount
       .optional()

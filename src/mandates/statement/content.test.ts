@@ -14,6 +14,7 @@ const signed = {
   total: 1,
   conditional: [],
   needs: [],
+  subjectTo: [],
 };
 
 const statement = (more: object, { rows = [] as object[], isWhole = true, isErased = false } = {}) => {
@@ -93,7 +94,10 @@ it.each<[object, string]>([
 );
 
 it.each<[object[], string]>([
-  [[{ conditional: [['Bia']], needs: ['conselho'] }], 'ou Bia, isoladamente, só com conselho'],
+  [
+    [{ subjectTo: [{ combinations: [['Bia']], conditions: [{ kind: 'fact', text: 'conselho' }] }] }],
+    'ou Bia, isoladamente, só com conselho',
+  ],
   [[{ total: 3 }], 'mais 2 combinações'],
   [[{ amount: null }], 'Sem valor'],
   [[{ channels: ['mobile'] }, {}], 'nos demais canais'],

@@ -2,8 +2,8 @@ import { listTemplates } from '../../quorum/quorum.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import {
   alternativeWords,
-  and,
   combinationWords,
+  conditionWords,
   dayWords,
   holdersOnlyWords,
   type Names,
@@ -42,14 +42,16 @@ export const termWords = ({ state, from, until, revokedAt }: EntryState): string
     revokedAt && `revogação em ${instantWords(revokedAt)}`,
   ]);
 
-export const signersWords = ({ outcome, combinations, total, conditional, needs }: Row): string =>
-  outcome === 'quorum' || outcome === 'needs_approval'
+export const signersWords = ({ outcome, combinations, total, subjectTo }: Row): string =>
+  outcome === 'quorum' || outcome === 'needs_approval' || subjectTo.length > 0
     ? sentence(
         [
           ...combinations.map(combinationWords),
           total > combinations.length &&
             `mais ${total - combinations.length} combinações, conforme as regras`,
-          ...conditional.map((people) => `${combinationWords(people)}, só com ${and.format(needs)}`),
+          ...subjectTo.flatMap(({ conditions, combinations: sets }) =>
+            sets.map((people) => `${combinationWords(people)}, só com ${conditionWords(conditions)}`),
+          ),
         ],
         '; ou ',
       )

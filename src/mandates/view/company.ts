@@ -177,6 +177,7 @@ export const overviewOf = async (
     ...row,
     combinations: named(row.combinations),
     conditional: named(row.conditional),
+    subjectTo: row.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
   }));
   const isWhole = found?.isWhole ?? false;
   return {

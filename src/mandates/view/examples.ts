@@ -28,7 +28,15 @@ export const documentExample = {
 const inForce = { state: 'in_force', from: null, until: null, revokedAt: null } as const;
 
 const signingExample: CompanyView['signing'] = [
-  { ...anyAct, outcome: 'quorum', combinations: [['Helena Prado']], total: 1, conditional: [], needs: [] },
+  {
+    ...anyAct,
+    outcome: 'quorum',
+    combinations: [['Helena Prado']],
+    total: 1,
+    conditional: [],
+    needs: [],
+    subjectTo: [],
+  },
 ];
 
 export const companyViewExample: CompanyView = {

@@ -39,6 +39,14 @@ const signingRow = z
     total: z.int(),
     conditional: combinations.describe('Further combinations, once everything in `needs` is on record.'),
     needs: z.array(z.string()),
+    subjectTo: z
+      .array(
+        z.object({
+          conditions: z.array(z.object({ kind: z.enum(['fact', 'reservation', 'term']), text: z.string() })),
+          combinations,
+        }),
+      )
+      .describe('Up to 20 further combinations, grouped by the conditions that a reviewer must confirm.'),
   })
   .meta({ title: 'SigningRow' });
 
@@ -245,6 +253,10 @@ export const previewSchema = z
         ...actKind,
         from: isoDay.nullable(),
         ifApproved: z.boolean(),
+        ifReviewed: z
+          .boolean()
+          .optional()
+          .describe('Only if a reviewer confirms a reservation or a renewal.'),
         gained: combinations,
         lost: combinations,
       }),

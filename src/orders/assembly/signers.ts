@@ -4,7 +4,7 @@ import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
  * The engine's maximum number of listed combinations. If a company has more, only people in the first
  * thousand are asked to sign.
  */
-const maxListed = 1_000;
+export const maxListed = 1_000;
 
 /**
  * Returns the people to ask for a signature: everyone in a valid combination. If the order names its signers

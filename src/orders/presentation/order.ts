@@ -90,7 +90,7 @@ const progress = (signing: Signing, parties: readonly Party[], words: OrderWordi
 
 const heldState = (
   signing: Signing,
-  { reason, questions }: NonNullable<Signing['hold']>,
+  { reason, questions, conditionalSigners }: NonNullable<Signing['hold']>,
   party: Party,
   words: OrderWording,
 ): State => {
@@ -110,11 +110,11 @@ const heldState = (
       headline: headlineOf(party),
       details: [words.hold.upgraded, ...reasoning(party), ...signed],
     };
-  if (questions.length > 0)
+  if (questions.length > 0 || (conditionalSigners && party.verdict === 'quorum'))
     return {
       tone: 'warn',
       label,
-      headline: words.hold.headline.signature,
+      headline: words.hold.headline[questions.length > 0 ? 'signature' : 'conditional'],
       details: [words.reviewDetail, ...signed],
     };
   const next = reason === 'no_quorum' ? [...reasoning(party), words.hold.reopens] : [words.reviewDetail];

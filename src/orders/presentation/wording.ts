@@ -103,6 +103,7 @@ const ptBr = {
       changed: 'Os poderes mudaram, e a ordem está sendo decidida de novo',
       source_unavailable: 'A fonte dos poderes não responde',
       signature: 'Os poderes mudaram, e não se sabe se antes ou depois de uma assinatura',
+      conditional: 'Uma assinatura depende de uma condição que um revisor precisa confirmar',
     },
     changed: 'Os poderes mudaram depois da decisão: não assine por enquanto.',
     automatic:
@@ -201,6 +202,7 @@ const english: OrderWording = {
       changed: 'The powers have changed, and the order is being decided again',
       source_unavailable: 'The source of the powers is not responding',
       signature: 'The powers have changed, and it is not known whether before or after a signature',
+      conditional: 'A signature depends on a condition that a reviewer must confirm',
     },
     changed: 'The powers changed after the decision: do not sign for now.',
     automatic: 'Do not sign for now. The check continues by itself, and reported signatures are kept.',

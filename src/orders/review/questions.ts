@@ -14,7 +14,7 @@ import { loadInputs } from '../store.ts';
 import type { OrderView } from '../view/view.ts';
 import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
 import { relativeDoubtOf } from './relatives.ts';
-import { relevanceOf } from './relevance.ts';
+import { among, relevanceOf } from './relevance.ts';
 import { type BoundResolution, evaluatedMembership, reservationAt } from './resolution.ts';
 import { resolutionSchema } from './review.ts';
 
@@ -180,19 +180,23 @@ const allQuestions = ({ decision, people, type }: Party, input: QuorumInput): Op
  * Returns the review questions whose answer can change a party's result. Answers to the other questions are
  * still accepted.
  */
-const openQuestions = (party: Party, input: QuorumInput): Open[] => {
-  if (party.decision.verdict !== 'undetermined') return [];
+const openQuestions = (party: Party, input: QuorumInput, conditionalSigners?: readonly string[]): Open[] => {
+  if (party.decision.verdict !== 'undetermined' && !conditionalSigners) return [];
   const all = allQuestions(party, input);
   // Ask every question if relevance cannot be determined: a natural person's spouse and legal assistants
   // enter the input only through the answers, and data that was unavailable could make any question relevant.
   if (party.type === 'person' || input.unavailable?.length) return all;
-  const matters = relevanceOf(input, party.decision);
-  return all.filter((question) => {
+  const matters = relevanceOf(
+    input,
+    conditionalSigners ? among(conditionalSigners, input, party.decision) : party.decision,
+  );
+  const relevant = all.filter((question) => {
     if (question.kind === 'fact') return matters.fact(question.fact);
     if (question.kind === 'rule') return matters.rule(question.rule);
     if (question.kind === 'term') return matters.term(question.person.id, question.group.id);
     return question.kind === 'relative' || matters.reservation(question.person.id, question.group?.id);
   });
+  return conditionalSigners && relevant.length === 0 ? all : relevant;
 };
 
 const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswer[]): Question['earlier'] => {
@@ -225,7 +229,8 @@ const questionsOf = ({ parties, signing }: OrderView, inputs: readonly QuorumInp
     const ofSignatures = (signing?.hold?.questions ?? [])
       .filter((question) => question.party === index)
       .map(({ fact, text }): Open => ({ kind: 'fact', fact, text, about: hashOf({ fact }) }));
-    return [...ofSignatures, ...(input ? openQuestions(party, input) : [])];
+    const conditional = signing?.hold?.conditionalSigners?.find((one) => one.party === index);
+    return [...ofSignatures, ...(input ? openQuestions(party, input, conditional?.people) : [])];
   });
 
 /** Returns a digest of an order's review questions, which changes when one is added, removed or reworded. */

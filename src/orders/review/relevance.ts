@@ -64,6 +64,15 @@ export const liveAlternatives = (
   );
 };
 
+/** Returns a decision in which only these people, and the companies that they may sign for, are available. */
+export const among = (people: readonly string[], input: QuorumInput, output: QuorumOutput): QuorumOutput => {
+  const available = new Set([...people, ...input.people.flatMap(({ id, company }) => (company ? [id] : []))]);
+  return {
+    ...output,
+    people: output.people.map((one) => (available.has(one.id) ? one : { ...one, status: 'blocked' })),
+  };
+};
+
 /** Predicates for whether the answer to a review question can change who may sign for a party. */
 export type Relevance = {
   /**

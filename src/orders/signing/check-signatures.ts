@@ -10,11 +10,12 @@ import type { SignedAct } from '../assembly/limit-charges.ts';
 import { limitedCompanies, readUses } from '../assembly/period-limits.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import { withConditionalSigners } from '../review/conditional-signers.ts';
 import type { LoadedOrder } from '../store.ts';
 import { type Moment, momentsOfDay } from './paper-days.ts';
 import type { Reading } from './powers.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
-import type { SignatureQuestion, SigningRow } from './state.ts';
+import type { ConditionalSigners, SignatureQuestion, SigningRow } from './state.ts';
 import { checkParty, type PartySufficiency, type RejectionReason, type Sources } from './sufficiency.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
@@ -107,6 +108,7 @@ export type SignatureCheck = {
   /** When the last party's signatures became sufficient, or null if any party is incomplete. */
   completedAt: Date | null;
   questions: SignatureQuestion[];
+  conditionalSigners: ConditionalSigners[];
   /** Each signature that counts, once for every party that it counts for. */
   acts: SignedAct[];
 };
@@ -305,7 +307,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     return signing.state === 'signed' && signature.rejection === null ? true : undefined;
   };
 
-  const parties: PartySufficiency[] = [];
+  const parties: (PartySufficiency & { toReview?: string[] })[] = [];
   for (const [index, party] of decision.parties.entries()) {
     const own = recorded.filter((one) => one.party === index);
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
@@ -328,15 +330,17 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       };
       return { ...signature, ...paper, readings, answer: answerTo(index, signature) };
     });
+    const now = await readingOf(decide, party);
+    const result = await checkParty(decide, judged, {
+      at,
+      deadline,
+      reading: now,
+      signers: new Set(party.participants.flatMap(({ id, signer }) => (signer ? [id] : []))),
+      asked: new Set(own.flatMap(({ signers }) => signers)),
+      isKnown: (person) => known.has(person),
+    });
     parties.push(
-      await checkParty(decide, judged, {
-        at,
-        deadline,
-        reading: await readingOf(decide, party),
-        signers: new Set(party.participants.flatMap(({ id, signer }) => (signer ? [id] : []))),
-        asked: new Set(own.flatMap(({ signers }) => signers)),
-        isKnown: (person) => known.has(person),
-      }),
+      signing.state === 'signed' ? result : await withConditionalSigners(decide, result, judged, now),
     );
   }
   const ends = parties.flatMap(({ completedAt }) => completedAt?.getTime() ?? []);
@@ -345,6 +349,9 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     rejections: signatures.map((_, index) => rejectionOf(parties, index)),
     completedAt: ends.length === parties.length ? new Date(Math.max(...ends)) : null,
     acts: actsOf(checked, parties, recorded),
+    conditionalSigners: parties.flatMap(({ toReview: people = [] }, party) =>
+      people.length > 0 ? [{ party, people }] : [],
+    ),
     questions: parties.flatMap(({ doubts }, party) =>
       doubts.map((index) => questionOf(orderKey, party, signatures[index] as ReportedSignature)),
     ),

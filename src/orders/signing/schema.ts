@@ -54,6 +54,12 @@ export const signingSchema = z
         questions: z
           .array(z.object({ party: z.int(), fact: z.string(), text: z.string() }))
           .describe('What a reviewer must say about signatures. `GET …/review` lists all questions.'),
+        conditionalSigners: z
+          .array(z.object({ party: z.int(), people: z.array(z.string()) }))
+          .optional()
+          .describe(
+            'The ids of those who signed subject to a condition that a reviewer must confirm, and of their co-signers.',
+          ),
       })
       .nullable()
       .describe('Why the order, although it awaits signatures, may not be signed now.'),

@@ -17,7 +17,7 @@ import {
   updateContacts,
 } from './decisions.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
-import { isOutdated, type SignatureQuestion } from './state.ts';
+import { type ConditionalSigners, isOutdated, type SignatureQuestion } from './state.ts';
 
 export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 
@@ -123,8 +123,13 @@ const settleWithoutQuorum = async (
     step,
     storesDecision,
     questions,
+    conditionalSigners,
     isFromUpgrade,
-  }: RecheckPlan & { questions: SignatureQuestion[]; isFromUpgrade: boolean },
+  }: RecheckPlan & {
+    questions: SignatureQuestion[];
+    conditionalSigners: ConditionalSigners[];
+    isFromUpgrade: boolean;
+  },
 ): Promise<LockedOrder> => {
   const { signing, decision, at, actor } = settling;
   const { verdict, failureReason } = decision;
@@ -150,6 +155,7 @@ const settleWithoutQuorum = async (
     failureReason,
     questions,
     overLimit,
+    ...(conditionalSigners.length > 0 && { conditionalSigners }),
     ...(isFromUpgrade && { isFromUpgrade }),
   } as const;
   return applyEvent(deps, tx, signing, { type: 'held', hold, parties }, actor);
@@ -187,13 +193,15 @@ const settleWithQuorum = async (
   const { order, check } = first.storesDecision
     ? await redecide(deps, tx, settling)
     : { order: await keepDecision(deps, tx, settling), check: first.check };
-  if (!check?.questions.length) return { order, check };
+  const { questions = [], conditionalSigners = [] } = check ?? {};
+  if (questions.length + conditionalSigners.length === 0) return { order, check };
 
   const hold = {
     reason: 'needs_review',
     verdict: 'quorum',
     failureReason: null,
-    questions: check.questions,
+    questions,
+    ...(conditionalSigners.length > 0 && { conditionalSigners }),
   } as const;
   return {
     order: await applyEvent(deps, tx, order, { type: 'held', hold, parties: null }, settling.actor),
@@ -210,7 +218,12 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
   const { signing, decision, cause, keepsOpen, replay, at } = settling;
 
   const check = await judgeSignatures(deps, tx, settling);
-  if (check?.completedAt) {
+  // A review that admits a conditional signer belongs in the signed order's decision and certificate.
+  const awaitsDecision =
+    signing.hold?.conditionalSigners !== undefined &&
+    decision.verdict === 'quorum' &&
+    (await isFromOtherData(tx, signing.orderKey, decision));
+  if (check?.completedAt && !awaitsDecision) {
     await applySignatures(deps, tx, settling, { order: signing, check });
     return true;
   }
@@ -218,21 +231,32 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
   const upgrade = upgradeReviewOf(settling.loaded, decision, replay);
   const isReadDifferently = replay !== 'same' && signing.hold === null;
   const questions = [...upgrade.questions, ...(check?.questions ?? [])];
+  const conditionalSigners = check?.conditionalSigners ?? [];
+  // The reviewer's questions about conditional signers come from the stored decision, so it must be current.
+  const needsRenewal = conditionalSigners.length > 0 && isOutdated(signing, at);
   // The signatures of a party that has finished stay valid, so the other parties can still complete the order.
   const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null) ?? false;
   const plan = planRecheck(cause, {
     hold: signing.hold,
     verdict: decision.verdict,
-    isChanged: isReadDifferently || (await isFromOtherData(tx, signing.orderKey, decision)),
+    isChanged: isReadDifferently || needsRenewal || (await isFromOtherData(tx, signing.orderKey, decision)),
     isOutdated: isOutdated(signing, at),
-    hasQuestions: questions.length > 0,
+    hasQuestions: questions.length + conditionalSigners.length > 0,
     mustStayOpen: keepsOpen || hasCompleteParty || upgrade.isFromUpgrade,
   });
 
   const settled =
     plan.step === 'keep' || plan.step === 'redecide'
       ? await settleWithQuorum(deps, tx, settling, { ...plan, check })
-      : { order: await settleWithoutQuorum(deps, tx, settling, { ...plan, ...upgrade, questions }), check };
+      : {
+          order: await settleWithoutQuorum(deps, tx, settling, {
+            ...plan,
+            ...upgrade,
+            questions,
+            conditionalSigners,
+          }),
+          check,
+        };
   const isRedecided = plan.step === 'redecide';
   if (settled.check)
     await applySignatures(deps, tx, settling, { ...settled, check: settled.check, isRedecided });

@@ -26,6 +26,9 @@ export type HoldReason = (typeof holdReasons)[number];
  */
 export type SignatureQuestion = { party: number; fact: string; text: string };
 
+/** The people of a party who sign, or would sign together, only if a reviewer confirms a condition. */
+export type ConditionalSigners = { party: number; people: string[] };
+
 /** Starts the `fact` of the question whether a new release's verdict is right. */
 export const upgradeFactPrefix = 'upgrade:';
 
@@ -39,6 +42,7 @@ export type StoredHold = {
   verdict: Verdict;
   failureReason: FailureReason | null;
   questions: readonly SignatureQuestion[];
+  conditionalSigners?: readonly ConditionalSigners[];
   /**
    * The ids of the people who are blocked by a period limit. The order is decided again when another order
    * releases limit usage of one of these people.

@@ -66,6 +66,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
       reason: hold.reason,
       since: new Date(hold.since).toISOString(),
       questions: [...hold.questions],
+      ...(hold.conditionalSigners && { conditionalSigners: [...hold.conditionalSigners] }),
     },
     contradictedAt: row.contradicted_at?.toISOString() ?? null,
     sufficient: state === 'signed',

@@ -106,6 +106,7 @@ export const presentationEnglish: PresentationWording = {
     requester: 'Requested the act and so may not sign it',
     barredWith: (names) => `May not sign together with ${either(names)}`,
     company: 'Signs through its representatives',
+    conditional: 'May sign, subject to a review',
     pending: 'Depends on the pending item',
     forbidden: 'The act is forbidden',
   },

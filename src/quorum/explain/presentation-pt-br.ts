@@ -121,6 +121,7 @@ export const presentationPtBr = {
     requester: 'Pediu o ato e por isso não pode assiná-lo',
     barredWith: (names: readonly string[]) => `Não pode assinar junto com ${either(names)}`,
     company: 'Assina por meio de seus representantes',
+    conditional: 'Pode assinar, sujeito a revisão',
     pending: 'Depende da pendência',
     forbidden: 'O ato é vedado',
   },

@@ -16,10 +16,15 @@ type Reach = 'counts' | 'uncertain' | 'lapsed' | 'requester' | 'outside';
 
 const bestFirst: readonly Reach[] = ['counts', 'uncertain', 'lapsed', 'requester', 'outside'];
 
-const reachOf = ({ input, full, rules }: Scene): ((id: string) => Reach) => {
+const reachOf = ({ input, full, rules, verdict }: Scene): ((id: string) => Reach) => {
   const found = new Map<string, Reach>();
-  const offer = (id: string, reach: Reach, { excludesRequester }: Partial<Alternative>): void => {
-    const offered = excludesRequester && id === input.requester ? 'requester' : reach;
+  const holds = (fact: string) => input.facts?.find(({ id }) => id === fact)?.holds;
+  const offer = (id: string, reach: Reach, { excludesRequester, needs = [] }: Partial<Alternative>): void => {
+    const facts = needs.map(holds);
+    const isConditional =
+      verdict === 'quorum' && reach === 'counts' && facts.includes(null) && !facts.includes(false);
+    const own = isConditional ? 'uncertain' : reach;
+    const offered = excludesRequester && id === input.requester ? 'requester' : own;
     if (bestFirst.indexOf(offered) < bestFirst.indexOf(found.get(id) ?? 'outside')) found.set(id, offered);
   };
   const impaired = groupBy(full.memberships ?? [], ({ group }) => group);
@@ -81,12 +86,16 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     const until = end === undefined ? [] : [say.note.until(scene.words.lastDay(end))];
     return ['signs', alone.has(id) ? say.note.alone : say.note.jointly, ...until];
   };
-  const judge = ({ id, status }: Judged): [Standing, ...string[]] => {
+  const judge = ({ id, status, reasons }: Judged): [Standing, ...string[]] => {
     if (signers.has(id)) return signing(id);
     if (output.reasons.includes('forbidden')) return ['blocked', say.note.forbidden];
     if (status === 'blocked' || reach(id) === 'lapsed') return ['blocked'];
     if (reach(id) === 'requester') return ['blocked', say.note.requester];
-    if (status === 'uncertain' || reach(id) === 'uncertain') return ['uncertain'];
+    if (status === 'uncertain' || reach(id) === 'uncertain') {
+      const maySign =
+        verdict === 'quorum' && reach(id) !== 'outside' && reasons.every(({ code }) => code === 'other');
+      return maySign ? ['uncertain', say.note.conditional] : ['uncertain'];
+    }
     const lost = reach(id) === 'outside' ? lostPowers(scene, scene.rows, id) : [];
     if (lost.length > 0) return ['blocked', ...lost];
     if (verdict === 'undetermined' && (isImpeded(scene) || hasUnreadRule || reach(id) === 'counts'))

@@ -94,6 +94,17 @@ export const outcomeWords = {
   nobody: 'Ninguém pode assinar',
 };
 
+/** Says what a reviewer must confirm before a combination may sign. It follows "só com". */
+export const conditionWords = (
+  conditions: readonly { kind: 'fact' | 'reservation' | 'term'; text: string }[],
+): string =>
+  and.format(
+    conditions.map(
+      ({ kind, text }) =>
+        ({ fact: text, reservation: `revisão da ressalva “${text}”`, term: 'confirmação do mandato' })[kind],
+    ),
+  );
+
 export const combinationWords = (people: readonly string[]): string =>
   people.length === 1 ? `${people[0]}, isoladamente` : and.format(people);
 

@@ -58,6 +58,8 @@ export const Impact = ({
         detail={[
           !isWhole && 'A lista é parcial: confira o que muda no cadastro.',
           ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
+          acts.some(({ ifReviewed, gained }) => ifReviewed && gained.length > 0) &&
+            'Há quem só assine se um revisor confirmar uma condição.',
           undoesRevocation && 'Uma revogação é desfeita ou adiada.',
           changesApprovals && 'Mudam aprovações, que liberam ordens sem revisão.',
           isWhole && acts.length === 0 && differences.length > 0 && 'Confira o que muda no cadastro.',
@@ -118,6 +120,7 @@ export const RecordPreview = ({ preview, names }: { preview: MandatePreview; nam
                         amountWords(act),
                         act.from && `a partir de ${date(act.from)}`,
                         act.ifApproved && 'com a aprovação exigida',
+                        act.ifReviewed && 'se um revisor confirmar a ressalva ou o mandato',
                       ]
                         .filter(Boolean)
                         .join(', ')}

@@ -1,6 +1,8 @@
+import { Fragment } from 'react';
 import type { MergedSigningRow } from '../../../../src/client/openapi.ts';
 import {
   amountWords,
+  conditionWords,
   type Names,
   outcomeWords,
   rowActWords,
@@ -17,12 +19,9 @@ const shown = 8;
 export const Combinations = ({
   sets,
   total = sets.length,
-  continues = false,
 }: {
   sets: readonly string[][];
   total?: number;
-  /** True if this list continues another, so its first item also starts with "ou". */
-  continues?: boolean;
 }) => {
   const lines = combinationLines(sets).slice(0, shown);
   const omitted = lines.reduce((left, { covers }) => left - covers, total);
@@ -31,7 +30,7 @@ export const Combinations = ({
     <ul>
       {lines.map(({ text }, index) => (
         <li key={text}>
-          {continues || index > 0 ? (
+          {index > 0 ? (
             <>
               <span className="faint">ou </span>
               {text}
@@ -46,16 +45,18 @@ export const Combinations = ({
   );
 };
 
-const Signers = ({ outcome, combinations, total, conditional, needs }: MergedSigningRow) =>
-  outcome === 'quorum' || outcome === 'needs_approval' ? (
+const Signers = ({ outcome, combinations, total, subjectTo }: MergedSigningRow) =>
+  outcome === 'quorum' || outcome === 'needs_approval' || subjectTo.length > 0 ? (
     <>
       {total > 0 && <Combinations sets={combinations} total={total} />}
-      {conditional.length > 0 && (
-        <>
-          <Combinations sets={conditional} continues={total > 0} />
-          <StateWord tone="warn">Só com {needs.join(' e ')}</StateWord>
-        </>
-      )}
+      {subjectTo.map(({ conditions, combinations: sets }, index) => (
+        <Fragment key={conditionWords(conditions)}>
+          <StateWord tone="warn">
+            {total > 0 || index > 0 ? 'Ou, só' : 'Só'} com {conditionWords(conditions)}:
+          </StateWord>
+          <Combinations sets={sets} />
+        </Fragment>
+      ))}
     </>
   ) : (
     <StateWord tone={outcome === 'needs_review' ? 'warn' : 'bad'}>{outcomeWords[outcome]}</StateWord>

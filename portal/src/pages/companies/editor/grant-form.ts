@@ -7,6 +7,7 @@ import type {
 import type { Violation } from '../../../api/problem.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
 import { everyAct, instrumentFields, personFields, role } from './entry-fields.ts';
+import { doubtsIn, grantorsQuestion, isDoubt, termQuestion } from './grant-doubts.ts';
 import { reservedActs } from './reserved-acts.ts';
 import { carriedRules } from './revocation.ts';
 import {
@@ -27,6 +28,8 @@ export type GrantForm = {
   readonly holders: readonly Row[];
   /** The power of attorney that is being renewed. */
   readonly previous?: MandateInstrument;
+  /** The fewest people who may grant a power of attorney. */
+  readonly grantorsNeeded?: number;
 };
 
 type Way = {
@@ -72,15 +75,19 @@ const instrumentField = (name: string, changes: Partial<Field> = {}): Field => (
   ...changes,
 });
 
-export const paperFields = (previous?: MandateInstrument): Field[] => [
+export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): Field[] => [
   instrumentField('issued', { required: true }),
   instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
   instrumentField('upTo'),
   { name: 'isOpenEnded', label: 'Por prazo indeterminado', control: 'flag' },
+  termQuestion,
   instrumentField('powers', {
     required: true,
     isWide: true,
-    hint: undefined,
+    hint: (values) =>
+      textsIn(values, 'powers').some(Boolean)
+        ? undefined
+        : 'Uma procuração sem nenhum destes poderes não serve para assinar no banco, e não precisa ser cadastrada.',
     first: everyAct,
     write: (powers) => ((powers as string[]).includes('*') ? {} : { powers }),
     follow: ({ values }, choices): Values => {
@@ -104,7 +111,7 @@ export const paperFields = (previous?: MandateInstrument): Field[] => [
     name: 'condition',
     label: 'Só vale para uma conta, um imóvel, um contrato ou sob outra condição? Escreva qual',
     control: 'long',
-    hint: 'Cada ordem que dependa destes outorgados vai para um revisor, que lê este texto.',
+    hint: 'Quando um outorgado assina, a ordem vai para um revisor, que lê este texto.',
     write: () => ({}),
   },
   {
@@ -133,6 +140,7 @@ export const paperFields = (previous?: MandateInstrument): Field[] => [
     when: (values) => !['', 'previous', 'alone', 'byLaws'].includes(textIn(values, 'way')),
   },
   instrumentField('grantedBy'),
+  grantorsQuestion(grantorsNeeded),
   instrumentField('registry', { hint: 'Cartório, livro e folha' }),
   ...['from', 'title', 'delegatedFrom', 'id', 'document'].map((name) => instrumentField(name)),
 ];
@@ -200,11 +208,11 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
     document: undefined,
   };
   const staying = holdersOf(record, previous).filter(({ until }) => !until || (lastDay && until >= lastDay));
-  const condition = staying[0]?.reservations?.find((text) =>
-    staying.every(({ reservations }) => reservations?.includes(text)),
+  const condition = staying[0]?.reservations?.find(
+    (text) => !isDoubt(text) && staying.every(({ reservations }) => reservations?.includes(text)),
   );
   const holders = staying.map((holder, index) => {
-    const reservations = holder.reservations?.filter((text) => text !== condition);
+    const reservations = holder.reservations?.filter((text) => text !== condition && !isDoubt(text));
     return prefilledRow(holderFields, { ...holder, ...undated, reservations }, index + 1);
   });
   const barred = carriedRules(record, previous.id, id)
@@ -258,14 +266,18 @@ const rulesOf = (
 /** Adds the power of attorney to a company's record. One that it renews stays in force until its own end. */
 export const granted = (record: MandateCompany, form: GrantForm): MandateCompany => {
   const { instruments = [], people = [], rules = [] } = record;
-  const { aloneUpTo, ...typed } = itemOf(paperFields(form.previous), form.paper);
+  const { aloneUpTo, ...typed } = itemOf(paperFields(form.previous, form.grantorsNeeded), form.paper);
   const paper = { ...typed, kind: 'procuracao' } as MandateInstrument;
 
   const condition = textIn(form.paper.values, 'condition').trim();
+  const shared = [
+    ...(condition ? [condition] : []),
+    ...doubtsIn(form.paper.values, form.grantorsNeeded ?? 0),
+  ];
   const holders = form.holders.map((row) => {
     const holder = { ...itemOf(holderFields, row), instrument: paper.id } as MandateRepresentative;
-    return condition
-      ? { ...holder, reservations: [...new Set([condition, ...(holder.reservations ?? [])])] }
+    return shared.length > 0
+      ? { ...holder, reservations: [...new Set([...shared, ...(holder.reservations ?? [])])] }
       : holder;
   });
 
@@ -285,8 +297,11 @@ export const paperPointer = ({ instruments = [] }: MandateCompany): string =>
   `${recordPointer}/instruments/${instruments.length}`;
 
 /** Returns the unanswered questions. The API would read a missing act, end or co-signer as no limit. */
-export const unanswered = (record: MandateCompany, { paper, previous }: GrantForm): Violation[] =>
-  fieldsFor(paperFields(previous), paper)
+export const unanswered = (
+  record: MandateCompany,
+  { paper, previous, grantorsNeeded }: GrantForm,
+): Violation[] =>
+  fieldsFor(paperFields(previous, grantorsNeeded), paper)
     .shown.filter(
       ({ name, required }) =>
         required && !textIn(paper.values, name).trim() && !textsIn(paper.values, name).some(Boolean),

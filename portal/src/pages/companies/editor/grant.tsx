@@ -5,7 +5,9 @@ import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { nextId } from '../../../parts/next-id.ts';
 import { recordPointer } from './company-form.ts';
+import { grantorsNeededIn } from './grant-doubts.ts';
 import {
+  type GrantForm,
   granted,
   holderFields,
   newGrant,
@@ -36,7 +38,10 @@ type Props = { view: CompanyMandate; previous?: MandateInstrument | undefined; o
 /** Proposes a new power of attorney, or the renewal of `previous`. */
 export const GrantDialog = ({ view, previous, onClose }: Props) => {
   const { record } = view;
-  const [form, setForm] = useState(() => (previous ? renewalOf(record, previous) : newGrant(record)));
+  const [form, setForm] = useState<GrantForm>(() => ({
+    ...(previous ? renewalOf(record, previous) : newGrant(record)),
+    grantorsNeeded: grantorsNeededIn(view),
+  }));
 
   const { holders } = form;
   const another = newHolder(nextId(holders), textIn(holders[0]?.values ?? {}, 'role'));
@@ -44,7 +49,7 @@ export const GrantDialog = ({ view, previous, onClose }: Props) => {
   const pathOf = (index: number): string => `people/${(record.people?.length ?? 0) + index}`;
 
   const paper = {
-    fields: paperFields(previous),
+    fields: paperFields(previous, form.grantorsNeeded),
     row: form.paper,
     place: paperPointer(record),
     onChange: (row: Row) => setForm({ ...form, paper: row }),

@@ -33,6 +33,9 @@ const findings: Names = {
   prohibition_binds_all:
     'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
+  grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
+  grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
+  grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la.',
   grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',
