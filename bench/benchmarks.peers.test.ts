@@ -12,6 +12,7 @@ const checkout = join(import.meta.dirname, '..');
 
 const tinyRuns: Record<string, string> = {
   'archive/archive.ts': '--items 500 --dynalite 100',
+  'archive/desk-archive.ts': '--orders 100',
   'consolidate/consolidate.ts':
     '--files 200 --runs 1 --sizes 100,200 --s3-files 200 --shared-sizes 60000 --parts compare,linear,s3,shared',
   'erase.ts': '--sizes 1000',
