@@ -1,4 +1,4 @@
-# Lastro on one server. docs/operations/production.md explains how to install, upgrade and restore it.
+# Lastro on one server. docs/operations/production.md explains how to install it, and compose.md how to operate it.
 name: lastro
 
 x-process: &process

@@ -17,7 +17,7 @@ const plan = (credito: bigint, prazo: number, taxa: bigint, fundoReserva: bigint
   indice: 'IPCA',
 });
 
-// Public examples, with their sources in docs/desk/consorcio.md.
+// Public examples, with their sources in docs/reference/consorcio.md.
 it.each([
   [3_000_000n, 60, 150_000n, 20_000n, ['500.00', '75.00', '10.00', '585.00'], '585.00', '35100.00'],
   [2_400_000n, 50, 150_000n, 20_000n, ['480.00', '72.00', '9.60', '561.60'], '561.60', '28080.00'],

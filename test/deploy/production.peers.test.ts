@@ -53,11 +53,12 @@ const shell = async (script: string, cwd = join(scratch, 'srv')): Promise<string
 };
 
 /**
- * Runs the `sh` blocks of a section of docs/operations/production.md, and expects the output that its `text`
- * blocks show.
+ * Runs the `sh` blocks of a section of docs/operations/production.md or compose.md, and expects the output that
+ * its `text` blocks show.
  */
 const follow = async (heading: string, cwd?: string): Promise<string> => {
-  const guide = await readFile(join(checkout, 'docs/operations/production.md'), 'utf8');
+  const page = heading === 'Installing' ? 'production.md' : 'compose.md';
+  const guide = await readFile(join(checkout, 'docs/operations', page), 'utf8');
   const section = guide.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const blocks = (language: string): string[] =>
     [...section.matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)].flatMap(([, found, text = '']) =>

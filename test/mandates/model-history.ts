@@ -1,4 +1,7 @@
-/** The reference model of the mandate at a past instant, written from "When a signature counts" in docs/desk/signing-rules.md. */
+/**
+ * The reference model of the mandate at a past instant, written from "When a signature counts" in
+ * docs/reference/signing-rules.md.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { distinct } from './model-party.ts';
 import { instrumentsFrom, termsOf } from './model-terms.ts';

@@ -1,4 +1,4 @@
-/** The reference model of "Powers of attorney" and "Special clauses" in docs/desk/decision-rules.md. */
+/** The reference model of "Powers of attorney" and "Special clauses" in docs/reference/decision-rules.md. */
 import { powers } from './dice.ts';
 import { type Act, applies, covers, factOf, type Option, optionsOf, plain } from './model-rules.ts';
 import { chainOf, instrumentsFrom, type Term } from './model-terms.ts';

@@ -1,5 +1,5 @@
 /**
- * The reference model of one party's quorum decision, written from docs/desk/decision-rules.md and
+ * The reference model of one party's quorum decision, written from docs/reference/decision-rules.md and
  * docs/reference/quorum-contract.md. It tries every assignment of people to the signer positions that a rule
  * requires.
  */
@@ -371,7 +371,7 @@ const waysOf = (reading: Reading): Way[] => {
 
 /**
  * Returns the people who have the power to sign, by condition 1 of "When a signature counts" in
- * docs/desk/signing-rules.md.
+ * docs/reference/signing-rules.md.
  */
 const empoweredBy = ({ scope, status, options }: Reading): string[] =>
   (status === blocked ? [] : options).flatMap((option) =>

@@ -1,4 +1,4 @@
-/** The reference model of rules, templates, facts and restrictions, written from docs/desk/decision-rules.md. */
+/** The reference model of rules, templates, facts and restrictions, written from docs/reference/decision-rules.md. */
 import type { Alternative, Company, Count, Grant, Rule, Scoped } from './story.ts';
 
 export type Act = {
@@ -200,7 +200,7 @@ const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
 /**
  * Returns the facts, such as a board's approval, that the act needs whoever signs it. One rule requires them,
  * and another would otherwise let the same people sign without them (restriction 2 in
- * docs/desk/decision-rules.md).
+ * docs/reference/decision-rules.md).
  */
 export const bindingFacts = (
   options: Option[],

@@ -1,4 +1,4 @@
-/** The reference model of who is in office, written from "Terms and revocation" in docs/desk/decision-rules.md. */
+/** The reference model of who is in office, written from "Terms and revocation" in docs/reference/decision-rules.md. */
 import { plain } from './model-rules.ts';
 import { type Company, type Entry, type Grant, type Instrument, instantOf, type World } from './story.ts';
 

@@ -44,7 +44,7 @@ const onPostgres = (url: string, max: number): Opened => {
     } catch (error) {
       if (!absentCodes.has(codeOf(error))) throw error;
       throw unavailable(
-        'The consórcio database is missing or has an unexpected schema. Copy it with "lastro migrate run", or set CONSORCIO_URL. For another schema, provide the views of docs/reference/consorcio-views.md.',
+        'The consórcio database is missing or has an unexpected schema. Copy it with "lastro migrate run", or set CONSORCIO_URL. For another schema, provide the views of docs/reference/consorcio.md.',
         error,
       );
     }

@@ -17,6 +17,6 @@ export const checkOrders = (config: Config): Promise<Finding> =>
     const names = held.map(({ orderKey, company }) => (company ? `${orderKey} (${company})` : orderKey));
     return warn(
       `on hold because this release decides them differently: ${names.join(', ')}${unchecked > 0 ? `; ${pending}` : ''}`,
-      'Review them in the portal, or correct their mandates; see "After an upgrade" in docs/desk/signing-rules.md.',
+      'Review them in the portal, or correct their mandates; see "After an upgrade" in docs/desk/holds.md.',
     );
   });

@@ -237,7 +237,7 @@ const withoutOverlaps = (
 /**
  * A company at a past instant according to what is known now: the version that was stored then, corrected by the
  * start, end and revocation dates in later versions. Every other change takes effect when it is stored ("When a signature counts" in
- * `docs/desk/signing-rules.md`).
+ * `docs/reference/signing-rules.md`).
  * @param since the versions stored since, oldest first
  */
 export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {

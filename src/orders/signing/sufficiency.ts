@@ -213,7 +213,7 @@ const wereSufficient = async (decide: Decide, valid: readonly Accepted[]): Promi
 
 /**
  * Checks signatures against a party's powers, each at the instant when it was made ("When a signature counts" in
- * `docs/desk/signing-rules.md`). They are sufficient from the first instant at which those that count contain a combination.
+ * `docs/reference/signing-rules.md`). They are sufficient from the first instant at which those that count contain a combination.
  * @param signatures oldest first
  */
 export const checkParty = async (
