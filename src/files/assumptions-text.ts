@@ -62,12 +62,25 @@ const tellingChecks = (totals: readonly TotalCheck[]): readonly TotalCheck[] => 
     : totals.filter((check) => (check.agrees ? Number(check.stated) !== 0 : isFirstOfRow(check)));
 };
 
+const maxAgreeingShown = 3;
+
+const totalTexts = (checks: readonly TotalCheck[]): string[] => {
+  const agreeing = checks.filter(({ agrees, isData, rowBelow }) => agrees && !isData && !rowBelow);
+  if (agreeing.length <= maxAgreeingShown) return checks.map(totalText);
+
+  const lines = [...new Set(agreeing.map(({ line }) => line))];
+  return [
+    `${agreeing.length} totals on line${lines.length > 1 ? 's' : ''} ${lines.join(', ')} agree with the rows`,
+    ...checks.filter((check) => !agreeing.includes(check)).map(totalText),
+  ];
+};
+
 /**
  * Returns one message line for each totals row of a file that was compared with the data rows, and for each
  * note from the file's parser.
  */
 export const checkedTexts = ({ totals = [], notes = [], sheets = [] }: Assumptions): string[] => [
-  ...tellingChecks(totals).map(totalText),
+  ...totalTexts(tellingChecks(totals)),
   ...notes,
   ...(sheets.length > 1 ? ['--sheet NAME reads another sheet'] : []),
 ];

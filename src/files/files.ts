@@ -36,7 +36,6 @@ export {
   type TableOptions,
   type WholeTable,
 } from './tables/table.ts';
-export type { TotalCheck } from './tables/totals.ts';
 export { columnsOf, type TypedOptions } from './tables/typed-table.ts';
 export { valueReader } from './tables/values.ts';
 export { typeForScale } from './tables/widening.ts';

@@ -1,16 +1,17 @@
 import { createHash } from 'node:crypto';
-import { resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { FileError } from '../platform/files/file-error.ts';
+import { findRun } from '../platform/jobs/runs.ts';
 import type { LoadedFile } from './journal.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';
 import { learnFrom, withTypes } from './recipe/learn.ts';
 import { followedNotices, optionsFor, withOptions } from './recipe/options.ts';
 import { type OriginColumn, originOf } from './recipe/origin.ts';
 import type { Recipe } from './recipe/recipe.ts';
-import type { LoadRequest } from './request.ts';
+import type { LoadDeps, LoadRequest } from './request.ts';
 import { filesOf, hashOf, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
 import { copyFromPostgres } from './sources/postgres.ts';
@@ -58,6 +59,43 @@ const comparable = (
   if (!key) return loaded;
   const last = loaded.filter(({ runId }) => runId === loaded.at(-1)?.runId);
   return files.every((file) => last.some(({ fingerprint }) => fingerprint === file.fingerprint)) ? last : [];
+};
+
+/**
+ * A new file with the name of a loaded one, in any folder, is either a correction or the next export. Only the user
+ * knows which, so it is appended, with one notice for each earlier load.
+ */
+const sameNameNotices = async (
+  { pool }: LoadDeps,
+  loaded: readonly LoadedFile[],
+  fresh: readonly SourceFile[],
+): Promise<string[]> => {
+  const namesakes = Map.groupBy(loaded, ({ name }) => basename(name));
+  const notices = new Map<string, string>();
+
+  for (const file of fresh) {
+    if (file.name === 'standard input' || ('format' in file && file.format.identity)) continue;
+    const alike = namesakes
+      .get(basename(file.name))
+      ?.filter(({ fingerprint }) => sheetIn(fingerprint) === sheetIn(file.fingerprint));
+    const atSamePath = alike?.findLast(({ name }) => recordedName(name) === recordedName(file.name));
+    const earlier = atSamePath ?? alike?.at(-1);
+    if (!earlier || notices.has(earlier.runId)) continue;
+
+    const { runId, name } = earlier;
+    const run = await findRun(pool, runId);
+    const { rows = 0, files = 1 } = (run?.counts ?? {}) as { rows?: number; files?: number };
+    // The rollback of a replacement or an upsert would bring older rows back.
+    const undo =
+      run?.details['mode'] === 'append'
+        ? `. If this is a correction, lastro load rollback ${runId} removes the earlier rows (${rows.toLocaleString('en-US')}${files > 1 ? `, of ${files} files` : ''})`
+        : '';
+    notices.set(
+      runId,
+      `${file.name} was also loaded by ${runId}${atSamePath ? '' : ` from ${dirname(name)}`}, whose rows stay; use --key or --replace to avoid duplicates${undo}`,
+    );
+  }
+  return [...notices.values()];
 };
 
 /** Fetches the sources and separates new files from those already loaded. */
@@ -119,17 +157,7 @@ export const selectFiles = async ({
     else fresh.push(file);
     if (!known.has(file.fingerprint) && !request.key) known.set(file.fingerprint, undefined);
   }
-  const mayRepeat = fresh.filter((file) => !('format' in file && file.format.identity));
-  for (const { name, fingerprint } of request.replace || request.key ? [] : mayRepeat) {
-    const earlier = target.loaded.findLast(
-      (file) =>
-        recordedName(file.name) === recordedName(name) && sheetIn(file.fingerprint) === sheetIn(fingerprint),
-    );
-    if (earlier && name !== 'standard input')
-      notices.push(
-        `${name} was also loaded by ${earlier.runId}, whose rows stay; use --key or --replace to avoid duplicates`,
-      );
-  }
+  if (!request.replace && !request.key) notices.push(...(await sameNameNotices(deps, target.loaded, fresh)));
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)
       if ((await versionOf(path)) !== version)

@@ -35,7 +35,7 @@ const segmentU = {
   credito_em: '146-153',
 };
 
-const [santander, btg] = ['033', '208'];
+const [santander, caixa, btg] = ['033', '104', '208'];
 
 /** Where each bank's segment T differs from FEBRABAN's. */
 const banks240: Readonly<Record<string, Places>> = {
@@ -50,7 +50,7 @@ const banks240: Readonly<Record<string, Places>> = {
   },
   '041': {}, // Banrisul
   '085': {}, // Ailos
-  '104': { nosso_numero: '40-56', documento: '59-69' }, // Caixa
+  [caixa]: { nosso_numero: '40-56', documento: '59-69' },
   '133': {}, // Cresol
   [btg]: {},
   '237': {}, // Bradesco
@@ -79,6 +79,7 @@ export const cnab240Layout = (bank: string, isAligned: boolean): FixedLayout | u
       segment_t: { when: { 8: '3', 14: 'T' }, fields: fields({ ...segmentT, ...own }) },
       segment_u: { when: { 8: '3', 14: 'U' }, role: 'continuation', fields: fields(segmentU) },
       segment_y: { when: { 8: '3', 14: 'Y' }, role: 'skip' },
+      ...(bank === caixa && { segment_w: { when: { 8: '3', 14: 'W' }, role: 'skip' } }),
       batch_trailer: {
         when: { 8: '5' },
         role: 'trailer',
@@ -143,7 +144,7 @@ const banks400: Readonly<Record<string, Places>> = {
     valor_pago: '160-172',
     credito_em: '173-178',
   },
-  '104': { nosso_numero: '57-73', credito_em: '294-299' }, // Caixa
+  [caixa]: { nosso_numero: '57-73', credito_em: '294-299' },
   '133': { nosso_numero: '71-82' }, // Cresol
   '224': { credito_em: null }, // Fibra
   '237': { nosso_numero: '71-82' }, // Bradesco

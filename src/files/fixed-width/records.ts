@@ -119,7 +119,8 @@ export const openFixedWidth = (
   source: Source,
   layout: FixedLayout,
   { encoding, ignoreTotals }: RecordOptions,
-): Records => {
+  unknownRecord = 'the line is of no record type in the layout; add its type, with the role skip if it is not needed',
+): Records & { readonly hasRead: (type: string) => boolean } => {
   const fail: Fail = (line, problem) => {
     throw new FileError('damaged', { name: source.name, line }, problem);
   };
@@ -132,6 +133,7 @@ export const openFixedWidth = (
   }));
   const [checks, rows] = [openChecks(layout, fail, ignoreTotals), openRows(header, fail)];
   const sequence = openSequence(layout, fail);
+  const seen = new Set<string>();
   let line = 0;
   let last: string | undefined;
   let isPadded = false;
@@ -152,11 +154,7 @@ export const openFixedWidth = (
     const found = types.find(({ when }) =>
       when.every(([at, value]) => text.startsWith(value, Number(at) - 1)),
     );
-    if (!found)
-      return fail(
-        line,
-        'the line is of no record type in the layout; add its type, with the role skip if it is not needed',
-      );
+    if (!found) return fail(line, unknownRecord);
     const record = { line, text, name: found.name, type: found.type };
     // A short line is allowed, since editors drop trailing spaces, but one that ends inside a numeric field
     // has lost digits.
@@ -173,6 +171,7 @@ export const openFixedWidth = (
         `the line ends after ${text.length} of ${layout.width} characters, unlike those above; get the file again`,
       );
     last = found.name;
+    seen.add(last);
     checks.add(record);
     sequence.add(record);
     return rows.add(record);
@@ -199,6 +198,7 @@ export const openFixedWidth = (
     header,
     types: [...fieldsOf(layout).values()].map(typeOfField),
     batches,
+    hasRead: (type) => seen.has(type),
     facts: () => ({ format: 'fixed-width', encoding: decoder.encoding, notes: checks.notes() }),
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
   };

@@ -29,10 +29,19 @@ const openCnab = async (source: Source, options: RecordOptions): Promise<Records
     );
   }
 
-  const records = openFixedWidth(source, layout, options);
+  const unknown = `found a kind of record that Lastro does not know in ${what}; get the file again, or ${layoutAdvice}`;
+  const records = openFixedWidth(source, layout, options, unknown);
+  const notes = (): string[] => [
+    `read as ${what}`,
+    ...(records.hasRead('segment_w')
+      ? [
+          'skipped segment W, which has no titles; the bank may have rejected a remittance, so check its report',
+        ]
+      : []),
+  ];
   return {
     ...records,
-    facts: () => ({ ...records.facts(), notes: [`read as ${what}`, ...(records.facts().notes ?? [])] }),
+    facts: () => ({ ...records.facts(), notes: [...notes(), ...(records.facts().notes ?? [])] }),
   };
 };
 

@@ -15,14 +15,22 @@ const decodeAll = (source: Source, bytes: Buffer, { encoding }: RecordOptions): 
 
 /** Whether lines without a separator are records of one length, or text that is aligned in columns. */
 const hasFixedWidths = (text: string, separator: string): boolean => {
-  if (separator !== '' && (separator !== ',' || !hasOnlyDecimalCommas(text))) return false;
+  // Between spaces, a long run of digits is several fields rather than one number.
+  const mayBeFixed =
+    separator === ' '
+      ? /(^|\s)\d{15}/.test(text)
+      : separator === ','
+        ? hasOnlyDecimalCommas(text)
+        : !separator;
+  if (!mayBeFixed) return false;
+
   const lines = text.split(/[\r\n]+/, 200).filter((line) => line.length > 1);
   const usual = mode(lines.map(({ length }) => length));
   const isMost = (test: (line: string) => boolean): boolean =>
     lines.filter(test).length >= 0.8 * lines.length;
   // Require over 60 characters, so that a list of barcodes or invoice keys (up to 48 digits) is not taken for
   // fixed-width records.
-  const areRecords = separator === '' && usual > 60;
+  const areRecords = separator !== ',' && usual > 60;
   return (
     lines.length > 1 && isMost((line) => (areRecords && line.length === usual) || /\S {2,}\S/.test(line))
   );
@@ -50,7 +58,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
     options,
   );
   const isFixed = options.separator === undefined && hasFixedWidths(lines, detected.separator);
-  const dialect = isFixed ? { ...detected, separator: '', width: 1 } : detected;
+  const dialect = isFixed && detected.separator !== ' ' ? { ...detected, separator: '', width: 1 } : detected;
   const remarks = isFixed && { notes: [`this may be a fixed-width file; to split it, ${layoutAdvice}`] };
 
   const skipsFirst = separatorLine.test(sample);

@@ -47,6 +47,26 @@ describe('totals', () => {
     expect(notes).toBe('the total of "Saldo" on line 4 agrees with the rows: 300.00');
   });
 
+  it('the totals of a wide table get one line', async () => {
+    const { notes } = await read('UF;Jan;Fev;Mar;Abr\nSP;1;2;3;4\nRJ;5;6;7;8\nTotal;6;8;10;12\n');
+    expect(notes).toBe('4 totals on line 4 agree with the rows');
+  });
+
+  it('--skip-totals finds groups whose members have footnote marks', async () => {
+    const rows = [
+      ['Área', 'População'],
+      ['Brasil', 1_111_110],
+      ['Norte', 333_333],
+      ['Acre', 111_111],
+      ['Pará', '222.222(1)'],
+      ['Sul', 777_777],
+      ['Paraná', 333_332],
+      ['Santa Catarina', 444_445],
+    ];
+    const table = await read(await workbookOf(rows), { skipTotals: true });
+    expect(table.rows).toEqual(['Acre|111111', 'Pará|222222', 'Paraná|333332', 'Santa Catarina|444445']);
+  });
+
   it.each(['Caio;;300,00', 'Total Energias;SP;300,00', 'Total Energias;;7,00', ';;301,00'])(
     'the reader keeps a last line that only resembles a total row as data: %j',
     async (end) => {
@@ -137,6 +157,12 @@ describe('layouts', () => {
     const { rows, notes } = await read('000123   ANA   10,50\n000124   BIA   20,00\n', { headerLine: false });
     expect(rows).toEqual(['000123   ANA   10,50', '000124   BIA   20,00']);
     expect(notes).toContain('may be a fixed-width file');
+  });
+
+  it('records that are split at their padding get the fixed-width notice, and aligned numbers do not', async () => {
+    const records = '0010430010120150410DI12K15   20150504   DI1K15   2100001NN\n'.repeat(5);
+    expect((await read(records)).notes).toContain('may be a fixed-width file');
+    expect((await read('0.00632  18.00   2.310  296\n'.repeat(5))).notes).toBe('');
   });
 
   it('the reader takes a year in the first line for a title, and names the alternative', async () => {

@@ -1,6 +1,7 @@
 // Reports often list a group, such as a region, among its members, without the word "total". Such rows are data, but
 // a sum over the table counts their amounts twice, so the reader names them.
 
+import { withoutFootnote } from './profile.ts';
 import type { Row } from './rows.ts';
 import { readingsOf } from './sums.ts';
 
@@ -44,7 +45,9 @@ const closingGroups = (values: readonly number[]): Group[] => {
 /** Finds the totals of groups, above or below their members, in the column that shows most of them. */
 export const findGroupTotals = (header: readonly string[], rows: readonly Row[]): GroupTotals | undefined => {
   const candidates = header.flatMap((title, column) => {
-    const readings = rows.map(({ cells, problem }) => (problem ? undefined : readingsOf(cells[column])));
+    const readings = rows.map(({ cells: { [column]: cell }, problem }) =>
+      problem ? undefined : readingsOf(typeof cell === 'string' ? withoutFootnote(cell) : cell),
+    );
     if (!readings.some(Boolean)) return [];
 
     return [0, 1].flatMap((mark) => {

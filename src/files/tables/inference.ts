@@ -1,4 +1,5 @@
 import { snakeCase } from '../../platform/columns/names.ts';
+import { isMissing } from '../../platform/columns/read.ts';
 import { type ColumnType, isTemporal } from '../../platform/columns/rule.ts';
 import { hasWord, isPortuguese, namesMoney } from '../../platform/columns/vocabulary.ts';
 import { FileError, quoted } from '../../platform/files/file-error.ts';
@@ -180,6 +181,19 @@ const usualOrder = (
   return { order: 'dmy', note: `as is usual in Portuguese; ${advice}` };
 };
 
+/** A word among dates, such as "Indeterminado", says more than a null would, so its row is set aside. */
+const wordNote = ({
+  title,
+  alias = snakeCase(title),
+  profile: { first },
+  widens,
+}: Subject): string | undefined => {
+  const word = first.word ?? first.text;
+  if (!word || !widens || /\d/.test(word.text) || isMissing(word.text)) return undefined;
+
+  return `--type ${alias}=string also loads the rows with words such as ${quoted(word.text)}`;
+};
+
 const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
   const { title, alias, given, known, profile } = subject;
   const { flags, first } = profile;
@@ -208,6 +222,7 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
       nullNote(first.missing),
       flags.nanoseconds && typed.type !== 'date' && 'cut to microseconds',
       note,
+      wordNote(subject),
     ),
   };
 };

@@ -176,6 +176,26 @@ describe('advice in load messages', () => {
     expect((await t.load(`${t.folder}/./a.csv`, 'r.twice')).notices.join()).toContain('was also loaded by');
   });
 
+  it('a word among dates is quarantined, and the load names the option that keeps its row', async () => {
+    const file = await t.file('terms.csv', `id;Fim\n${'1;31/12/2026\n'.repeat(30)}2;Indeterminado\n`);
+    const { stdout } = await t.lastro(['load', file, '--table', 'r.terms']);
+    const [, option = ''] = /(--type \S+) also loads/.exec(stdout) ?? [];
+    const [, undo = ''] = /undo this load: lastro (.*)/.exec(stdout) ?? [];
+
+    await t.lastro(undo.split(' '));
+    expect(await t.load(file, 'r.terms', ...option.split(' '))).toMatchObject({ rows: 31, quarantined: 0 });
+  });
+
+  it('a corrected file from another folder gets the command that removes the earlier rows', async () => {
+    await t.load(await t.file('sent/june.csv', 'id;n\n1;10\n2;20\n'), 'r.corrected');
+    expect((await t.load(await t.file('sent/july.csv', 'id;n\n3;30\n'), 'r.corrected')).notices).toEqual([]);
+
+    const { notices } = await t.load(await t.file('again/june.csv', 'id;n\n1;11\n'), 'r.corrected');
+    const [, command = ''] = /lastro (.*) removes the earlier rows \(2\)/.exec(notices.join()) ?? [];
+    await t.lastro(command.split(' '));
+    expect(await t.rows('SELECT n FROM r.corrected ORDER BY id')).toEqual([[11], [30]]);
+  });
+
   it('a load that finds a cover sheet suggests --sheet, which loads the data sheet', async () => {
     await put('r.sheets', 'id;n\n1;1\n');
     const sheets = [

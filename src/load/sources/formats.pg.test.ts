@@ -113,6 +113,24 @@ describe('CNAB returns', () => {
     );
   });
 
+  it("Caixa's segment W is skipped with a notice, and an unknown segment is refused in plain words", async () => {
+    const text = [
+      '10400000         204',
+      '10400011T',
+      '1040001300001W',
+      '10400015         000003',
+      '10499999         000001000005',
+    ]
+      .map((line) => `${line.padEnd(240)}\r\n`)
+      .join('');
+
+    const { rows, files } = await t.load(await t.file('w.ret', text), 'f.rejected');
+    expect([rows, files[0]?.assumptions?.notes?.[1]]).toEqual([0, expect.stringContaining('segment W')]);
+    await expect(select('*', 'z.ret', text.replace('W', 'Z'))).rejects.toThrow(
+      'line 3: found a kind of record that Lastro does not know in a CNAB 240 file of bank "104"',
+    );
+  });
+
   const record = (fields: Record<number, string>): string =>
     `${Object.entries(fields)
       .reduce((line, [at, text]) => line.padEnd(Number(at) - 1) + text, '')
