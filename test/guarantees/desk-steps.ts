@@ -233,7 +233,12 @@ const ceilingStep = (name: string, { fields, answer, shown }: Doubt): Step => ({
   },
 });
 
-const documentStep = (name: string, action: 'confirm' | 'accept'): Step => ({
+/** The author sends a signed PDF to an order, which `creator` placed. */
+const documentStep = (
+  name: string,
+  action: 'confirm' | 'accept',
+  creator: 'author' | 'system' = 'author',
+): Step => ({
   name,
   operationId: `${action}SignedDocument`,
   request: async (bank) => {
@@ -242,7 +247,7 @@ const documentStep = (name: string, action: 'confirm' | 'accept'): Step => ({
     const body = isDoubted ? { reason: 'Conferido.' } : undefined;
 
     const { cnpj } = await newCompany(bank);
-    const path = `/v1/orders/${await place(bank, cnpj, bank.author)}`;
+    const path = `/v1/orders/${await place(bank, cnpj, bank[creator])}`;
     const signer = bank.authority.person('DORA REIS', director.cpf);
     const upload = async (text: string): Promise<string> => {
       const pdf = signPdf(contractPdf([`${text} ${cnpj}`]), signer, {
@@ -361,6 +366,7 @@ const orderSteps: Step[] = [
   }),
   documentStep("the confirmation of a signed PDF as an order's contract", 'confirm'),
   documentStep('the acceptance of a signature that is in doubt', 'accept'),
+  documentStep("the acceptance of a file that a person sent to a system's order", 'accept', 'system'),
 ];
 
 export const deskSteps: readonly Step[] = [...mandateSteps, ...orderSteps];

@@ -95,8 +95,8 @@ it('every approval operation in the OpenAPI document is among the actions tested
       return method !== 'get' && wording.test(text) ? [operationId] : [];
     }),
   );
-  // This operation's wording matches the pattern for approvals, but it only proposes a change for someone
-  // else to approve.
-  const others = ['proposeMandateChange'];
+  // These operations' wording matches the pattern for approvals, but they grant nothing: one proposes a change for
+  // someone else to approve, and the other refuses a file.
+  const others = ['proposeMandateChange', 'rejectSignedDocument'];
   expect(new Set(approvals)).toEqual(new Set([...steps.map(({ operationId }) => operationId), ...others]));
 });

@@ -60,7 +60,7 @@ const adviceOn = ({ status, signatures }: PdfCheck, authority: Authority | undef
   const open = signatures.filter((one) => one.status !== 'valid' && !one.ignored);
   if (open.length > 0 && open.every(({ doubts }) => doubts))
     return [
-      'The file is intact. Before relying on it, send it to its order, where a reviewer can accept it.',
+      'The file is intact. Before relying on it, send it to its order, where a reviewer can accept signatures of the last five years.',
     ];
   return authority?.authority === 'sufficient' ? [`Do not rely on the document: it is ${status}.`] : [];
 };

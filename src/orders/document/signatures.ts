@@ -6,8 +6,9 @@ import type { OrderView } from '../view/view.ts';
 
 const words = orderWordings['pt-BR'];
 
-const doubtWords: Record<Doubt['code'] | 'rewritten', string> = {
+const doubtWords: Record<Doubt['code'] | 'rewritten' | 'before_order', string> = {
   rewritten: 'arquivo diferente do contrato original',
+  before_order: 'assinatura anterior à ordem',
   weak_algorithm: 'assinatura com SHA-1',
   expired: 'certificado vencido depois da data declarada',
   untrusted: 'autoridade não reconhecida, sem verificação da identidade',

@@ -8,6 +8,7 @@ import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mand
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { contractPdf, pageText, signPdf, updatePdf, withCrls } from '../../../test/services/signed-pdfs.ts';
 import { cmsOf, crlOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { OrderView } from '../view/view.ts';
 import type { SignedDocument, WaitingDocuments } from './schema.ts';
 
@@ -234,5 +235,55 @@ it('a stray file no longer awaits a reviewer once its order has ended', async ()
     { awaits: null },
     { awaits: null },
   ]);
+  expect(await awaitedFor(orderKey)).toEqual([]);
+});
+
+it("another order's signed contract is refused, and that order is named only within its area", async () => {
+  const template = ['CÉDULA DE CRÉDITO BANCÁRIO', 'Emitente: Empresa Ltda'];
+  const [first, second] = [await newOrder([...template, '1']), await newOrder([...template, '2'])];
+  await second.send(second.contract, 'contract');
+  const pdf = signPdf(first.contract, ana);
+  await first.send(pdf);
+
+  expect(await second.send(signPdf(pdf, bia))).toMatchObject({
+    reason: 'other_contract',
+    otherOrder: first.orderKey,
+    detail: expect.stringContaining(`signed contract of order ${first.orderKey}`),
+  });
+
+  await desk.db.query(`UPDATE envelopes SET area_id = 'CRD01' WHERE envelope_id = $1`, [first.orderKey]);
+  const refusal = await second.send(pdf);
+  expect(refusal).toMatchObject({ otherOrder: null, detail: expect.stringContaining('another area') });
+  expect(JSON.stringify(refusal)).not.toContain(first.orderKey);
+});
+
+it('signatures made before the order count once a reviewer accepts them, unless a certificate is revoked', async () => {
+  const { orderKey, contract, send, post, accept } = await newOrder();
+  const [at, stolen] = [inDays(-3), person('ANA REIS', cpfNumber(1))];
+  const pdf = signPdf(contract, stolen, { at });
+  expect((await send(pdf)).signedDocument).toMatchObject({ standings: ['before_order'], reviewable: [0] });
+  expect(await awaitedFor(orderKey)).toEqual(['acceptance']);
+  expect((await post(pdf, 'confirm')).signing?.signatures).toEqual([]);
+
+  const { signing, signedDocument, timeline } = await accept(pdf);
+
+  expect(signedDocument).toMatchObject({ standings: ['counts'], awaits: null });
+  expect(signing?.signatures).toMatchObject([{ signedOn: dayInBrazil(at), onPaper: false, counts: true }]);
+  expect(timeline.find(({ type }) => type === 'document_accepted')?.detail).toMatchObject({
+    doubts: ['before_order'],
+  });
+
+  await send(withCrls(pdf, [crlOf(ca, { revoked: [{ identity: stolen, at: inDays(-4) }] })]));
+  expect((await send(signPdf(contract, bia))).signing?.signatures).toMatchObject([
+    { document: cpfNumber(2) },
+  ]);
+});
+
+it('a signature that no review could make count is not offered for one', async () => {
+  const { orderKey, contract, send } = await newOrder();
+
+  const { signedDocument } = await send(signPdf(contract, ana, { ...sha1, at: inDays(0.5) }));
+
+  expect(signedDocument).toMatchObject({ standings: ['in_future'], reviewable: [], awaits: null });
   expect(await awaitedFor(orderKey)).toEqual([]);
 });

@@ -17,9 +17,18 @@ import { readContractFile } from './contract.ts';
 import { dropRevoked, recheckStored } from './revoked.ts';
 import type { AcceptanceRequest } from './schema.ts';
 import { periodOf, readSignable, reportStored, type SignedDocumentDeps } from './signed-document.ts';
-import { awaitedStepOf, belongsToOrder, isSound, reviewableOf, showsTampering } from './standings.ts';
+import {
+  awaitedStepOf,
+  belongsToOrder,
+  earlyDayOf,
+  isSound,
+  reviewableOf,
+  type SigningPeriod,
+  showsTampering,
+} from './standings.ts';
 import {
   type AcceptedSignature,
+  readSenders,
   readVerdict,
   type StoredVerdict,
   writeAcceptance,
@@ -101,6 +110,7 @@ export const confirmSignedDocument = (deps: SignedDocumentDeps, file: UnderRevie
 /** Returns the signatures that a request newly accepts. @throws Problem if it may not accept them */
 const chosenOf = (
   verdict: StoredVerdict,
+  period: SigningPeriod,
   { signatures: asked, evidence }: AcceptanceRequest,
 ): AcceptedSignature[] => {
   const { signatures, reason } = verdict.check;
@@ -114,7 +124,7 @@ const chosenOf = (
       throw conflict('not_acceptable', `No review can accept signature ${index + 1}. ${signature.reason}`);
   }
 
-  const indexes = reviewableOf(verdict).filter((index) => asked?.includes(index) ?? true);
+  const indexes = reviewableOf(verdict, period).filter((index) => asked?.includes(index) ?? true);
   const chosen = signatures
     .map(({ digest, certificate, doubts }, index) => ({ index, digest, certificate, doubts }))
     .filter(({ index }) => indexes.includes(index));
@@ -128,8 +138,8 @@ const chosenOf = (
 
 /**
  * Like `confirmSignedDocument`, but also accepts a rewritten contract and signatures that are intact but in
- * doubt. The signers' powers are checked as usual. Idempotent.
- * @throws Problem as `confirmSignedDocument`, and `validation-failed`
+ * doubt or older than the order. The signers' powers are checked as usual. Idempotent.
+ * @throws Problem as `confirmSignedDocument`; `second-person-required` also for the file's sender; `validation-failed`
  */
 export const acceptSignedDocument = (
   deps: SignedDocumentDeps,
@@ -137,10 +147,14 @@ export const acceptSignedDocument = (
   request: AcceptanceRequest,
 ): Promise<void> =>
   review(deps, file, async (tx, verdict, by) => {
-    const { order, sha256 } = file;
+    const { reader, order, sha256 } = file;
     const { orderKey, contract } = order;
+    for (const sender of await readSenders(tx, orderKey, sha256))
+      await requireSecondPerson(tx, reader.principal, sender, 'Whoever sent a file cannot accept it.');
+
     assertNotRejected(verdict);
-    const signatures = chosenOf(verdict, request);
+    const period = periodOf(order);
+    const signatures = chosenOf(verdict, period, request);
     const hasContract = (await listPapers(tx, orderKey)).some((paper) => paper.sha256 === contract?.sha256);
     if (verdict.isRewritten && !hasContract) throw contractMissing();
 
@@ -157,7 +171,16 @@ export const acceptSignedDocument = (
     });
 
     const codes = new Set(signatures.flatMap(({ doubts = [] }) => doubts.map(({ code }) => code)));
-    const detail = { sha256, doubts: [...(verdict.isRewritten ? ['rewritten'] : []), ...codes] };
+    const isEarly = verdict.check.signatures.some(
+      (one, place) =>
+        signatures.some(({ index }) => index === place) && earlyDayOf(one, verdict.receivedAt, period),
+    );
+    const doubts = [
+      ...(verdict.isRewritten ? ['rewritten'] : []),
+      ...(isEarly ? ['before_order'] : []),
+      ...codes,
+    ];
+    const detail = { sha256, doubts };
     await recordEvent(tx, order, {
       type: 'document_accepted',
       action: 'order.document_accept',

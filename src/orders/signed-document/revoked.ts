@@ -8,7 +8,7 @@ import { recordEvent } from '../signing/close.ts';
 import type { PaperDeps } from '../signing/papers.ts';
 import { scheduleSignatureCheck } from '../signing/signatures.ts';
 import type { SigningRow } from '../signing/state.ts';
-import { isSound, signingTimeOf } from './standings.ts';
+import { isSound, recordedTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
 
 /** Fresh verification results for an order's stored PDFs, keyed by SHA-256. */
@@ -97,7 +97,7 @@ export const dropRevoked = async (
       await tx.query(
         `DELETE FROM assinaturas
          WHERE (envelope_id, documento, assinada_em) = ($1, $2, $3) AND papel_sha256 IS NOT NULL`,
-        [orderKey, one.cpf, signingTimeOf(one, receivedAt)],
+        [orderKey, one.cpf, recordedTimeOf(one, receivedAt, order)],
       );
     const event = { type: 'certificate_revoked', action: 'order.certificate_revoked' };
     await recordEvent(tx, order, { ...event, ...by, detail: { sha256, count: revoked.length } });

@@ -194,7 +194,7 @@ const addDecisions = (app: App, deps: SignedDocumentDeps): void => {
         operationId: 'acceptSignedDocument',
         summary: 'Accept a rewritten contract, or signatures that are intact but in doubt',
         description:
-          "It also confirms the file. The signers' powers are still checked. It takes a person other than the order's creator.",
+          "It also confirms the file, and accepts signatures made before the order. The signers' powers are still checked. It takes a person other than the order's creator and the file's sender.",
       },
       { serialPerClient: true },
     ),

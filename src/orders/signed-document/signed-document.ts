@@ -21,6 +21,7 @@ import type { SignedDocument } from './schema.ts';
 import {
   awaitedStepOf,
   belongsToOrder,
+  earlyDayOf,
   isReliable,
   isSound,
   provenTimeOf,
@@ -30,7 +31,14 @@ import {
   signingTimeOf,
   standingsOf,
 } from './standings.ts';
-import { readContract, readVerdict, readVerdicts, writeVerdict } from './store.ts';
+import {
+  readContract,
+  readContractOwner,
+  readSenders,
+  readVerdict,
+  readVerdicts,
+  writeVerdict,
+} from './store.ts';
 
 export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
 
@@ -62,12 +70,15 @@ export const reportStored = async (
   const verdict = await readVerdict(tx, order.orderKey, sha256);
   if (!belongsToOrder(verdict)) return false;
   const { receivedAt } = verdict;
-  const signatures = reportableOf(verdict, order).map((signer) => ({
-    document: signer.cpf as string,
-    signedAt: signingTimeOf(signer, receivedAt),
-    paper: sha256,
-    receivedAt: provenTimeOf(signer, receivedAt),
-  }));
+  const [sender] = await readSenders(tx, order.orderKey, sha256);
+
+  const signatures = reportableOf(verdict, order).map((signer) => {
+    const signedOn = earlyDayOf(signer, receivedAt, order);
+    const when = signedOn
+      ? { signedOn, receivedAt, recorder: sender }
+      : { signedAt: signingTimeOf(signer, receivedAt), receivedAt: provenTimeOf(signer, receivedAt) };
+    return { document: signer.cpf as string, paper: sha256, ...when };
+  });
   return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
 };
 
@@ -78,11 +89,31 @@ const isBetter = (check: PdfVerdict, stored: PdfVerdict): boolean => {
   return (gain(({ status }) => status === 'valid') || gain(isSound)) > 0;
 };
 
+/** What the sender of another document is told. `otherOrder` is null for an order of another area. */
+type Refusal = { advice: string; otherOrder?: string | null };
+
+/** Returns the refusal of a file that is known to be another order's contract, if it is. */
+const refusalOfMixUp = async (
+  db: Db,
+  order: OrderView,
+  { signatures }: PdfVerdict,
+): Promise<Refusal | undefined> => {
+  const owner = await readContractOwner(db, signatures, order);
+  if (!owner) return undefined;
+
+  const otherOrder = owner.areaId === order.areaId ? owner.orderKey : null;
+  const name = otherOrder ? `order ${otherOrder}` : 'an order of another area';
+  return {
+    otherOrder,
+    advice: `It is the signed contract of ${name}. Send this order's own contract, signed.`,
+  };
+};
+
 /** Audits the refusal of another document. @throws Problem `validation-failed` */
 const refuse = async (
   deps: SignedDocumentDeps,
   { orderKey, areaId, contract }: OrderView,
-  { sha256, advice, author, requestId }: Actor & { sha256: string; advice: string },
+  { sha256, advice, otherOrder, author, requestId }: Actor & Refusal & { sha256: string },
 ): Promise<never> => {
   const entry = { by: author, resource: orderKey, areaId, requestId, at: deps.clock() };
   await recordAudit(deps.db, { ...entry, action: 'order.document_refused', detail: { sha256 } });
@@ -94,7 +125,7 @@ const refuse = async (
       violations: [
         { pointer: '', message: `expected the file with the SHA-256 ${contract?.sha256}, signed` },
       ],
-      members: { reason: 'other_contract' },
+      members: { reason: 'other_contract', ...(otherOrder !== undefined && { otherOrder }) },
     },
   );
 };
@@ -122,6 +153,8 @@ export const receiveSignedDocument = async (
   const { original, ...found } = await deps.checkPdf(bytes, { caller, original: contract });
 
   const isRewritten = original === 'differs';
+  const mixUp = isRewritten && (await refusalOfMixUp(deps.db, view, found));
+  if (mixUp) await refuse(deps, view, { sha256, ...mixUp, ...actor });
   const advice = isRewritten && (await refusalOfRewrite(deps, view, { bytes, check: found, caller }));
   if (advice) await refuse(deps, view, { sha256, advice, ...actor });
 
@@ -175,7 +208,7 @@ export const listSignedDocuments = async (
     const file = files.get(sha256);
     if (!file) continue;
 
-    const reviewable = reviewableOf(verdict);
+    const reviewable = reviewableOf(verdict, period);
     const pending = [
       ...(belongsToOrder(verdict) ? [] : reportableOf(verdict, period)),
       ...check.signatures.filter((_, index) => reviewable.includes(index)),

@@ -1,5 +1,8 @@
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { startOfDay } from '../../shared/local-days.ts';
 import type { CheckedSignature } from '../../signed-pdf/contract.ts';
 import { exclusionOf, type Signer } from '../authority/authority.ts';
+import { problemOfDay } from '../signing/paper-days.ts';
 import type { Signing } from '../signing/schema.ts';
 import { clockSkewMs } from '../signing/signatures.ts';
 import type { Omission, SignedDocument } from './schema.ts';
@@ -13,26 +16,19 @@ export const isSound = ({ status, doubts }: CheckedSignature): boolean =>
 export const showsTampering = ({ code }: CheckedSignature): boolean =>
   code === 'altered' || code === 'changed_after';
 
+const acceptancesOf = ({ digest, certificate }: CheckedSignature, accepted: StoredVerdict['accepted']) =>
+  accepted.filter((one) => one.digest === digest && one.certificate?.sha256 === certificate?.sha256);
+
 /** Whether a signature is valid, or a reviewer has accepted each of its doubts. */
-export const isReliable = (
-  { status, doubts, digest, certificate }: CheckedSignature,
-  accepted: StoredVerdict['accepted'],
-): boolean => {
+export const isReliable = (signature: CheckedSignature, accepted: StoredVerdict['accepted']): boolean => {
+  const { status, doubts } = signature;
   if (!doubts) return status === 'valid';
 
-  const settled = accepted
-    .filter((one) => one.digest === digest && one.certificate?.sha256 === certificate?.sha256)
-    .flatMap((one) => one.doubts?.map(({ reason }) => reason) ?? []);
+  const settled = acceptancesOf(signature, accepted).flatMap(
+    (one) => one.doubts?.map(({ reason }) => reason) ?? [],
+  );
   return doubts.every(({ reason }) => settled.includes(reason));
 };
-
-/** The indexes of a file's signatures that wait for a reviewer to accept them. */
-export const reviewableOf = ({ check, accepted, rejection }: StoredVerdict): number[] =>
-  rejection || check.signatures.some(showsTampering)
-    ? []
-    : check.signatures.flatMap((one, index) =>
-        one.doubts && !one.ignored && !isReliable(one, accepted) ? [index] : [],
-      );
 
 /** The period in which an order can be signed. */
 export type SigningPeriod = { createdAt: Date; deadline: Date | null };
@@ -54,32 +50,65 @@ export const provenTimeOf = (signer: Signer, receivedAt: Date): Date | undefined
 };
 
 /**
- * Returns why a signature in a PDF is not recorded as a signature of the order, or null if it is recorded.
+ * Returns the day of a signature that precedes the order, or undefined for any other. Once a reviewer accepts such a
+ * signature, it is recorded and checked like one on paper of that day.
  */
-export const omissionOf = (
+export const earlyDayOf = (
   signer: Signer,
   receivedAt: Date,
-  { createdAt, deadline }: SigningPeriod,
-): Omission | null => {
-  const exclusion = exclusionOf(signer);
-  if (exclusion) return exclusion;
-  const at = Date.parse(signingTimeOf(signer, receivedAt));
-  if (at < createdAt.getTime() - clockSkewMs) return 'before_order';
-  if (at > receivedAt.getTime() + clockSkewMs) return 'in_future';
+  { createdAt }: SigningPeriod,
+): string | undefined => {
+  const at = new Date(signingTimeOf(signer, receivedAt));
+  return +at < +createdAt - clockSkewMs ? dayInBrazil(at) : undefined;
+};
+
+/** Returns the `signedAt` that a signature has among the order's signatures. */
+export const recordedTimeOf = (signer: Signer, receivedAt: Date, period: SigningPeriod): string => {
+  const day = earlyDayOf(signer, receivedAt, period);
+  return day ? new Date(startOfDay(day)).toISOString() : signingTimeOf(signer, receivedAt);
+};
+
+/** Returns why a signature's time keeps it from the order even after a review, or null if it does not. */
+const untimelinessOf = (signer: Signer, receivedAt: Date, period: SigningPeriod): Omission | null => {
+  const day = earlyDayOf(signer, receivedAt, period);
+  if (day && problemOfDay(day, receivedAt)) return 'before_order';
+  if (Date.parse(signingTimeOf(signer, receivedAt)) > receivedAt.getTime() + clockSkewMs) return 'in_future';
+
   const proven = provenTimeOf(signer, receivedAt);
-  return proven && deadline && proven >= deadline ? 'after_deadline' : null;
+  return proven && period.deadline && proven >= period.deadline ? 'after_deadline' : null;
 };
 
 type Received = Pick<StoredVerdict, 'check' | 'receivedAt' | 'accepted'>;
 
-/** Like `omissionOf`, after reviews. A cause that no review would remove comes before a doubt. */
+/**
+ * Returns why a signature in a PDF is not recorded as a signature of the order, or null if it is recorded. A cause
+ * that no review would remove comes before one that a review would.
+ */
 const omissionIn = (
   { receivedAt, accepted }: Received,
   signer: CheckedSignature,
   period: SigningPeriod,
-): Omission | null =>
-  omissionOf(isSound(signer) ? { ...signer, status: 'valid' } : signer, receivedAt, period) ??
-  (isReliable(signer, accepted) ? null : 'not_valid');
+): Omission | null => {
+  const final =
+    exclusionOf(isSound(signer) ? { ...signer, status: 'valid' } : signer) ??
+    untimelinessOf(signer, receivedAt, period);
+  if (final) return final;
+
+  if (earlyDayOf(signer, receivedAt, period) && acceptancesOf(signer, accepted).length === 0)
+    return 'before_order';
+  return isReliable(signer, accepted) ? null : 'not_valid';
+};
+
+/** The indexes of a file's signatures that wait for a reviewer to accept them: those in doubt or older than the order. */
+export const reviewableOf = (verdict: StoredVerdict, period: SigningPeriod): number[] => {
+  const { check, accepted, rejection, receivedAt } = verdict;
+  if (rejection || check.signatures.some(showsTampering)) return [];
+
+  return check.signatures.flatMap((one, index) => {
+    if (!isSound(one) || one.ignored || untimelinessOf(one, receivedAt, period)) return [];
+    return !isReliable(one, accepted) || omissionIn(verdict, one, period) === 'before_order' ? [index] : [];
+  });
+};
 
 /**
  * Returns the signatures in a PDF that can be recorded for the order, provided that the PDF is the order's
@@ -94,7 +123,7 @@ export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean
 
 /** Returns what a file of an open order needs from a reviewer, if anything. */
 export const awaitedStepOf = (verdict: StoredVerdict, period: SigningPeriod): SignedDocument['awaits'] => {
-  if (reviewableOf(verdict).length > 0) return 'acceptance';
+  if (reviewableOf(verdict, period).length > 0) return 'acceptance';
   if (belongsToOrder(verdict) || verdict.rejection) return null;
   if (verdict.isRewritten) return 'acceptance';
   return reportableOf(verdict, period).length > 0 ? 'confirmation' : null;
@@ -110,7 +139,7 @@ export const standingsOf = (
     const omission = omissionIn(verdict, signer, period);
     if (omission) return omission;
     if (!belongsToOrder(verdict)) return verdict.rejection ? 'rejected' : 'awaits_confirmation';
-    const at = signingTimeOf(signer, verdict.receivedAt);
+    const at = recordedTimeOf(signer, verdict.receivedAt, period);
     const found = reported.find(({ document, signedAt }) => document === signer.cpf && signedAt === at);
     return found ? (found.reason ?? 'counts') : 'unconfirmed';
   });

@@ -195,3 +195,36 @@ export const readSignatureUses = async (
   );
   return rows;
 };
+
+/** Returns the ids of those who sent a file to an order, starting with whoever uploaded it first. */
+export const readSenders = async (db: Db, orderKey: string, sha256: string): Promise<string[]> => {
+  const { rows } = await db.query<{ sender: string }>(
+    `SELECT enviado_por AS sender, 0 AS place FROM papeis_assinados WHERE (envelope_id, hash_sha256) = ($1, $2)
+     UNION SELECT autor, 1 FROM eventos_envelope
+     WHERE envelope_id = $1 AND tipo_evento = 'document_received' AND detalhe->>'sha256' = $2
+     ORDER BY place`,
+    [orderKey, sha256],
+  );
+  return rows.map(({ sender }) => sender);
+};
+
+/**
+ * Finds an open or signed order whose contract, another than `contract`, one of these signatures was matched with.
+ * An order of `areaId` is preferred.
+ */
+export const readContractOwner = async (
+  db: Db,
+  signatures: PdfVerdict['signatures'],
+  { areaId, contract }: { areaId: string; contract?: Contract | undefined },
+): Promise<Omit<SignatureUse, 'signature'> | undefined> => {
+  const { rows } = await db.query<Omit<SignatureUse, 'signature'>>(
+    `SELECT e.envelope_id AS "orderKey", e.area_id AS "areaId"
+     FROM unnest($1::text[]) AS s (digest)
+     JOIN documentos_assinados d ON d.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('digest', s.digest))
+     JOIN order_states e USING (envelope_id)
+     WHERE d.confere AND e.signing_state IN ('awaiting_signatures', 'signed') AND e.pedido->'contract'->>'sha256' <> $2
+     ORDER BY e.area_id = $3 DESC, e.envelope_id LIMIT 1`,
+    [signatures.flatMap(({ digest }) => digest ?? []), contract?.sha256, areaId],
+  );
+  return rows[0];
+};

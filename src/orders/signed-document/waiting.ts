@@ -15,7 +15,9 @@ export const waitingDocuments = async (db: Db, principal: Principal): Promise<Wa
      FROM order_states e
      WHERE is_open AND ($1::text[] IS NULL OR area_id = ANY ($1))
        AND EXISTS (SELECT FROM documentos_assinados d WHERE d.envelope_id = e.envelope_id
-         AND ((NOT d.confere AND d.confirmado_por IS NULL) OR d.verificacao @? '$.signatures[*].doubts'))
+         AND ((NOT d.confere AND d.confirmado_por IS NULL) OR d.verificacao @? '$.signatures[*].doubts'
+           OR EXISTS (SELECT FROM jsonb_array_elements(d.verificacao->'signatures') s
+             WHERE coalesce(s->>'claimedAt', s->>'signedAt')::timestamptz < e.data_criacao)))
      ORDER BY prazo_assinatura, data_criacao, envelope_id`,
     [visibleAreas(principal)],
   );

@@ -258,7 +258,7 @@ const questionOf = (orderKey: string, party: number, signature: ReportedSignatur
   const words = orderWordings['pt-BR'];
   const [who, at] = [signature.name ?? words.unnamed, signature.signedAt.toISOString()];
   const text = signature.moments
-    ? `${who} assinou o papel em ${words.day(at)}, quando tinha poderes para este ato`
+    ? `${who} assinou em ${words.day(at)}, quando tinha poderes para este ato`
     : `${who} tinha poderes para este ato quando assinou, em ${words.moment(at)}`;
   return { party, fact: factOf(orderKey, signature), text };
 };

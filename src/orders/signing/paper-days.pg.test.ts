@@ -1,8 +1,11 @@
+import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Bank, openBank } from '../../../test/guarantees/bank.ts';
 import { isDecided } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
+import { inDays } from '../../../test/services/signing-authority.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
 import type { OrderView } from '../view/view.ts';
@@ -43,8 +46,8 @@ const newOrder = async (term = {}) => {
   const until = (test: (order: OrderView) => boolean) => bank.desk.until(orderKey, test, { as: bank.system });
   await until(isDecided);
 
-  const sign = async (signedOn: string): Promise<OrderView> => {
-    const signatures = [1, 2].map((n) => ({ document: cpfNumber(n), signedOn }));
+  const sign = async (signedOn: string, signers = [1, 2]): Promise<OrderView> => {
+    const signatures = signers.map((n) => ({ document: cpfNumber(n), signedOn }));
     return (await bank.call('POST', `${path}/signatures`, bank.author, { signatures })).body;
   };
   const answer = ({ signing }: OrderView, outcome: string, as = bank.approver) =>
@@ -58,7 +61,17 @@ const newOrder = async (term = {}) => {
         outcome,
       })),
     });
-  return { path, store, until, sign, answer };
+  const acceptPdf = async (days: number): Promise<OrderView> => {
+    const pdf = [1, 2].reduce(
+      (file, n) => signPdf(file, bank.authority.person(`PESSOA ${n}`, cpfNumber(n)), { at: inDays(-days) }),
+      contractPdf([`CONTRATO ${cnpj}`]),
+    );
+    await bank.desk.upload(`${path}/signed-document`, bank.author, pdf);
+    return bank.post(`${path}/signed-documents/${hash('sha256', pdf)}/accept`, bank.approver, {
+      reason: 'Conferido.',
+    });
+  };
+  return { path, store, until, sign, answer, acceptPdf };
 };
 
 const reasonOf = ({ signing }: OrderView) =>
@@ -126,4 +139,51 @@ it('a day in the future, or with a mistyped year, is refused', async () => {
 
   for (const day of [daysAgo(-2), daysAgo(3_650)])
     expect(await sign(day)).toMatchObject({ violations: [{ pointer: '/signatures/0/signedOn' }, {}] });
+});
+
+it('another day for the same signer corrects the first, and the powers of the new day decide', async () => {
+  const { sign } = await newOrder({ from: daysAgo(8) });
+  expect(reasonOf(await sign(daysAgo(5), [1]))).toBeNull();
+
+  const { signing, timeline } = await sign(daysAgo(9), [1]);
+
+  expect(signing?.signatures).toMatchObject([{ signedOn: daysAgo(9), reason: 'no_power' }]);
+  expect(timeline.filter(({ type }) => type === 'signature_corrected')).toMatchObject([
+    { by: 'ana', detail: { from: daysAgo(5), to: daysAgo(9) } },
+  ]);
+});
+
+it('a corrected day ends the review of the mistyped one', async () => {
+  const { sign } = await newOrder({ until: daysAgo(9) });
+  expect((await sign(daysAgo(9), [1])).signing?.hold?.reason).toBe('needs_review');
+
+  expect((await sign(daysAgo(2), [1])).signing).toMatchObject({
+    hold: null,
+    signatures: [{ reason: 'no_power' }],
+  });
+});
+
+it('a signed order refuses another day for a signer, and keeps the recorded one', async () => {
+  const { sign } = await newOrder();
+  await sign(daysAgo(5));
+
+  expect(await sign(daysAgo(4), [1])).toMatchObject({ status: 409, reason: 'signed' });
+
+  expect((await sign(daysAgo(5))).signing?.signatures).toMatchObject([{ counts: true }, { counts: true }]);
+});
+
+it('an accepted digital signature from before the order is judged by the powers of its day', async () => {
+  expect((await (await newOrder()).acceptPdf(9)).signingState).toBe('signed');
+  expect(reasonOf(await (await newOrder({ from: daysAgo(8) })).acceptPdf(9))).toBe('no_power');
+});
+
+it("if the term has ended since an early digital signature, a person other than the file's sender confirms its day", async () => {
+  const { acceptPdf, answer, until } = await newOrder({ until: daysAgo(8) });
+  const held = await acceptPdf(9);
+  expect([held.signing?.hold?.reason, reasonOf(held)]).toEqual(['needs_review', 'unconfirmed']);
+
+  expect((await answer(held, 'holds', bank.author)).text).toContain('second-person-required');
+  await answer(held, 'holds');
+
+  expect(reasonOf(await until(({ signingState }) => signingState === 'signed'))).toBeNull();
 });

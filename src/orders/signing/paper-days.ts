@@ -1,10 +1,14 @@
 import type { Principal } from '../../platform/http/auth.ts';
 import { requireSecondPerson } from '../../platform/identity/same-person.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import type { OrderFacts } from '../assembly/facts.ts';
+import { conflict } from '../conflicts.ts';
+import type { Actor } from '../model.ts';
+import { recordEvent } from './close.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
+import type { SigningRow } from './state.ts';
 import type { Sources } from './sufficiency.ts';
 
 // A signature on paper has a day but no hour, and that day may precede the order.
@@ -19,6 +23,36 @@ export const problemOfDay = (day: string, now: Date): string | undefined => {
   return day >= earliest && day <= today
     ? undefined
     : `expected a day within the last ${maxYears} years, found ${day}`;
+};
+
+/**
+ * Removes from a locked order the signatures on paper that are now reported with another day, and audits each as a
+ * correction. The day of a digital signature comes from its file, and stays.
+ * @param days the new day of each signer, by CPF
+ * @throws Problem `conflict` if there is one to correct and the order is signed
+ */
+export const dropMistypedDays = async (
+  tx: Tx,
+  order: SigningRow,
+  days: ReadonlyMap<string, string>,
+  by: Actor & { at: Date },
+): Promise<void> => {
+  const { rows } = await tx.query<{ from: string; to: string }>(
+    `DELETE FROM assinaturas a USING unnest($2::text[], $3::date[]) AS s (document, day)
+     WHERE a.envelope_id = $1 AND a.documento = s.document AND a.assinada_no_dia <> s.day
+       AND NOT EXISTS (SELECT FROM documentos_assinados d WHERE (d.envelope_id, d.hash_sha256) = ($1, a.papel_sha256)
+         AND d.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', a.documento)))
+     RETURNING a.assinada_no_dia::text AS "from", s.day::text AS "to"`,
+    [order.orderKey, [...days.keys()], [...days.values()]],
+  );
+  if (rows[0] && order.state === 'signed')
+    throw conflict(
+      'signed',
+      `The order is signed, and already has this signer's signature of ${rows[0].from}. Nothing was stored. If that day is wrong, place a new order and record the signatures there.`,
+    );
+
+  const event = { type: 'signature_corrected', action: 'order.signature_correct' };
+  for (const detail of rows) await recordEvent(tx, order, { ...event, ...by, detail });
 };
 
 export type Moment = { at: Date; facts: Sources<OrderFacts> };
@@ -67,6 +101,6 @@ export const requireOtherThanRecorder = async (
       db,
       reviewer,
       recorder,
-      'Whoever recorded a signature on paper cannot confirm it.',
+      'Whoever recorded a signature on paper, or sent its file, cannot confirm it.',
     );
 };

@@ -12,7 +12,7 @@ import type { CertifyingDeps } from '../dependencies.ts';
 import type { Actor } from '../model.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { problemOfDay } from './paper-days.ts';
+import { dropMistypedDays, problemOfDay } from './paper-days.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
 import { assertAwaiting, readSigning, type SigningRow } from './state.ts';
@@ -54,11 +54,12 @@ export const signatureReportSchema = z.strictObject({
 
 /**
  * Reported signatures. `receivedAt` is set if `signedAt` is only the signer's claim; the signature is then
- * evaluated at both instants.
+ * evaluated at both instants. `recorder` is who vouches for `signedOn`, if not the caller.
  */
 type Report = {
   signatures: (z.output<typeof signatureReportSchema>['signatures'][number] & {
     receivedAt?: Date | undefined;
+    recorder?: string | undefined;
   })[];
 };
 
@@ -66,9 +67,9 @@ const invalid = (violations: FieldViolation[]): Problem =>
   new Problem('validation-failed', 'No signature was stored; see violations.', { violations });
 
 const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void => {
-  const violations = signatures.flatMap(({ signedAt = '', signedOn }, index) => {
+  const violations = signatures.flatMap(({ signedAt = '', signedOn, receivedAt }, index) => {
     if (signedOn !== undefined) {
-      const message = problemOfDay(signedOn, now);
+      const message = problemOfDay(signedOn, receivedAt ?? now);
       return message ? [{ pointer: `/signatures/${index}/signedOn`, message }] : [];
     }
 
@@ -117,11 +118,11 @@ const storeReport = async (
   checkInstants(report, order.createdAt, at);
   await checkPapers(db, order.orderKey, report);
 
-  const signatures = report.signatures.map(({ signedAt, ...one }) => ({
+  const signatures = report.signatures.map(({ signedAt, recorder, ...one }) => ({
     ...one,
     person: idOf(one.document),
     at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
-    ...(one.signedOn && { receivedAt: at, author: options.author }),
+    ...(one.signedOn && { receivedAt: at, author: recorder ?? options.author }),
   }));
   const counts = await storeSignatures(db, order, signatures, { ...options, at });
   if (!counts) return null;
@@ -150,6 +151,20 @@ export const recordSignatures = async (
   actor: Actor,
 ): Promise<boolean> => (await storeReport(deps, tx, order, report, { ...actor, isLocked: true })) ?? false;
 
+/** Returns the day of each signer on paper, by CPF. @throws Problem `validation-failed` if a signer has two */
+const daysOf = ({ signatures }: Report): Map<string, string> => {
+  const days = new Map<string, string>();
+  for (const [index, { document, signedOn }] of signatures.entries()) {
+    if (signedOn === undefined) continue;
+    if ((days.get(document) ?? signedOn) !== signedOn)
+      throw invalid([
+        { pointer: `/signatures/${index}/signedOn`, message: 'expected one day for each signer' },
+      ]);
+    days.set(document, signedOn);
+  }
+  return days;
+};
+
 function assertAcceptsSignatures(order: SigningRow | undefined): asserts order is SigningRow {
   if (order?.state !== 'signed') assertAwaiting(order);
 }
@@ -157,9 +172,9 @@ function assertAcceptsSignatures(order: SigningRow | undefined): asserts order i
 /**
  * Records who signed and when, and checks whether they had the signing power at that time. A signature that
  * was reported before is ignored, so a report can be repeated. A signed order still accepts further
- * signatures.
+ * signatures. Another `signedOn` for the same signer corrects the earlier one.
  * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or
- * has expired
+ * has expired, or if a signed order's day would be corrected
  */
 export const reportSignatures = async (
   deps: CertifyingDeps,
@@ -172,11 +187,13 @@ export const reportSignatures = async (
   assertAcceptsSignatures(order);
 
   const actor = actorOf(reader);
+  const days = daysOf(report);
   const needsCheck =
-    (await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
+    (days.size > 0 ? null : await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
     (await transaction(deps.db, async (tx) => {
       const locked = await readSigning(tx, orderKey, { lock: true });
       assertAcceptsSignatures(locked);
+      await dropMistypedDays(tx, locked, days, { ...actor, at: deps.clock() });
       return recordSignatures(deps, tx, locked, report, actor);
     }));
 

@@ -68,6 +68,10 @@ export const eventWords = ({ type, who, detail }: Event): string | undefined => 
       : `O sistema de ${systemNames[text('partner')] ?? 'um parceiro'} não respondeu; nova tentativa marcada`;
   if (type === 'signatures_reported')
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
+  if (type === 'signature_corrected') {
+    const [from, to] = ['from', 'to'].map((name) => text(name).split('-').reverse().join('/'));
+    return `${who} corrigiu a data de uma assinatura, de ${from} para ${to}`;
+  }
   if (type === 'withdrawn' && text('cause') === 'quorum_lost')
     return 'Decidida de novo: sem quórum. A ordem foi retirada';
 
