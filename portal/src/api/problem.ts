@@ -7,6 +7,8 @@ type ProblemFields = {
   detail?: string;
   /** A code for the specific cause of a conflict or an unavailability error. */
   reason?: string;
+  /** The order that a refused file belongs to. Null for one of another area. */
+  otherOrder?: string | null;
   violations?: Violation[];
   requestId?: string;
   /** The `Retry-After` header, in seconds. */
@@ -22,17 +24,29 @@ export class ApiProblem extends Error {
   readonly status: number;
   readonly detail: string;
   readonly reason: string | undefined;
+  readonly otherOrder: string | null | undefined;
   readonly violations: readonly Violation[];
   readonly requestId: string | undefined;
   readonly retryAfter: number | undefined;
 
-  constructor({ type, status, title, detail, reason, violations, requestId, retryAfter }: ProblemFields) {
+  constructor({
+    type,
+    status,
+    title,
+    detail,
+    reason,
+    otherOrder,
+    violations,
+    requestId,
+    retryAfter,
+  }: ProblemFields) {
     super(detail ?? title);
     this.name = 'ApiProblem';
     this.type = type;
     this.status = status;
     this.detail = detail ?? '';
     this.reason = reason;
+    this.otherOrder = otherOrder;
     this.violations = violations ?? [];
     this.requestId = requestId;
     this.retryAfter = retryAfter;
@@ -63,6 +77,7 @@ export const problemOf = async (response: Response): Promise<ApiProblem> => {
     title: textIn(body.title) ?? `HTTP ${response.status}`,
     detail: textIn(body.detail),
     reason: textIn(body.reason),
+    otherOrder: body.otherOrder === null ? null : textIn(body.otherOrder),
     violations: Array.isArray(body.violations) ? body.violations.filter(isViolation) : undefined,
     requestId: textIn(body.requestId),
     retryAfter: Number.isFinite(seconds) ? seconds : undefined,

@@ -7,6 +7,7 @@ import IconSelector from '@tabler/icons-react/icons/IconSelector';
 import { Link, Outlet, useMatches, useNavigate } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect, useState } from 'react';
 import { time } from '../format.ts';
+import { useIsClient } from '../pages/companies/links.tsx';
 import { useApiQuery } from '../parts/api-query.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { ButtonLink } from '../parts/links.tsx';
@@ -120,6 +121,10 @@ const useWaiting = (): Partial<Record<Section['to'], number>> => {
   const reviews = useApiQuery('GET /v1/orders/counts', {
     when: !expired && may('orders:review'),
   });
+  const isClient = useIsClient();
+  const documents = useApiQuery('GET /v1/reviews/documents', {
+    when: !expired && may('orders:review') && !isClient,
+  });
   const changes = useApiQuery('GET /v1/mandates/changes', { when: !expired && may('mandates:approve') });
   const reports = useApiQuery('GET /v1/reports', {
     query: { unread: 'true', limit: 1 },
@@ -131,7 +136,7 @@ const useWaiting = (): Partial<Record<Section['to'], number>> => {
   });
   return {
     '/empresas': changes.data?.items.length ?? 0,
-    '/revisao': reviews.data?.needsReview ?? 0,
+    '/revisao': (reviews.data?.needsReview ?? 0) + (documents.data?.total ?? 0),
     '/relatorios': reports.data?.unread ?? 0,
     '/operacao': alerts.data?.items.filter(({ acknowledged }) => !acknowledged).length ?? 0,
   };

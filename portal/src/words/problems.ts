@@ -20,7 +20,7 @@ const byType: Record<string, Words> = {
   },
   'second-person-required': {
     title: 'Outra pessoa precisa revisar esta ordem',
-    advice: 'Quem criou uma ordem não pode revisá-la.',
+    advice: 'Quem criou a ordem, enviou o arquivo ou registrou a assinatura não pode fazer esta revisão.',
   },
   'not-found': { title: 'Não encontrado' },
   conflict: {

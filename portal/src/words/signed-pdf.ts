@@ -49,6 +49,9 @@ const exclusions: Record<Exclude<PdfStanding, 'counts' | 'not_valid' | 'awaits_c
   in_future: 'a hora declarada está no futuro',
 };
 
+export const earlyWords =
+  'Foi feita antes da criação da ordem: confira se vale para este ato. Valem os poderes daquele dia.';
+
 /** Says what is in doubt about an intact signature, one sentence for each kind of doubt. */
 export const signatureDoubtWords = ({
   doubts = [],
@@ -79,7 +82,7 @@ export const coverWords = ({ covers = [] }: PdfSignature): string[] =>
 export const standingWords = (
   standing: PdfStanding,
   signature: PdfSignature,
-  { isClosed = false } = {},
+  { isClosed = false, isReviewable = false } = {},
 ): { tone: Tone; label: string; text: string } => {
   const { code, status, doubts } = signature;
   const sound = doubts ? 'Assinatura aceita em revisão' : 'Assinatura válida';
@@ -95,11 +98,13 @@ export const standingWords = (
     return { tone: 'warn', label: 'Pendente', text: `${sound}. Ainda não conta.` };
   if (standing === 'unconfirmed')
     return { tone: 'warn', label: 'Pendente', text: `${sound}, mas ${exclusions.unconfirmed}.` };
-  if (standing !== 'not_valid')
+  const isEarly = standing === 'before_order' && isReviewable && !isClosed;
+  if (standing !== 'not_valid' && !isEarly)
     return { tone: 'off', label: 'Não conta', text: `Não conta: ${exclusions[standing]}.` };
-  if (doubts) {
+  if (doubts || isEarly) {
     const text = [
       'Assinatura íntegra, que só conta se for aceita em revisão.',
+      ...(isEarly ? [earlyWords] : []),
       ...signatureDoubtWords(signature),
     ];
     return { tone: 'warn', label: 'Pendente', text: text.join(' ') };
@@ -123,18 +128,27 @@ export const onlySealsWords =
 export const reviewWarnings = ({
   check,
   standings,
-}: Pick<SignedDocument, 'check' | 'standings'>): string[] => {
+  reviewable,
+}: Pick<SignedDocument, 'check' | 'standings' | 'reviewable'>): string[] => {
   if (hasOnlySeals({ standings }))
     return [
       'O arquivo não traz o certificado de nenhuma pessoa. Depois do aceite, faltará registrar quem assinou.',
     ];
 
   const warnings = standings.flatMap((standing, index) =>
-    standing === 'before_order' || standing === 'in_future' || standing === 'after_deadline'
+    (standing === 'before_order' && !reviewable.includes(index)) ||
+    standing === 'in_future' ||
+    standing === 'after_deadline'
       ? `A assinatura de ${check.signatures[index]?.name ?? 'um signatário sem nome'} não contará, mesmo após a revisão: ${exclusions[standing]}.`
       : [],
   );
   return [...new Set(warnings)];
+};
+
+/** Says which other orders already have a signature of a file. Undefined if none does. */
+export const reuseWords = ({ otherOrders }: Pick<SignedDocument, 'otherOrders'>): string | undefined => {
+  const orders = new Set(otherOrders.map((key) => (key ? `na ordem ${key}` : 'em uma ordem de outra área')));
+  return orders.size > 0 ? `Uma assinatura deste arquivo já foi usada ${together([...orders])}.` : undefined;
 };
 
 /** Says why a signed PDF awaits a person's confirmation. */
@@ -143,10 +157,9 @@ export const doubtWords = ({
   check,
   standings,
 }: Pick<SignedDocument, 'otherOrders' | 'check' | 'standings'>): string => {
-  const orders = new Set(otherOrders.map((key) => (key ? `na ordem ${key}` : 'em uma ordem de outra área')));
+  const reuse = reuseWords({ otherOrders });
   const causes = [
-    orders.size > 0 &&
-      `Uma assinatura deste arquivo já foi usada ${together([...orders])}. Confirme só se o documento cobrir também este ato e este valor.`,
+    reuse && `${reuse} Confirme só se o documento cobrir também este ato e este valor.`,
     check.signatures.some(({ covers }) => covers) && 'Um carimbo cobre texto do documento.',
     check.signatures.some(({ undated }) => undated) &&
       'Uma assinatura não declara a data, e pode ser anterior à ordem.',

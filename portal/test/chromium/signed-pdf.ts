@@ -2,11 +2,12 @@ import { hash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
+import { dayInBrazil } from '../../../src/shared/brazil-time.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { orderOf } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import { inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
 import { as, button, desk, heading, inaccessible, link, page, trustFile, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 
@@ -52,6 +53,16 @@ const drop = async (zone: string, name: string, pdf: Buffer): Promise<void> => {
     { name, bytes: [...pdf] },
   );
   await page.getByRole('group', { name: zone, exact: true }).dispatchEvent('drop', { dataTransfer });
+};
+
+/** Sends a signed PDF to an order as its area's system. */
+const send = async (orderKey: string, pdf: Buffer): Promise<void> => {
+  const token = await desk.token('CRD01', 'orders:read orders:write');
+  await fetch(`${desk.url}/v1/orders/${orderKey}/signed-document?name=sistema.pdf`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/octet-stream' },
+    body: new Uint8Array(pdf),
+  });
 };
 
 const stateOf = async (orderKey: string) => (await desk.order(orderKey)).signingState;
@@ -116,7 +127,18 @@ export const signedPdfTests = (): void => {
       await drop('Contrato sem assinaturas', 'contrato.pdf', contract);
       await link('contrato.pdf').waitFor();
       await drop('PDF assinado', 'assinado.pdf', signPdf(sign(rewritten, 1), nuno));
+      await page.getByText('Foi você quem enviou este arquivo').waitFor();
+      expect(await button('Revisar o documento').count()).toBe(0);
+      await button('Recusar').click();
+      await page.getByLabel('Motivo', { exact: true }).fill('Enviado por engano.');
+      await button('Recusar o documento').click();
+      await page.getByText('Recusado por Bruno Tavares').waitFor();
 
+      await send(
+        orderKey,
+        signPdf(signPdf(sign(rewritten, 1), nuno), authority.seal('SELO', cnpjNumber(443))),
+      );
+      await as('Bruno Tavares', `/ordens/${orderKey}`);
       await button('Revisar o documento').click();
       await page.locator('del', { hasText: '40.000,00' }).waitFor();
       await page.getByRole('dialog').getByText('A identidade não foi verificada').waitFor();
@@ -143,12 +165,18 @@ export const signedPdfTests = (): void => {
       await page.getByText('Indicar o contrato, antes das assinaturas').click();
       await drop('Contrato sem assinaturas', 'contrato.pdf', original);
       await link('contrato.pdf').waitFor();
-      await drop('PDF assinado', 'selado.pdf', signPdf(rewritten, platform));
-      await link('selado.pdf').waitFor();
+      await send(orderKey, signPdf(rewritten, platform));
 
       await as('Bruno Tavares', '/revisao');
       const entry = page.locator(`.waiting-documents a[href$="${orderKey}"]`);
       expect(await entry.textContent()).toContain('Falta aceitar');
+      const entries = page.locator('.queue li, .waiting-documents li');
+      const badge = page
+        .getByRole('navigation', { name: 'Principal' })
+        .getByRole('link', { name: /^Revisão/ });
+      await expect
+        .poll(async () => Number((await badge.textContent())?.match(/\d+/)?.[0]) - (await entries.count()))
+        .toBe(0);
       expect(await page.getByText('Nenhuma ordem espera revisão').count()).toBe(0);
       expect(await inaccessible()).toEqual([]);
       await entry.click();
@@ -159,13 +187,12 @@ export const signedPdfTests = (): void => {
 
       const marta = authority.person('MARTA', cpfNumber(441));
       await page.getByRole('dialog').waitFor({ state: 'detached' });
-      await drop(
-        'PDF assinado',
-        'antigo.pdf',
-        signPdf(rewritten, marta, { at: new Date(Date.now() - 3_600_000) }),
-      );
+      const [early, late] = [{ at: inDays(-1) }, { at: inDays(0.5) }];
+      await send(orderKey, signPdf(signPdf(rewritten, marta, early), marta, late));
+      await as('Bruno Tavares', `/ordens/${orderKey}`);
       await button('Revisar o documento').click();
-      await page.getByText(/MARTA não contará.*anterior à criação da ordem/).waitFor();
+      await page.getByRole('dialog').getByText('Foi feita antes da criação da ordem').waitFor();
+      await page.getByText(/MARTA não contará.*está no futuro/).waitFor();
       await button('Voltar').click();
 
       await drop('PDF assinado', 'errado.pdf', sign(contractPdf(['Envelope 9C', ...lines])));
@@ -190,16 +217,49 @@ export const signedPdfTests = (): void => {
       });
       const [first, second] = [await desk.decide(request), await desk.decide(request)];
       const pdf = sign(shared);
-      const token = await desk.token('CRD01', 'orders:read orders:write');
-      for (const { orderKey } of [first, second])
-        await fetch(`${desk.url}/v1/orders/${orderKey}/signed-document`, {
-          method: 'POST',
-          headers: { authorization: `Bearer ${token}`, 'content-type': 'application/octet-stream' },
-          body: new Uint8Array(pdf),
-        });
+      for (const { orderKey } of [first, second]) await send(orderKey, pdf);
       await as('Bruno Tavares', `/ordens/${second.orderKey}`);
       await page.getByText(`já foi usada na ordem ${first.orderKey}`).waitFor();
       expect(await stateOf(second.orderKey)).toBe('awaiting_signatures');
+
+      const other = await desk.decide({
+        ...request,
+        contract: { sha256: hash('sha256', contract), length: contract.length },
+      });
+      await as('Bruno Tavares', `/ordens/${other.orderKey}`);
+      await drop('PDF assinado', 'trocado.pdf', pdf);
+      await link(`ordem ${first.orderKey}`).waitFor();
+    });
+
+    it('asks a reviewer about the day of a signature on paper, and offers its scan', async () => {
+      const signedOn = dayInBrazil(inDays(-9));
+      const former = { cpf: cpfNumber(445), name: 'Olga Prado', role: 'diretor', until: signedOn };
+      const stdin = JSON.stringify({
+        companies: [{ ...company, cnpj: cnpjNumber(445), people: [...people, former] }],
+      });
+      await runCommand(register, ['mandates', 'apply', '-'], { pool: desk.db, stdin });
+      const { orderKey } = await desk.decide(
+        orderOf('joint', { requester: { type: 'company', document: cnpjNumber(445) } }),
+      );
+      await as('Ana Moreira', `/ordens/${orderKey}`);
+      await button('Registrar assinaturas').click();
+      await page.getByRole('checkbox', { name: /^Marta/ }).check();
+      await page.getByLabel('CPF de outra pessoa que assinou').fill(former.cpf);
+      await page.getByLabel('Assinado em').fill(signedOn);
+      const scan = { name: 'papel.pdf', mimeType: 'application/pdf', buffer: contract };
+      await page.getByRole('dialog').locator('input[type=file]').setInputFiles(scan);
+      await button('Registrar').click();
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+
+      await as('Bruno Tavares', `/revisao/${orderKey}`);
+      await page.getByText(/^Olga Prado assinou em [\d/]+, quando tinha poderes para este ato\?$/).waitFor();
+      await page.getByText('Confira a data no documento assinado').waitFor();
+      await link('papel.pdf').waitFor();
+      await page.getByRole('radio', { name: 'Sim, um documento comprova' }).click();
+      await page.getByLabel('Documento que comprova').fill('Selo do cartório');
+      await page.getByLabel('Justificativa').fill('Firma reconhecida nesse dia.');
+      await page.getByRole('button', { name: /^Concluir/ }).click();
+      await desk.until(orderKey, ({ signingState }) => signingState === 'signed');
     });
 
     it("the company's page says whose signature is missing from an uploaded PDF", async () => {

@@ -11,7 +11,14 @@ import { FormErrors } from '../../parts/form-errors.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { TextDifferences } from '../../parts/signed-pdf/text-differences.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { coverWords, doubtWords, reviewWarnings, signatureDoubtWords } from '../../words/signed-pdf.ts';
+import {
+  coverWords,
+  doubtWords,
+  earlyWords,
+  reuseWords,
+  reviewWarnings,
+  signatureDoubtWords,
+} from '../../words/signed-pdf.ts';
 import { RejectDocument } from './reject-document.tsx';
 
 type Props = { order: Order; item: SignedDocument; hasContract: boolean };
@@ -23,6 +30,10 @@ export const DocumentReview = (props: Props) => {
   const { may, person } = useDesk();
   const [isOpen, setOpen] = useState(false);
   const mayReview = may('orders:review') && order.createdBy.id !== person.id;
+  const isSender = order.timeline.some(
+    ({ type, by, detail }) =>
+      type === 'document_received' && detail.sha256 === item.sha256 && by === person.id,
+  );
   const lacksContract = item.rewritten && !hasContract;
 
   return (
@@ -30,15 +41,17 @@ export const DocumentReview = (props: Props) => {
       tone="warn"
       title={item.rewritten ? 'O arquivo assinado não é idêntico ao contrato' : 'Há assinaturas em dúvida'}
     >
+      {item.otherOrders.length > 0 && <p>{reuseWords(item)} Veja se não é o arquivo errado.</p>}
       <p>
         {lacksContract && 'Guarde o arquivo do contrato nesta ordem, para que os dois sejam comparados. '}
-        {mayReview
+        {isSender && 'Foi você quem enviou este arquivo, e por isso outra pessoa precisa aceitá-lo. '}
+        {mayReview && !isSender
           ? 'Revise o documento e decida se o aceita.'
-          : 'Quem revisa ordens, e não criou esta, pode aceitar o documento.'}
+          : 'Pode aceitar o documento quem revisa ordens, e não criou esta nem o enviou.'}
       </p>
       {mayReview && (
         <div className="actions">
-          {!lacksContract && (
+          {!lacksContract && !isSender && (
             <Button variant="default" size="xs" onClick={() => setOpen(true)}>
               Revisar o documento
             </Button>
@@ -188,7 +201,10 @@ const Doubts = ({
               key={index}
               value={String(index)}
               label={`${signature.name ?? 'Signatário sem nome'} (${signature.cpf ? masked(signature.cpf) : 'sem CPF'})`}
-              description={signatureDoubtWords(signature).join(' ')}
+              description={[
+                ...(item.standings[index] === 'before_order' ? [earlyWords] : []),
+                ...signatureDoubtWords(signature),
+              ].join(' ')}
             />
           ))}
       </div>

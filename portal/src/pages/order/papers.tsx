@@ -102,7 +102,8 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
           {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={send.problem} />}
           <p>
             Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em dias
-            diferentes, registre um dia de cada vez.
+            diferentes, registre um dia de cada vez. Para corrigir uma data enquanto a ordem não estiver
+            assinada, registre a mesma pessoa de novo.
           </p>
           <Checkbox.Group
             label="Quem assinou"

@@ -1,6 +1,6 @@
 import type { Order } from '../../../../src/client/openapi.ts';
 import type { Violation } from '../../api/problem.ts';
-import { document as masked, plainDocument } from '../../format.ts';
+import { date, document as masked, plainDocument } from '../../format.ts';
 
 export type SignatureForm = {
   /** The CPFs of the order's people who signed. */
@@ -15,18 +15,25 @@ export type SignatureForm = {
 const isCpf = (document: string): boolean => /^\d{11}$/.test(document);
 
 /**
- * Returns the order's people who have no accepted signature yet, without duplicates. Those who were asked to
- * sign come first.
+ * Returns the order's people who have no accepted signature yet, or one on paper whose day can be corrected, without
+ * duplicates. Those who were asked to sign come first.
  */
 export const signersToAsk = ({ parties, signing }: Order): { document: string; name: string }[] => {
   const signed = new Set(signing?.signatures.filter(({ counts }) => counts).map(({ person }) => person));
+  const days = new Map(
+    signing?.signatures.flatMap(({ document, signedOn, onPaper }) =>
+      signedOn && onPaper ? [[document, signedOn]] : [],
+    ),
+  );
+  const correction = (day?: string): string => (day ? `: corrigir a data de ${date(day)}` : '');
+
   const people = parties
     .flatMap((party) => party.people)
-    .filter(({ id, document }) => !signed.has(id) && isCpf(document));
+    .filter(({ id, document }) => (!signed.has(id) || days.has(document)) && isCpf(document));
   const ordered = people.toSorted((one, other) => Number(other.signer) - Number(one.signer));
   return [...Map.groupBy(ordered, ({ document }) => document)].map(([document, [first]]) => ({
     document,
-    name: `${first?.name ?? 'Sem nome'} (${masked(document)})`,
+    name: `${first?.name ?? 'Sem nome'} (${masked(document)})${correction(days.get(document))}`,
   }));
 };
 

@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core';
+import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { Order, SignedDocument } from '../../../../src/client/openapi.ts';
 import type { ApiProblem } from '../../api/problem.ts';
@@ -88,8 +89,18 @@ export const SignedDocuments = ({ order }: { order: Order }) => {
 const Refusal = ({ problem, lacksContract }: { problem: ApiProblem; lacksContract?: boolean }) =>
   problem.reason === 'other_contract' ? (
     <Notice tone="bad" title="Este PDF não é o contrato desta ordem">
+      {problem.otherOrder === null && <p>É o contrato assinado de uma ordem de outra área.</p>}
+      {problem.otherOrder && (
+        <p>
+          É o contrato assinado da{' '}
+          <Link to="/ordens/$orderKey" params={{ orderKey: problem.otherOrder }}>
+            ordem {problem.otherOrder}
+          </Link>
+          .
+        </p>
+      )}
       <p>Nada foi guardado. Use o arquivo indicado na ordem, sem alterá-lo nem salvá-lo de novo.</p>
-      {lacksContract && (
+      {lacksContract && problem.otherOrder === undefined && (
         <p>
           Se a plataforma regravou o arquivo, guarde antes o contrato nesta ordem e envie o PDF outra vez.
         </p>
@@ -166,6 +177,7 @@ const Received = ({
         <PdfSigners
           check={item.check}
           standings={item.standings}
+          reviewable={item.reviewable}
           isClosed={!isOpen || item.rejection !== null}
         />
       </div>

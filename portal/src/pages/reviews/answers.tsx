@@ -22,7 +22,14 @@ import { Verdict } from '../../parts/state.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { Question } from './question.tsx';
-import { answered, emptyReview, keyOf, type ReviewState, reviewBody } from './review-form.ts';
+import {
+  answered,
+  emptyReview,
+  isAboutSignature,
+  keyOf,
+  type ReviewState,
+  reviewBody,
+} from './review-form.ts';
 
 type Asked = ResponseOf<'GET /v1/orders/{orderKey}/review'>;
 
@@ -45,6 +52,7 @@ export const Answers = ({
   const change = (part: Partial<ReviewState>): void => setState({ ...state, ...part });
   const body = reviewBody(questions, state);
   const isAnswered = body.settlements.length > 0;
+  const isOnlySignatures = body.settlements.every(isAboutSignature);
   const send = useChange(async () => {
     await call('POST /v1/orders/{orderKey}/review', {
       path: { orderKey },
@@ -97,9 +105,17 @@ export const Answers = ({
               }
             />
           ))}
-          {isAnswered && <Consequence orderKey={orderKey} settlements={body.settlements} />}
+          {body.settlements.some(isAboutSignature) && (
+            <p className="soft" role="status">
+              Ao concluir, as assinaturas são conferidas de novo. Se as que contam completarem o quórum, a
+              ordem fica assinada.
+            </p>
+          )}
+          {!isOnlySignatures && <Consequence orderKey={orderKey} settlements={body.settlements} />}
           <Evidence orderKey={orderKey} asked={asked} state={state} change={change} />
-          {isAnswered && <Keeping order={order} state={state} change={change} />}
+          {(!isOnlySignatures || (isAnswered && state.keeps)) && (
+            <Keeping order={order} state={state} change={change} />
+          )}
         </Panel>
       </Form>
     </Violations>

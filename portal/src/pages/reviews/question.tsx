@@ -4,7 +4,7 @@ import { day, document } from '../../format.ts';
 import { TextField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { RuleSentences } from '../../parts/rule-sentences.tsx';
-import { type Answer, answerFrom, needsAlternatives } from './review-form.ts';
+import { type Answer, answerFrom, isAboutSignature, needsAlternatives } from './review-form.ts';
 
 type Wording = { title: string; choices: readonly (readonly [Answer['outcome'], string])[] };
 
@@ -33,6 +33,14 @@ const wordingOf = (question: ReviewQuestion): Wording => {
           choices: [
             ['holds', 'Sim, conferem'],
             ['does_not_hold', 'Não conferem'],
+          ],
+        };
+      if (isAboutSignature(question))
+        return {
+          title: `${question.text}?`,
+          choices: [
+            ['holds', 'Sim, um documento comprova'],
+            ['does_not_hold', 'Não, ou nada comprova'],
           ],
         };
       return {

@@ -170,3 +170,7 @@ export const answerFrom = (settlement: Settlement): Answer | undefined => {
   }));
   return isPlain ? { outcome: settlement.outcome, alternatives } : undefined;
 };
+
+/** Whether a question, or its answer, is about the date of a signature rather than the company's rules. */
+export const isAboutSignature = (one: { kind: string; fact?: string }): boolean =>
+  one.fact?.startsWith('signature:') ?? false;

@@ -13,7 +13,7 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { actWords, partyName, upperFirst } from '../../words/words.ts';
 import { maritalWords } from '../new-order/civil-form.ts';
 import { Answers } from './answers.tsx';
-import { keyOf } from './review-form.ts';
+import { isAboutSignature, keyOf } from './review-form.ts';
 
 /** The review of one order: its details on the left, the questions on the right. */
 export const Review = ({
@@ -60,11 +60,12 @@ export const Review = ({
         <Section title="O que está em dúvida">
           <div className="stack">
             {questions.map((question) => (
-              <Doubt key={keyOf(question)} question={question} party={order.parties[question.party]} />
+              <Doubt key={keyOf(question)} question={question} order={order} />
             ))}
           </div>
         </Section>
       )}
+      {questions.some(isAboutSignature) && <SignedFiles orderKey={orderKey} />}
       {documents.length > 0 && (
         <Section title="Documentos">
           <Documents
@@ -88,8 +89,38 @@ export const Review = ({
   );
 };
 
+/** The scans and signed PDFs of an order, in which a reviewer checks the date of a signature. */
+const SignedFiles = ({ orderKey }: { orderKey: string }) => {
+  const scans = useApiQuery('GET /v1/orders/{orderKey}/papers', { path: { orderKey } });
+  const pdfs = useApiQuery('GET /v1/orders/{orderKey}/signed-documents', { path: { orderKey } });
+  const failed = [scans, pdfs].find(({ error }) => error);
+  const files = [
+    ...(scans.data?.items ?? []),
+    ...(pdfs.data?.items.filter(({ rejection }) => !rejection) ?? []),
+  ];
+
+  return (
+    <Section title="Documentos assinados">
+      {failed?.error && <ProblemNotice problem={failed.error} retry={failed.refetch} />}
+      {scans.data && pdfs.data && files.length === 0 && (
+        <p className="soft">Nenhum arquivo foi anexado à ordem.</p>
+      )}
+      <Documents
+        documents={[...new Map(files.map((file) => [file.sha256, file])).values()]}
+        address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`}
+      />
+    </Section>
+  );
+};
+
+/** Says why the signature that a `fact` names needs a reviewer. */
+const signatureDoubt = (fact: string, { signing }: Order): string =>
+  signing?.signatures.find(({ person, signedAt }) => fact.endsWith(`:${person}:${signedAt}`))?.signedOn
+    ? 'Os poderes desse dia não são os de quando a assinatura foi registrada. Confira a data no documento assinado.'
+    : 'Os poderes mudaram, e a fonte não informa se antes ou depois da assinatura';
+
 /** Returns the text that a review question quotes, and a label that says where the text comes from. */
-const quoteOf = (question: ReviewQuestion): [text: string, source: string] => {
+const quoteOf = (question: ReviewQuestion, order: Order): [text: string, source: string] => {
   switch (question.kind) {
     case 'reservation':
       return [
@@ -101,8 +132,8 @@ const quoteOf = (question: ReviewQuestion): [text: string, source: string] => {
     case 'fact':
       return [
         upperFirst(question.text),
-        question.fact.startsWith('signature:')
-          ? 'Os poderes mudaram, e a fonte não informa se antes ou depois da assinatura'
+        isAboutSignature(question)
+          ? signatureDoubt(question.fact, order)
           : 'Condição de uma regra, sem documento registrado que cubra esta ordem',
       ];
     case 'term':
@@ -148,10 +179,11 @@ const Declared = ({ party, spouse, ...details }: Details & { party: OrderParty |
   </div>
 );
 
-const Doubt = ({ question, party }: { question: ReviewQuestion; party: OrderParty | undefined }) => {
+const Doubt = ({ question, order }: { question: ReviewQuestion; order: Order }) => {
+  const party = order.parties[question.party];
   if (question.kind === 'fact' && question.declared) return <Declared {...question.declared} party={party} />;
 
-  const [text, source] = quoteOf(question);
+  const [text, source] = quoteOf(question, order);
   return (
     <blockquote>
       <q>{text}</q>

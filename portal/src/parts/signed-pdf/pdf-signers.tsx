@@ -23,17 +23,23 @@ const whenWords = ({ signedAt, claimedAt, timeSource }: Check['signatures'][numb
 export const PdfSigners = ({
   check,
   standings,
+  reviewable = [],
   isClosed,
 }: {
   check: Check;
   standings: readonly PdfStanding[];
+  /** The indexes of the signatures that a reviewer can accept. */
+  reviewable?: readonly number[];
   /** Whether the file can no longer be accepted: it was rejected, or its order has ended. */
   isClosed?: boolean;
 }) => {
   const rows = check.signatures.map((signature, place) => ({
     signature,
     place,
-    ...standingWords(standings[place] ?? 'unconfirmed', signature, { isClosed }),
+    ...standingWords(standings[place] ?? 'unconfirmed', signature, {
+      isClosed,
+      isReviewable: reviewable.includes(place),
+    }),
   }));
   return (
     <div>
