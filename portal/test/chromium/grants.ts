@@ -80,6 +80,7 @@ export const grantTests = (): void => {
     await button('Renovar Procuração de 15/01/2025').click();
     await dialog().getByLabel('Data do documento').fill('21/12/2025');
     await dialog().getByLabel('Vale até').fill('21/12/2091');
+    await dialog().getByLabel('Quem outorgou').selectOption('Marcos Teles');
     await approveSeeing(
       /até 21\/12\/2091 · só para Contratar.*50\.000,00 por ato/,
       /Tiago Leite.*termina com o instrumento, em 21\/12\/2091/,

@@ -67,7 +67,10 @@ const openLoaded = async (address: string): Promise<void> => {
   page.on('request', started).on('requestfinished', ended).on('requestfailed', ended);
 
   await go(address);
-  await page.locator('h1').filter({ hasNotText: 'Página não encontrada' }).waitFor({ state: 'attached' });
+  await page
+    .getByRole('heading', { level: 1 })
+    .filter({ hasNotText: 'Página não encontrada' })
+    .waitFor({ state: 'attached' });
   await vi.waitUntil(async () => (await page.locator('.waiting').count()) + pending.size === 0, 60_000);
   page.off('request', started).off('requestfinished', ended).off('requestfailed', ended);
 };

@@ -65,6 +65,7 @@ export const ReviewsPage = () => {
       className={orderKey ? 'queue chosen' : 'queue'}
       list={
         <>
+          {!orderKey && <h1 className="hidden queue-heading">Revisão</h1>}
           <p className="soft">{data && counted(data.total, 'ordem', 'ordens, a mais urgente primeiro')}</p>
           <ul>
             {items.map((item) => (
