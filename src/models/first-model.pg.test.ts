@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../test/models/applicants.ts';
 import { openModelDesk } from '../../test/models/model-desk.ts';
+import { runCommand } from '../../test/services/command-line.ts';
+import { register } from './cli.ts';
 import { loadModels } from './definition/registry.ts';
 import { scheduledModels } from './jobs.ts';
 import { findVersion, readProvenance } from './versions/versions.ts';
@@ -88,6 +90,28 @@ test('a reworded reason is promoted, and its report is in Portuguese', async () 
 
   const { file } = await desk.model('report', 'p', '--output', join(desk.home, 'r.html'));
   expect(await readFile(file, 'utf8')).toMatch(/Probabilidade de inadimplência, a partir de.*≤ 0,\d/s);
+});
+
+test('a report names its version, and after a rollback how to get that of the champion', async () => {
+  const file = join(desk.home, 'r.html');
+  const report = (...version: string[]) =>
+    runCommand(register, ['model', 'report', 'p', ...version, '--output', file], {
+      pool: desk.db,
+      env: { LASTRO_HOME: desk.home, LASTRO_MODELS: desk.folder },
+    });
+  await desk.model('rollback', 'p', '--reason', 'mistake');
+
+  expect(await report()).toEqual({
+    stdout: `wrote ${file}\n`,
+    stderr: expect.stringMatching(/on version 2, but the champion is version 1.*lastro model report p 1/),
+  });
+  expect((await report('1')).stderr).toContain('on version 1, the champion');
+});
+
+test('monitoring a few decisions says that nothing was checked', async () => {
+  await apply({});
+
+  expect(await desk.text('monitor', 'p', '--check')).toContain('neither drift nor performance was checked');
 });
 
 test('monitoring the same population raises no alert, and reports no conversion without contracts', async () => {

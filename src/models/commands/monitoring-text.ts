@@ -55,7 +55,7 @@ const summaryOf = ({ alerts, measured, figures, live }: Report): string => {
   if (alerts.length > 0) return `${alerts.length} alerts`;
   if (!measured) return nothingMeasured;
   return figures.length === 0 && (live?.recent?.decisions ?? 0) < minDecisions
-    ? 'too little to measure'
+    ? 'too little to measure, so neither drift nor performance was checked'
     : 'no alerts';
 };
 

@@ -19,6 +19,14 @@ import { compareWithChampion } from './gate.ts';
 const versionOrNewest = async (db: Db, name: string, named: string | undefined): Promise<Version> =>
   findVersion(db, name, named ?? String((await listVersions(db, name))[0]?.number ?? 1));
 
+const reportedVersionText = (name: string, number: number, champion: number | undefined): string => {
+  const subject = `the report is on version ${number}`;
+  if (champion === undefined) return `${subject}; ${name} has no champion`;
+  return champion === number
+    ? `${subject}, the champion`
+    : `${subject}, but the champion is version ${champion}; for its report: lastro model report ${name} ${champion}`;
+};
+
 /** Runs `lastro model report`, which writes a version's validation report as HTML. */
 export const reportCommand = async (
   context: CliContext,
@@ -34,6 +42,9 @@ export const reportCommand = async (
   const file = output ?? `${name}-${version.number}.html`;
   await writeOutputFile(file, await validationReport(pool, version, new Date()));
   await writeOutput(context, json, { model: name, version: version.number, file }, `wrote ${file}`);
+
+  const { champion } = await currentRoles(pool, name);
+  if (!json) context.stderr.write(`${reportedVersionText(name, version.number, champion)}\n`);
 };
 
 export type ScoreOptions = { from: string; table: string; key: string; at?: string; json?: boolean };
