@@ -34,7 +34,7 @@ const serve = async (
   await emulateSqlServer(
     context,
     { database: 'sandbox_consorcio', port },
-    (url) => startConsorcioSource({ ...size, url, port }),
+    (options) => startConsorcioSource({ ...size, ...options }),
     (server) =>
       writeOutput(
         context,

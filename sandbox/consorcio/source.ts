@@ -24,9 +24,10 @@ function* copyText(rows: Iterable<Row>): Generator<Buffer> {
 export const startConsorcioSource = async ({
   url,
   port,
+  database,
   ...size
-}: DatabaseSize & { url: string; port?: number }): Promise<SqlServerStandIn> => {
-  const server = await startSqlServer({ url, port });
+}: DatabaseSize & { url: string; port?: number; database?: string }): Promise<SqlServerStandIn> => {
+  const server = await startSqlServer({ url, port, database });
   try {
     // Nearly all rows are instalments, so they are loaded with COPY instead of T-SQL.
     const others = tableNames.filter((table) => table !== 'Parcela');

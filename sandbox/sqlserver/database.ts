@@ -1,4 +1,4 @@
-import type pg from 'pg';
+import pg from 'pg';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { catalogueAdditionsSql, catalogueSql, typeNumbers } from './catalogue.ts';
 import { StandInError } from './errors.ts';
@@ -73,6 +73,8 @@ const load = async (pool: pg.Pool, script: string, dateFormat?: DateFormat): Pro
 };
 
 export type StandInOptions = {
+  /** The database name that clients see. Default: that of the PostgreSQL database. */
+  readonly database?: string;
   /**
    * A hook that sees each SQL batch before the stand-in does. It may return a response of its own, such as a
    * cached one, or call `ask` to run the query. If it returns undefined, the batch runs as usual.
@@ -89,6 +91,7 @@ export type StandInOptions = {
 export const startSqlServer = async ({
   url,
   port,
+  database = new URL(url).pathname.slice(1),
   recorded,
   scanned,
 }: StandInOptions & { url: string; port?: number }): Promise<SqlServerStandIn> => {
@@ -104,6 +107,9 @@ export const startSqlServer = async ({
     await pool.query(`${catalogueSql} INSERT INTO sys.types VALUES ${types.join(', ')}`);
   }
   await pool.query(catalogueAdditionsSql + lookupsSql);
+  await pool.query(
+    `CREATE OR REPLACE FUNCTION sys.db_name() RETURNS text LANGUAGE sql RETURN ${pg.escapeLiteral(database)}`,
+  );
 
   const run = (script: string): Promise<void> => runScript(pool, script);
   const sessions = openSessions(pool);
@@ -128,7 +134,6 @@ export const startSqlServer = async ({
       return undefined;
     },
   });
-  const database = address.pathname.slice(1);
   return {
     url: `sqlserver://sa:sandbox@127.0.0.1:${server.port}/${database}?encrypt=false`,
     run,

@@ -2,12 +2,13 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { describePortError, listenError } from '../../src/entry/ports.ts';
+import { scriptDatabase } from '../../src/migrate/plan/names.ts';
 import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
 import { decodeText } from '../../src/platform/files/text-file.ts';
-import { addressOf } from '../../src/platform/postgres/pool.ts';
+import { addressOf, type Db } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
 import { type DateFormat, dateFormats } from './scripts/dates.ts';
 import { linesText, skippedText } from './scripts/skipped.ts';
@@ -17,30 +18,48 @@ Examples:
   $ npx lastro sandbox consorcio > consorcio.sql
   $ npx lastro sandbox sqlserver consorcio.sql`;
 
+/** Recreates a PostgreSQL database that no running emulator uses, and reserves it until `session` ends. */
+const reserveDatabase = async (session: Db, name: string): Promise<string> => {
+  for (let number = 1; ; number++) {
+    const database = number === 1 ? name : `${name}_instance_${number}`;
+    const { rowCount } = await session.query(
+      "SELECT WHERE pg_try_advisory_lock(hashtext('lastro_sandbox'), hashtext($1))",
+      [database],
+    );
+    if (rowCount === 0) continue;
+
+    await session.query(`DROP DATABASE IF EXISTS ${database} WITH (FORCE)`);
+    await session.query(`CREATE DATABASE ${database}`);
+    return database;
+  }
+};
+
 /**
- * Emulates SQL Server on 127.0.0.1, backed by a recreated PostgreSQL database, until the command is stopped.
+ * Emulates SQL Server on 127.0.0.1, backed by a PostgreSQL database of its own, until the command is stopped.
  */
 export const emulateSqlServer = async (
   context: CliContext,
   { database, port }: { database: string; port: number },
-  start: (url: string) => Promise<SqlServerStandIn>,
+  start: (options: { url: string; port: number; database: string }) => Promise<SqlServerStandIn>,
   begun: (server: SqlServerStandIn) => Promise<void>,
 ): Promise<void> => {
   const place = { host: '127.0.0.1', port, what: 'the SQL Server', advice: '--port' };
-  // Check the port first, so that a running emulator's database is not dropped.
   const fault = await listenError(place.host, port);
   if (fault) throw describePortError(fault, place);
+
   const pool = await context.postgres();
-  await pool.query(`DROP DATABASE IF EXISTS ${database} WITH (FORCE)`);
-  await pool.query(`CREATE DATABASE ${database}`);
-  const address = new URL(addressOf(pool));
-  address.pathname = `/${database}`;
-  const server = await start(address.href);
+  const session = await pool.connect();
+  let server: SqlServerStandIn | undefined;
   try {
+    const address = new URL(addressOf(pool));
+    address.pathname = `/${await reserveDatabase(session, database)}`;
+    server = await start({ url: address.href, port, database });
+
     await begun(server);
     if (!context.signal.aborted) await once(context.signal, 'abort');
   } finally {
-    await server.close();
+    await server?.close();
+    session.release(true);
   }
 };
 
@@ -72,8 +91,8 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
         const { startSqlServer } = await import('./database.ts');
         await emulateSqlServer(
           context,
-          { database: 'sandbox_sqlserver', port },
-          (url) => startSqlServer({ url, port }),
+          { database: scriptDatabase, port },
+          startSqlServer,
           async (server) => {
             const { skipped, notices, contradictions } = await server.load(text, dateformat);
             if (contradictions.length > 0)

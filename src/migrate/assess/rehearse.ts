@@ -8,6 +8,7 @@ import { differs, type Finding, refused } from '../plan/finding.ts';
 import type { SourceModel } from '../plan/model.ts';
 import { ddlFiles } from '../plan/plan-folder.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
+import { hasSchema, nameTakenAdvice, nameTakenText, otherOwner } from '../state/name-owner.ts';
 import { evaluateBoth } from './evaluate.ts';
 import { evaluateView } from './evaluate-view.ts';
 
@@ -45,9 +46,16 @@ const tryStatement = async (target: Db, sql: string): Promise<string | undefined
   }
 };
 
-const schemaFindings = async (target: Db, name: string): Promise<Finding[]> => {
-  const { rowCount } = await target.query('SELECT FROM pg_namespace WHERE nspname = $1', [name]);
-  if (rowCount === 0) return [];
+const schemaFindings = async (target: Db, design: Design): Promise<Finding[]> => {
+  const { name } = design.plan;
+  const owner = await otherOwner(target, design);
+  // Not a blocker, because the user may be assessing in order to edit that plan, which `run` accepts.
+  if (owner)
+    return [
+      differs(`schema:${name}`, `\`run\` will refuse a new plan: ${nameTakenText(owner)}`, nameTakenAdvice),
+    ];
+
+  if (!(await hasSchema(target, name))) return [];
   return [
     differs(
       `schema:${name}`,
@@ -68,7 +76,7 @@ const rehearseIn = async (
   // PostgreSQL truncates derived names the same way.
   const scratch = `x${randomBytes(20).toString('hex')}`.slice(0, Math.max(12, name.length));
   const design = designMigration(model, { ...real.options, name: scratch });
-  const findings = await schemaFindings(target, name);
+  const findings = await schemaFindings(target, real);
   const reject = (object: string, message: string, advice: string): number =>
     findings.push(
       refused(`rejected:${object}`, `PostgreSQL rejects it: ${message.replaceAll(scratch, name)}`, advice),

@@ -4,16 +4,18 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
 import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { assess } from '../assess/assess.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
-import { type DesignOptions, designMigration } from '../plan/design.ts';
+import { type Design, type DesignOptions, designMigration } from '../plan/design.ts';
 import { modelDocument } from '../plan/document.ts';
 import type { SourceModel } from '../plan/model.ts';
-import { targetName } from '../plan/names.ts';
+import { scriptDatabase, targetName } from '../plan/names.ts';
 import { planFile, planName } from '../plan/plan-file.ts';
 import { routineFiles } from '../plan/routines.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { readRoutines } from '../sqlserver/routines.ts';
+import { freeName } from '../state/name-owner.ts';
 import { assessmentText } from './assessment-text.ts';
 import { openTargetPool, withSource } from './open.ts';
 import { openRowProgress } from './progress.ts';
@@ -34,6 +36,37 @@ const designOptions = ({ database }: SourceModel, options: PlanOptions): DesignO
   );
 };
 
+/**
+ * All scripts of the stand-in have the same database name, so their default name is numbered once another plan
+ * has it in the target. A real database keeps its name: a second plan for it must not become a second migration.
+ */
+const withFreeName = async (
+  context: CliContext,
+  model: SourceModel,
+  options: PlanOptions & { readonly target?: string; readonly rehearsal?: boolean },
+): Promise<DesignOptions> => {
+  const design = designOptions(model, options);
+  if (options.name !== undefined || options.rehearsal === false || model.database !== scriptDatabase)
+    return design;
+
+  try {
+    const { target, end } = await openTargetPool(context, options.target ?? context.config().MIGRATE_TARGET);
+    const draft = (name: string): Design => designMigration(model, { ...design, name });
+    const name = await freeName(target, design.name, draft).finally(end);
+    if (name !== design.name)
+      context.stderr.write(
+        `The name ${design.name} belongs to another plan, so this migration and its schema are named ${name}. --name chooses another.\n`,
+      );
+    return { ...design, name };
+  } catch (error) {
+    // A plan can be written without a target.
+    context.stderr.write(
+      `Warning: cannot check whether the name ${design.name} is free: ${messageOf(error)}\n`,
+    );
+    return design;
+  }
+};
+
 /** `lastro migrate assess` */
 export const assessCommand = (
   context: CliContext,
@@ -42,7 +75,7 @@ export const assessCommand = (
 ): Promise<void> =>
   withSource(context, source, async (server) => {
     const model = await readModel(server);
-    const design = designOptions(model, options);
+    const design = await withFreeName(context, model, options);
     const opened = options.rehearsal
       ? await openTargetPool(context, options.target ?? context.config().MIGRATE_TARGET)
       : undefined;
@@ -64,7 +97,7 @@ export const planCommand = (
   withSource(context, source, async (server) => {
     const { into, json } = options;
     const model = await readModel(server);
-    const design = designMigration(model, designOptions(model, options));
+    const design = designMigration(model, await withFreeName(context, model, options));
     const { plan, items } = design;
     // Only missing database-wide permissions stop the command, because a plan from a partial catalog would be
     // wrong. The login's other access problems can be resolved by editing the plan.

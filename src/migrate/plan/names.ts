@@ -3,6 +3,9 @@ import { StringDecoder } from 'node:string_decoder';
 /** PostgreSQL silently truncates names to this many bytes (NAMEDATALEN). */
 export const maxNameBytes = 63;
 
+/** The database name under which `lastro sandbox sqlserver` serves every script. */
+export const scriptDatabase = 'sandbox_sqlserver';
+
 /** With `keepCase`, names keep the source's spelling, and queries must quote them. */
 export type Naming = { readonly keepCase?: boolean | undefined };
 

@@ -1,4 +1,4 @@
-import { hash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
@@ -16,6 +16,7 @@ import { quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { sourceName } from '../sqlserver/address.ts';
 import { adoptEarlierObjects, earlierRecord, earlierRelations } from './earlier-releases.ts';
+import { continuesRecord, nameTakenAdvice, nameTakenText } from './name-owner.ts';
 import { inventoryOf, relationsNamed } from './objects.ts';
 import { isLive, nextPhase, type Step } from './phases.ts';
 import {
@@ -109,25 +110,10 @@ const requireSamePlan = async (
   { plan, files, input }: MigrateRequest,
   record: MigrationRecord,
 ): Promise<void> => {
-  const tablesOf = ({ source, tables }: Plan): string =>
-    `${tables
-      .map((table) => table.source)
-      .sort()
-      .join(', ')} of ${source.database}`;
-  if (tablesOf(plan) === tablesOf(record.plan) || (input && input.plan === record.folder)) return;
-  const { rows } = await target.query<{ path: string; sha256: string }>(
-    'SELECT path, sha256 FROM lastro_migrate.files WHERE migration = $1',
-    [plan.name],
-  );
-  const own = new Map(
-    [...files.before, ...files.after].map(({ path, sql }) => [path, hash('sha256', sql, 'hex')]),
-  );
-  if (rows.every(({ path, sha256 }) => own.get(path) === sha256)) return;
-  throw new ExpectedError(
-    `In ${targetName}, the name ${plan.name} belongs to another plan${record.folder ? `, ${record.folder}` : ''}, ` +
-      `with the tables ${tablesOf(record.plan)}. Plan with another --name, or run \`lastro migrate rollback\` with that plan first`,
-    1,
-  );
+  if (input && input.plan === record.folder) return;
+  if (await continuesRecord(target, record, { plan, files: [...files.before, ...files.after] })) return;
+
+  throw new ExpectedError(`In ${targetName}, ${nameTakenText(record)}. ${nameTakenAdvice}`, 1);
 };
 
 /**
