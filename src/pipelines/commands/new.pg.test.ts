@@ -56,6 +56,15 @@ const payments = charges.map(({ id, status }) => ({
   customer: 'c',
   value: 1,
 }));
+/** The US Treasury's `links.next` is only a query. */
+const treasury: Handler = (request, response) => {
+  const page = Number(new URL(request.url ?? '', api.url).searchParams.get('page[number]') ?? 1);
+  json(response, {
+    data: rows.slice((page - 1) * 50, page * 50),
+    meta: { 'total-count': rows.length },
+    links: { next: page < 3 ? `&page%5Bnumber%5D=${page + 1}&page%5Bsize%5D=50` : null },
+  });
+};
 const bearer = ['--header', 'Authorization: Bearer $KEY'];
 
 it.each<[string, Handler, string, string[]?]>([
@@ -68,6 +77,7 @@ it.each<[string, Handler, string, string[]?]>([
   ['spring', lists.spring(rows), '/vendas?page=1'],
   ['portuguese', lists.portuguese('pagina')(rows), '/pagamentos'],
   ['odata', lists.odata(rows), '/Taxas?$top=100&$format=json'],
+  ['treasury', treasury, '/rates_of_exchange'],
   ['pair', lists.pair(rows), '/country'],
   ['unpaged', (_, response) => json(response, rows), '/bancos'],
 ])('the unedited proposal for the %s API loads its whole list', async (name, handler, path, options = []) => {

@@ -64,9 +64,27 @@ const byLink = (sample: Sample): Paging[] => {
 const cursors = (sample: Sample, at: string, names: readonly string[]): Paging[] =>
   names.map((param) => ({ query: {}, pagination: { kind: 'cursor', at, param, ...listEnd(sample) } }));
 
+/** Whether a field holds only the next page's parameters, as in `&page%5Bnumber%5D=2&page%5Bsize%5D=100`. */
+const isQuery = ({ value }: Member): boolean => typeof value === 'string' && /^&[^=&]+=/.test(value);
+
+/** Counts pages or rows with the parameter that the next page's query names. */
+const byQuery = (sample: Sample): Paging[] =>
+  nextFields(sample)
+    .filter(isQuery)
+    .flatMap(({ value }) => {
+      const parameters = [...new URLSearchParams(String(value))];
+      const named = (names: RegExp) => parameters.find(([name]) => isNamed(name, names));
+      const [page, next] = named(pageNames) ?? [];
+      const [offset] = named(offsetNames) ?? [];
+      if (!page) return offset ? byOffset(sample, [offset]) : [];
+
+      const pagination = { size: sample.rows.length, ...(next === '1' && { first: 0 }), ...listEnd(sample) };
+      return [{ query: { [page]: '{page}' }, pagination: { kind: 'page', ...pagination } }];
+    });
+
 const byCursor = (sample: Sample): Paging[] =>
   nextFields(sample)
-    .filter((member) => !isLink(member))
+    .filter((member) => !isLink(member) && !isQuery(member))
     .flatMap(({ path, name }) => {
       // `nextPageToken` is sent back as `pageToken`, and `next_cursor` as `cursor`.
       const stem = name.replace(/^(next|end)[_-]?/i, '').replace(/^./, (letter) => letter.toLowerCase());
@@ -120,7 +138,7 @@ export const pagingCandidates = (sample: Sample, parameters: readonly string[]):
   const pages = byPage(sample, given(pageNames));
   const offsets = byOffset(sample, offset ? [offset] : ['offset', 'skip', 'start', '$offset']);
   const counted = offset && !pageOf(sample) ? [...offsets, ...pages] : [...pages, ...offsets];
-  return [...byLink(sample), ...byCursor(sample), ...counted, ...byLastKey(sample)];
+  return [...byLink(sample), ...byQuery(sample), ...byCursor(sample), ...counted, ...byLastKey(sample)];
 };
 
 /** The pagination that a saved response suggests, with the names and the page size that it states. */
@@ -129,7 +147,7 @@ export const likelyPaging = (sample: Sample): Paging | undefined => {
   if (isOData(sample))
     return { query: { $top: '{limit}', $skip: '{offset}' }, pagination: { kind: 'odata', size: 100 } };
 
-  const [linked] = [...byLink(sample), ...byCursor(sample)];
+  const [linked] = [...byLink(sample), ...byQuery(sample), ...byCursor(sample)];
   if (linked) return linked;
 
   const offset = pageOf(sample) ? undefined : counter(envelope, offsetNames);
