@@ -83,8 +83,8 @@ const missingWindows = async (
     const { from, to } = snapshotWindow(stepsOf(pipeline, pipeline.windows), now);
     if (last && last >= to) return [];
     // A full snapshot makes up for any missed snapshots, so its window starts where the previous window
-    // ended.
-    return [{ from: last && last < from ? last : from, to, cadence: name, reason: 'due' }];
+    // ended. After a change of time zone, that may be within the day.
+    return [{ from: last ?? from, to, cadence: name, reason: 'due' }];
   }
   const cadence = cadenceNamed(pipeline, name);
   const range = cadence && dueRange(pipeline, cadence, now);

@@ -317,6 +317,30 @@ it('aligns daily windows with the days of the time zone', async () => {
   ]);
 });
 
+it('after a full list gets a time zone, loads only the part of that day which is not covered', async () => {
+  const list = definePipeline({
+    name: 'zoned_later',
+    about: 'a list',
+    source: {
+      kind: 'custom',
+      name: 'list',
+      read: async () => ({ body: Buffer.from('[{"id":1}]'), address: 'test', next: null }),
+    },
+    windows: { full: true, every: 'day' },
+    silver: { columns: { id: { type: 'int' } }, key: ['id'] },
+  });
+  const zoned = { ...list, zone: 'America/Sao_Paulo' };
+  fixture.setClock('2024-01-10T20:00:00Z');
+  await fixture.run(list);
+
+  expect((await fixture.run(zoned)).windows).toMatchObject([
+    { cadence: 'silver', state: 'done' },
+    { state: 'done', from: new Date('2024-01-11T00:00:00Z'), to: new Date('2024-01-11T03:00:00Z') },
+  ]);
+  expect((await fixture.run(zoned)).windows).toEqual([]);
+  expect(await fixture.rows('silver.zoned_later', 'id')).toEqual([{ id: 1 }]);
+});
+
 it('a pipeline rollback finds the windows of the undone run among thousands of earlier windows', async () => {
   const pipeline = make('antiga');
   fixture.setClock('2024-01-02T02:00:00Z');
