@@ -8,7 +8,7 @@ import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts
 import { openRunLastro } from '../platform/jobs/child-process.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { openJobs } from '../platform/jobs/open-jobs.ts';
-import { enqueueRun, workOnRuns } from '../platform/jobs/run-kinds.ts';
+import { enqueueRun, retryOf, workOnRuns } from '../platform/jobs/run-kinds.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
@@ -99,6 +99,25 @@ it('reports a failed blocking check in the run record and in the incident', asyn
   const [run] = await listRuns(database.pool);
   expect(run).toMatchObject({ state: 'failed', error: expect.stringMatching(said) });
   expect(incidents[0]).toContain(`Pipeline contas failed: ${run?.error}`);
+});
+
+it("starts a person's retry ahead of the automatic jobs that wait for their back-off", async () => {
+  await expect
+    .poll(jobs.overview)
+    .toContainEqual(expect.objectContaining({ queue: 'pipeline', deferred: 1 }));
+  await database.pool.query(`UPDATE pgboss.job SET start_after = now() + '1 day' WHERE state = 'retry'`);
+  await start();
+  const [failed = expect.unreachable()] = await listRuns(database.pool);
+
+  await retryOf(pipelineRun)({ pool: database.pool, jobs }, failed, 'ana');
+
+  await expect
+    .poll(jobs.overview, { timeout: 60_000 })
+    .toContainEqual({ queue: 'pipeline', waiting: 0, deferred: 2, active: 0, dead: 0 });
+  const latest = await listRuns(database.pool);
+  expect(latest[latest.findIndex(({ runId }) => runId === failed.runId) - 1]).toMatchObject({
+    startedBy: 'ana',
+  });
 });
 
 it('keeps a pipeline on its schedule after its file breaks, and records the failed run', async () => {

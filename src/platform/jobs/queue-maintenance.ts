@@ -1,6 +1,6 @@
 import type { PgBoss } from 'pg-boss';
 import type { Log } from '../log.ts';
-import { isObsoleteSql } from './retry-policy.ts';
+import { automatic, isObsoleteSql } from './retry-policy.ts';
 
 /**
  * Wakes pg-boss's polling loops for the queues that have ready jobs. Polling is needed because only urgent
@@ -41,6 +41,24 @@ const tidyDead = async (boss: PgBoss): Promise<void> => {
   );
 };
 
+/**
+ * In `orderedByKey` queues, moves automatic jobs behind a retry that a person asked for. A job in the state `retry`
+ * blocks its key, so it becomes `created` again, and keeps its delay and its count of attempts.
+ */
+const yieldToRequests = async (boss: PgBoss): Promise<void> => {
+  await boss.getDb().executeSql(
+    `UPDATE pgboss.job ahead
+     SET state = 'created', created_on = greatest(ahead.created_on, asked.created_on + interval '1 microsecond')
+     FROM pgboss.job asked
+     WHERE asked.policy = 'key_strict_fifo' AND asked.state < 'active' AND NOT asked.blocked
+       AND asked.data ->> 'retriedBy' <> $1
+       AND (ahead.name, ahead.singleton_key) = (asked.name, asked.singleton_key) AND ahead.state < 'active'
+       AND coalesce(ahead.data ->> 'retriedBy', $1) = $1
+       AND (ahead.state = 'retry' OR ahead.created_on < asked.created_on)`,
+    [automatic],
+  );
+};
+
 /** Deletes the dead jobs of runs whose subject has had a successful run since, which resolves their alert. */
 const removeObsolete = async (boss: PgBoss): Promise<void> => {
   await boss.getDb().executeSql(
@@ -73,6 +91,7 @@ export const startMaintenance = (boss: PgBoss, log: Log): (() => void) => {
   const timers = [
     every(500, wakeFetchers, 'could not poll the database for jobs'),
     every(2_000, tidyDead, 'could not clean up dead jobs; later jobs with the same key are delayed'),
+    every(2_000, yieldToRequests, 'could not move a requested retry to the front of its queue'),
     every(5_000, releaseOverdue, 'could not release the jobs of lost workers'),
     every(30_000, removeObsolete, 'could not remove obsolete dead jobs'),
   ];
