@@ -88,6 +88,7 @@ export const slowFiles: readonly string[] = [
   'src/pipelines/jobs.pg.test.ts',
   'src/pipelines/pipelines-crash.pg.test.ts',
   'src/pipelines/plan-scratch.pg.test.ts',
+  'src/pipelines/refused-commands.pg.test.ts',
   'src/pipelines/replay.pg.test.ts',
   'src/pipelines/sources/sources.pg.test.ts',
   'src/pipelines/streams/kinesis.pg.test.ts',

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type ConfiguredLake, staleModels } from '../lake/lake.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
+import { failedCommand } from '../platform/jobs/retry-policy.ts';
 import {
   enqueueRun,
   type RunKind,
@@ -183,7 +184,11 @@ export const startDue = async (
       const input = { pipeline: pipeline.name, cadence };
       const place = JSON.stringify(input);
       if (checkedAt.get(place) === now.getTime()) continue;
-      if ((await dueWindows(db, pipeline, { now, cadence })).length > 0)
+
+      // What a command has failed to load since then waits for the next scheduled time.
+      const failed = await failedCommand(db, { kind: pipelineKind, subject: pipeline.name });
+      const isRefused = failed !== undefined && failed.startedAt > now;
+      if (!isRefused && (await dueWindows(db, pipeline, { now, cadence })).length > 0)
         await transaction(db, (tx) => enqueueRun(jobs, tx, pipelineRun, input));
       checkedAt.set(place, now.getTime());
     }

@@ -18,6 +18,7 @@ import { goldHash, goldQueryHash } from '../definition/code-hash.ts';
 import type { Gold, Pipeline } from '../definition/declaration.ts';
 import { goldKind } from '../runs.ts';
 import type { PipelineDeps } from '../types.ts';
+import { isLeftToUser } from './refusals.ts';
 
 export type GoldDeps = ModelDeps & Pick<PipelineDeps, 'clock' | 'failpoint'>;
 
@@ -85,7 +86,7 @@ export const isGoldStale = async (
  */
 export const refreshGold = async (
   deps: GoldDeps,
-  { name, model, gold }: { name: string; model: SqlModel; gold: Gold },
+  { name, owner, model, gold }: { name: string; owner: string; model: SqlModel; gold: Gold },
   { follows, signal, rebuild }: { follows: string; signal: AbortSignal; rebuild: boolean },
 ): Promise<GoldOutcome> => {
   const { pool } = deps;
@@ -105,6 +106,9 @@ export const refreshGold = async (
     signal,
   };
   return whenFree(lease, async (held) => {
+    // The lease may have been held by a command that then failed.
+    if (await isLeftToUser(deps, { name, owner, model })) return { ...current, state: 'waiting' };
+
     await registerModel(pool, model, sources);
     const marks = await readStaleness(pool, model);
     const stale = rebuild ? { groups: null, versions: marks?.versions ?? [] } : marks;

@@ -6,6 +6,7 @@ import { historyTable, silverTable } from '../transform/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
 import { type GoldOutcome, goldTable, isGoldStale, refreshGold } from './gold.ts';
 import { downstream, type GoldNode, goldGraph } from './gold-graph.ts';
+import { isLeftToUser, recordRefusal } from './refusals.ts';
 
 /**
  * A gold model that was not built, because it failed or because a model that it reads failed. `owner` is its
@@ -38,14 +39,28 @@ export const refreshDependentGold = async (
   const opened = await session();
   const graph = await goldGraph(opened.connection, deps.pipelines);
   const isOwn = ({ owner }: GoldNode): boolean => owner === pipeline.name;
+  const skipped = new Set<string>();
   for (const node of graph) {
-    if (isOwn(node) && node.fault !== undefined) failed.set(node, new ExpectedError(node.fault));
+    if (!isOwn(node) || node.fault === undefined) continue;
+    if (await isLeftToUser(deps, node)) {
+      skipped.add(goldTable(node.name));
+      continue;
+    }
+
+    const error = new ExpectedError(node.fault);
+    failed.set(node, error);
+    await recordRefusal(deps, node, error);
   }
   const silver = [silverTable(pipeline.name), historyTable(pipeline.name)];
   const isStart = (node: GoldNode): boolean =>
     isOwn(node) || node.reads.some((table) => silver.includes(table));
   for (const node of downstream(graph, isStart)) {
     signal.throwIfAborted();
+    if (node.reads.some((table) => skipped.has(table)) || (await isLeftToUser(deps, node))) {
+      skipped.add(goldTable(node.name));
+      continue;
+    }
+
     const [input, cause] = [...failed].find(([{ name }]) => node.reads.includes(goldTable(name))) ?? [];
     if (input && cause) {
       const message = `${goldTable(node.name)} was not built, because it reads ${goldTable(input.name)}: ${cause.message}`;

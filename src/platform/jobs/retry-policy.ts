@@ -3,7 +3,7 @@
  * after a newer run on the same subject. Job retries and the `retry` and `redrive` actions share these rules.
  */
 import type { Db } from '../postgres/pool.ts';
-import type { Run } from './runs.ts';
+import { listRuns, type Run, type RunOrigin } from './runs.ts';
 
 /** The `startedBy` of runs that no person asked for. */
 export const automatic = 'lastro';
@@ -49,4 +49,17 @@ export const isStartedByCommand = async (
     [kind, subject, automatic],
   );
   return rows[0]?.trigger !== 'schedule' && rows[0]?.trigger !== 'api';
+};
+
+/** Whether a schedule or a worker started a run without being asked. */
+export const isUnattended = ({ trigger, startedBy }: RunOrigin): boolean =>
+  trigger === 'schedule' || (trigger === 'retry' && startedBy === automatic);
+
+/** Returns a subject's latest run if a user asked for it and it failed. Workers do not repeat what it left due. */
+export const failedCommand = async (
+  db: Db,
+  { kind, subject }: Pick<Run, 'kind' | 'subject'>,
+): Promise<Run | undefined> => {
+  const [latest] = await listRuns(db, { kinds: [kind], subject, limit: 1 });
+  return latest?.state === 'failed' && !isUnattended(latest) ? latest : undefined;
 };
