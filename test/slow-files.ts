@@ -6,6 +6,7 @@ export const slowFiles: readonly string[] = [
   'portal/test/portal.chromium.test.ts',
   'sandbox/demo/demo.pg.test.ts',
   'sandbox/main.test.ts',
+  'src/archive/adopt/described-orders.pg.test.ts',
   'src/archive/adopt/own-tables.pg.test.ts',
   'src/archive/archive-crash.pg.test.ts',
   'src/archive/commands/admin-restore.pg.test.ts',

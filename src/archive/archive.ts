@@ -1,6 +1,11 @@
 import type { Erased } from './erasure/erase.ts';
 
-export { type CurrentOrderRow, type CurrentOrdersReader, openCurrentOrders } from './current-orders.ts';
+export {
+  type CurrentOrderRow,
+  type CurrentOrdersReader,
+  hasUnreadTable,
+  openCurrentOrders,
+} from './current-orders.ts';
 export { type ArchivedOrderDeps, readWholeOrders } from './desk/read.ts';
 export { recallOrder } from './desk/recall.ts';
 export { copyPurger } from './erasure/copies.ts';

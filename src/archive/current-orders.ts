@@ -1,7 +1,9 @@
-import type { Config } from '../platform/config.ts';
+import { type Config, parseConfig } from '../platform/config.ts';
+import type { Db } from '../platform/postgres/pool.ts';
 import { type Item, itemHash, textOf } from './dynamodb/item.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { selectOrders } from './dynamodb/scan.ts';
+import { sourceOf } from './journal/runs.ts';
 import { type OrderRow, rowOf } from './table/row-codec.ts';
 
 /** An order that is still in DynamoDB, converted to the archive table's columns. */
@@ -62,6 +64,22 @@ export type CurrentOrdersReader = {
     options: { signal: AbortSignal },
   ) => AsyncGenerator<CurrentOrderRow>;
   readonly close: () => void;
+};
+
+/**
+ * Whether the bank has a DynamoDB table of orders that reports do not read: one that the settings name, or one that
+ * orders were archived from.
+ */
+export const hasUnreadTable = async (db: Db, config: Config): Promise<boolean> => {
+  const { LASTRO_ORDERS_TABLE: table, LASTRO_ORDERS_MAPPING: mapping } = config;
+  const isRead = config.REPORT_CURRENT_ORDERS === 'dynamodb';
+  if (!isRead && (mapping !== undefined || table !== parseConfig({}).LASTRO_ORDERS_TABLE)) return true;
+
+  const { rowCount } = await db.query(
+    'SELECT FROM archive_batches WHERE starts_with(source, $1) AND source IS DISTINCT FROM $2 LIMIT 1',
+    [sourceOf(''), isRead ? sourceOf(table) : null],
+  );
+  return rowCount === 1;
 };
 
 /** Opens a reader of the configured orders table. The DynamoDB client is imported on demand. */

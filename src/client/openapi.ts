@@ -3240,7 +3240,11 @@ export type Report = {
   contentType: string | null;
   fileName: string | null;
   snapshotId: string | null;
-  coverage: { until: string; sources: ('desk' | 'operational' | 'archive')[] } | null;
+  coverage: {
+    until: string;
+    sources: ('desk' | 'operational' | 'archive')[];
+    omitted?: 'operational'[];
+  } | null;
   verification: { code: string; url: string } | null;
   reusedFrom: string | null;
   createdAt: string;

@@ -52,6 +52,8 @@ export type ProduceDeps = {
    * otherwise be incomplete.
    */
   readonly currentOrders?: CurrentOrdersReader['read'];
+  /** Whether the bank has a DynamoDB table of orders that `currentOrders` does not read. */
+  readonly hasUnreadTable?: () => Promise<boolean>;
   /** DuckDB resource limits per report, as for `lastro sql`. */
   readonly limits?: DuckOptions;
 };

@@ -119,6 +119,13 @@ export const reportSchema = z
           .describe(
             "`desk`: the order desk's live orders. `operational`: the operational orders table. `archive`: archived orders.",
           ),
+        omitted: z
+          .array(z.enum(['operational']))
+          .readonly()
+          .optional()
+          .describe(
+            'Present if the bank has orders in a DynamoDB table that the report did not read. See the setting `REPORT_CURRENT_ORDERS`.',
+          ),
       })
       .nullable(),
     verification: z

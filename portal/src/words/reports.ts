@@ -126,7 +126,10 @@ export const coverageWords = ({ coverage }: Pick<Report, 'coverage'>): string | 
       : recent
         ? 'Só as ordens da lista'
         : 'Só ordens arquivadas: as recentes não estão no arquivo';
-  return `${what}, criadas até ${instantInWords(coverage.until)}.`;
+  const omitted = coverage.omitted
+    ? ' Faltam as ordens que ainda estão no DynamoDB; a operação pode incluí-las com REPORT_CURRENT_ORDERS.'
+    : '';
+  return `${what}, criadas até ${instantInWords(coverage.until)}.${omitted}`;
 };
 
 export const reportFormat: Record<Report['request']['format'], string> = {

@@ -1,12 +1,15 @@
 import type { InspectedTable } from '../dynamodb/inspect.ts';
 import { canonicalItem, type Item, textOf } from '../dynamodb/item.ts';
 import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
+import { openAmountFaults } from '../mapping/amount.ts';
 import { asOrder, findAttribute, requiredKeys } from '../mapping/as-order.ts';
 import { formOf } from '../mapping/dates.ts';
 import { attributeKeys, type TableMapping } from '../mapping/mapping.ts';
 import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
 import { valueAt } from '../mapping/values.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
+import { doubtsOf } from './doubts.ts';
+import { overviewOf } from './example.ts';
 import { entriesIn, nowhere, placesIn } from './propose.ts';
 
 const count = (counts: Record<string, number>, name: string): void => {
@@ -37,16 +40,21 @@ const unmappedOf = (items: readonly Item[], { key, sortKey, attributes }: TableM
     .sort();
 };
 
-/** The order with rows in the most report kinds, and the kinds in which no sampled order has any. */
+/** The order that fills the most report kinds and cells, and the kinds in which no sampled order has any. */
 const reportsOf = (orders: readonly Sampled[]) => {
-  const rows = orders.flatMap(({ order }) => rowOfOrder(order) ?? []);
   const empty = openEmptyKinds();
-  rows.forEach(empty.add);
+  const examples = orders.flatMap(({ order }) => {
+    const row = rowOfOrder(order);
+    if (!row) return [];
+    empty.add(row);
+    return [{ orderId: row.ordem_id, overview: overviewOf(order, row), rows: reportRowsOf(row) }];
+  });
 
-  const kindsIn = (counts: Record<string, number>): number => Object.values(counts).filter(Boolean).length;
-  const [example = null] = rows
-    .map((row) => ({ orderId: row.ordem_id, rows: reportRowsOf(row) }))
-    .sort((one, other) => kindsIn(other.rows) - kindsIn(one.rows) || (one.orderId < other.orderId ? -1 : 1));
+  const filledIn = ({ rows, overview }: (typeof examples)[number]): number =>
+    Object.values({ ...rows, ...overview }).filter(Boolean).length;
+  const [example = null] = examples.sort(
+    (one, other) => filledIn(other) - filledIn(one) || (one.orderId < other.orderId ? -1 : 1),
+  );
   return { example, emptyKinds: empty.kinds() };
 };
 
@@ -123,12 +131,17 @@ const withoutBlanks = ({ attributes, participant = {}, statuses, ...rest }: Tabl
  * Predicts what archiving would do with the sampled DynamoDB items under a mapping, and lists what the
  * operator should know or decide first.
  */
-export const assessMapping = (table: InspectedTable, mapping: TableMapping, cutoff: Date) => {
+export const assessMapping = (
+  table: InspectedTable,
+  mapping: TableMapping,
+  { cutoff, isProposed }: { cutoff: Date; isProposed: boolean },
+) => {
   const { attributes } = mapping;
   const statuses: Record<string, number> = {};
   const dates: Record<string, Record<string, number>> = { data_criacao: {}, data_atualizacao: {} };
   const stay: Record<string, number> = {};
   const orders: Sampled[] = [];
+  const amounts = openAmountFaults();
   let [due, deletedEarly] = [0, 0];
   for (const item of table.sample) {
     const order = asOrder(item, mapping);
@@ -137,6 +150,7 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
       continue;
     }
     orders.push({ item, order });
+    amounts.add(order);
     count(statuses, textOf(valueAt(item, attributes.status_ordem)) ?? '');
     for (const [name, forms] of Object.entries(dates)) {
       const text = textOf(valueAt(item, attributes[name as 'data_criacao']));
@@ -159,6 +173,7 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
     ...mappingNotes(items, mapping, emptyKinds),
+    ...amounts.notes(),
     ...(!attributes.versao && !isStandard
       ? ['if an attribute is incremented on every write, map it as versao']
       : []),
@@ -200,7 +215,9 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
     stay,
     /** The attributes that no key reads. They are archived in the order's metadata. */
     unmapped: unmappedOf(items, mapping),
-    /** One sampled order, with its row count in each report kind. */
+    /** The keys of a proposed mapping that the operator must check, each with the reason. */
+    doubts: isProposed ? doubtsOf(items, mapping) : {},
+    /** One sampled order, with its values in the list of orders and its row count in each report kind. */
     example,
     /** Warnings for the operator to review before archiving. */
     notes,

@@ -1,4 +1,7 @@
+import { type AttributeValue, textOf } from '../dynamodb/item.ts';
+import { centsOfReais } from '../mapping/amount.ts';
 import type { AttributeKey, ParticipantPlaces } from '../mapping/mapping.ts';
+import { isSignature } from '../mapping/participants.ts';
 
 // The usual names of an order's attributes and statuses, in Portuguese and English. Patterns are matched against
 // `plainName`.
@@ -14,6 +17,8 @@ export type Guess = {
   readonly otherName?: RegExp;
   /** A part of a name, tried if no attribute has a usual name. */
   readonly part?: RegExp;
+  /** What the sampled values must show before an attribute is proposed for its `otherName`. */
+  readonly evidence?: (values: readonly AttributeValue[]) => boolean;
 };
 
 const whole = (pattern: string): RegExp => new RegExp(`^(?:${pattern})$`);
@@ -27,6 +32,14 @@ const people = 'participantes?|participants?|signers?|signatarios?|signatory|sig
 const history =
   'eventos|events?|historico|history|timeline|audit|trilha|logs?|ocorrencias|andamentos|activity';
 const lists = ['list', 'map'] as const;
+
+const deal = '(?:d[aoe])?(?:contrato|contract|ordem|order|operacao|documento|document|pedido)';
+const amount = `(?:${deal}|total)?(?:valor|vlr?|amount|value|total|montante)(?:total)?(?:${deal})?`;
+const company = '(?:cliente|client|customer|empresa|company|requisitante|solicitante|requester)';
+
+/** Whole numbers could be reais or cents. Decimals or a currency sign settle it. */
+const showsReais = (values: readonly AttributeValue[]): boolean =>
+  values.some((value) => /[.,]\d\d?$|R\$/.test(textOf(value) ?? '') && centsOfReais(value) !== undefined);
 
 /** In the order in which they take their attributes: a more specific name comes before a general one. */
 export const attributeGuesses: Readonly<Record<Exclude<AttributeKey, 'versao'>, Guess>> = {
@@ -52,21 +65,36 @@ export const attributeGuesses: Readonly<Record<Exclude<AttributeKey, 'versao'>, 
   area_id: {
     shapes: ['text'],
     name: identified('area|department|departamento|unidade(de)?(negocio)?|business(unit|area)'),
-    otherName: identified('produto|product|tenant'),
+    otherName: identified('produto|product|tenant|agencia|branch|segmento'),
+    evidence: (values) => values.every((value) => /^[A-Z]{2,}[-_]?\d+$/.test(textOf(value) ?? '')),
     part: /area|department|departamento|businessunit|unidade/,
   },
   contrato_id: {
     shapes: ['text'],
     name: identified('contrato|contract|agreement'),
-    part: /contra[ct]|agreement/,
+    part: /^(?=.*(contra[ct]|agreement))(id|nr|.*(id$|cod|num|ref))/,
   },
   cliente_requisitante_id: {
     shapes: ['text'],
     name: identified('(cliente|client|customer)?(requisitante|solicitante|requester|requestor)'),
-    otherName: identified('cliente|client|customer|owner'),
+    otherName: identified('cliente|client|customer|owner|cnpj'),
     part: /requisit|solicitante|request(er|or|edby|ing)|applicant|tomador|titular|empresa|company|cnpj/,
   },
-  valor_centavos: { shapes: ['text'], name: whole('(valor|amount|value|total)(em|in)?(centavos|cents)') },
+  valor_centavos: { shapes: ['text'], name: whole(`${amount}(em|in)?(centavos|cents)`) },
+  valor_reais: {
+    shapes: ['text'],
+    name: whole(`${amount}(em|in)?(reais|brl)`),
+    otherName: whole(amount),
+    evidence: showsReais,
+  },
+  nome_requisitante: {
+    shapes: ['text'],
+    name: whole(`${company}?razaosocial|(nome|razaosocial)(d[aoe])?${company}|${company}(legal)?(name|nome)`),
+  },
+  ato: {
+    shapes: ['text'],
+    name: whole(`ato|act|(${deal})?(titulo|title|assunto|subject)(${deal})?|nome${deal}|${deal}name`),
+  },
   logs_eventos_participante: {
     shapes: lists,
     name: whole(`(logs?)?(${history})(d[aoe]s?|por|by)?(${people})|(${people})(${history})(logs?)?`),
@@ -116,6 +144,14 @@ export const participantGuesses: Readonly<Record<keyof ParticipantPlaces, Guess>
     shapes: ['text'],
     name: whole('papel|role'),
     part: /papel|role|funcao|cargo|qualidade|capacity|^tipo|type$/,
+  },
+  assinou: {
+    shapes: ['date', 'text', 'other'],
+    name: whole('(data|dt|dh|datahora)(d[ae])?assinatura|assinadoem|signed(at|on|date)|signature(date|time)'),
+    otherName: whole(
+      '(signature|signing)?(status|situacao|state)(d[ae])?(assinatura)?|assinado|(has|is)?signed',
+    ),
+    evidence: (values) => values.some(isSignature),
   },
   logs_eventos: {
     shapes: ['list'],

@@ -9,6 +9,7 @@ import {
   participantKeys,
   type TableMapping,
 } from '../mapping/mapping.ts';
+import { emailsIn } from '../mapping/participants.ts';
 import { native, parsed, valueAt } from '../mapping/values.ts';
 import { attributeGuesses, type Guess, participantGuesses, type Shape, statusGuesses } from './names.ts';
 
@@ -46,7 +47,12 @@ const shapeOf = (value: AttributeValue): Shape => {
   return 'M' in value ? 'map' : 'other';
 };
 
-type Place = { readonly path: string; readonly names: readonly string[]; shapes: Set<Shape>; items: number };
+type Place = {
+  readonly path: string;
+  readonly names: readonly string[];
+  shapes: Set<Shape>;
+  values: AttributeValue[];
+};
 
 const maxDepth = 4;
 
@@ -58,10 +64,10 @@ export const placesIn = (maps: readonly Attributes[]): Place[] => {
       if (above.length > 0 && /\d{3}|-\d/.test(name)) continue;
       const names = [...above, name];
       const path = names.join('.');
-      const place = places.get(path) ?? { path, names, shapes: new Set(), items: 0 };
+      const place = places.get(path) ?? { path, names, shapes: new Set(), values: [] };
       const value = native(stored);
       place.shapes.add(shapeOf(value));
-      place.items++;
+      place.values.push(value);
       places.set(path, place);
       if ('M' in value && names.length < maxDepth) visit(value.M, names);
     }
@@ -72,7 +78,7 @@ export const placesIn = (maps: readonly Attributes[]): Place[] => {
 };
 
 /** How well a place fits a key: 4 for the key's own name, 3 or 2 for a usual name, 1 for a part of one, else 0. */
-const fitOf = ({ path, names, shapes }: Place, key: string, guess: Guess): number => {
+export const fitOf = ({ path, names, shapes, values }: Place, key: string, guess: Guess): number => {
   if (path === key) return 4;
   // An id of digits can look like a date.
   const fits = (shape: Shape): boolean => shapes.has(shape) || (shape === 'text' && shapes.has('date'));
@@ -82,8 +88,10 @@ const fitOf = ({ path, names, shapes }: Place, key: string, guess: Guess): numbe
   const withParent = plainName(names.slice(-2).join(''));
   const isBareId = names.length > 1 && /^(id|code|codigo)$/.test(last);
   if (guess.name.test(withParent)) return 3;
-  if (guess.otherName?.test(withParent)) return 2;
-  if (!isBareId && (guess.name.test(last) || guess.otherName?.test(last))) return 1;
+  const isOther = (name: string): boolean =>
+    guess.otherName?.test(name) === true && (guess.evidence?.(values) ?? true);
+  if (isOther(withParent)) return 2;
+  if (!isBareId && (guess.name.test(last) || isOther(last))) return 1;
 
   const isShaped = guess.shapes[0] === 'text' || shapes.has(guess.shapes[0] ?? 'other');
   const isLabel = key.endsWith('_id') && /nome|name|razao|email/.test(last);
@@ -101,7 +109,9 @@ const choosePlaces = <Key extends string>(
   const free = new Set(
     placesIn(maps).sort(
       (one, other) =>
-        one.names.length - other.names.length || other.items - one.items || (one.path < other.path ? -1 : 1),
+        one.names.length - other.names.length ||
+        other.values.length - one.values.length ||
+        (one.path < other.path ? -1 : 1),
     ),
   );
   const chosen: Partial<Record<Key, string>> = {};
@@ -167,10 +177,12 @@ const eventsNameParticipants = (
       ...valuesAt(entries.flatMap(entriesIn), idPlace),
       ...entries.flatMap((each) => ('L' in each ? each.L : [])),
     ].flatMap((id) => textOf(id) ?? []);
-    const members = valuesAt([item], logs_eventos)
-      .flatMap(entriesIn)
-      .flatMap(Object.values<AttributeValue>);
-    return members.some((member) => ids.includes(textOf(member) ?? ''));
+    const emails = entries.flatMap(entriesIn).flatMap(emailsIn);
+    const events = valuesAt([item], logs_eventos).flatMap(entriesIn);
+    return (
+      events.flatMap(Object.values<AttributeValue>).some((member) => ids.includes(textOf(member) ?? '')) ||
+      events.flatMap(emailsIn).some((email) => emails.includes(email))
+    );
   });
 
 /** Guesses how a DynamoDB table's attributes map to order fields. An operator should review the mapping before use. */
@@ -194,6 +206,7 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
     ...withAll(attributeKeys, {
       ...(sharesEvents && { logs_eventos_participante: found.logs_eventos }),
       ...found,
+      ...(found.valor_centavos && { valor_reais: undefined }),
     }),
     area_id: found.area_id ?? nowhere,
     cliente_requisitante_id: found.cliente_requisitante_id ?? nowhere,

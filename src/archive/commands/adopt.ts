@@ -7,7 +7,7 @@ import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
-import { attributeKeys, participantKeys, readMapping } from '../mapping/mapping.ts';
+import { type AttributeKey, attributeKeys, participantKeys, readMapping } from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -21,7 +21,7 @@ export const adoptCommand = async (
   const inspected = await inspectTable({ ...dynamoDbOptions(config), table }, sample);
   const cutoff = before(new Date(), parseAge(config.ARCHIVE_OLDER_THAN));
   const chosen = mapping === undefined ? proposeMapping(inspected) : await readMapping(mapping);
-  const adoption = assessMapping(inspected, chosen, cutoff);
+  const adoption = assessMapping(inspected, chosen, { cutoff, isProposed: mapping === undefined });
   // Never overwrite an existing mapping, which an operator may have reviewed.
   if (out !== undefined)
     await writeOutputFile(out, `${JSON.stringify(chosen, null, 2)}\n`, { replace: false }).catch(
@@ -45,12 +45,15 @@ const textOf = (adoption: Adoption): string => {
     Object.entries(counts)
       .map(([name, count]) => `${count} ${name}`)
       .join(', ') || 'none';
+  const doubt = (name: AttributeKey): string =>
+    adoption.doubts[name] ? `  CHECK: ${adoption.doubts[name]}` : '';
   return [
-    `${table}: about ${items} items, ${sample} sampled`,
+    // DynamoDB's own count is up to six hours old.
+    `${table}: about ${Math.max(items, sample)} items, ${sample} sampled`,
     line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
     ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
     ...attributeKeys.map((name) =>
-      line(name, `${attributes[name] ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}`),
+      line(name, `${attributes[name] ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}${doubt(name)}`),
     ),
     'participant:',
     ...participantKeys.map((name) => line(name, participant?.[name] ?? '-')),
@@ -59,6 +62,8 @@ const textOf = (adoption: Adoption): string => {
     ...statuses.map(({ status, orders, as }) =>
       line(status, `${as ?? 'unknown status, not archived'} (${orders})`),
     ),
+    ...(example ? [`order ${example.orderId} in a report:`] : []),
+    ...Object.entries(example?.overview ?? {}).map(([title, value]) => line(title, value ?? '-')),
     ...(example ? [`report rows of order ${example.orderId}:`] : []),
     ...Object.entries(example?.rows ?? {}).map(([kind, rows]) => line(kind, String(rows))),
     `a run would archive ${due} of the sample; not archived: ${counted(stay)}`,

@@ -1,5 +1,6 @@
 import { type AttributeValue, type Item, mark, textOf } from '../dynamodb/item.ts';
 import { standardStatus } from '../eligibility.ts';
+import { centsOfReais } from './amount.ts';
 import { instantText } from './dates.ts';
 import {
   type AttributeKey,
@@ -42,6 +43,21 @@ const textValue = ({ from, value }: Found, convert = (text: string): string => t
   if (text === undefined) return { from, value };
   const S = convert(text);
   return { from, value: 'S' in value && value.S === S ? value : { S } };
+};
+
+/** Adds the amount, in cents, and the texts that describe an order to the attributes `found` so far. */
+const addDescription = (item: Item, found: Map<string, Found>, places: Places): void => {
+  for (const key of ['nome_requisitante', 'ato'] as const) {
+    const text = findAttribute(item, places, key);
+    if (text) found.set(key, text);
+  }
+
+  const cents = places.valor_reais ? undefined : findAttribute(item, places, 'valor_centavos');
+  const reais = places.valor_centavos ? undefined : findAttribute(item, places, 'valor_reais');
+  const converted = reais && centsOfReais(reais.value);
+  if (reais) found.set('valor_reais', reais);
+  if (cents) found.set('valor_centavos', cents);
+  else if (converted) found.set('valor_centavos', { from: reais.from, value: { N: converted } });
 };
 
 /**
@@ -111,17 +127,21 @@ const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
   }
 
   const contract = findAttribute(item, attributes, 'contrato_id');
-  const amount = findAttribute(item, attributes, 'valor_centavos');
   const counter = attributes.versao && findAttribute(item, attributes, 'versao');
   if (contract) found.set('contrato_id', textValue(contract));
-  if (amount) found.set('valor_centavos', amount);
   if (counter) found.set('versao', counter);
+  addDescription(item, found, attributes);
 
   return withLists(item, found, attributes, mapping.participant);
 };
 
-const scalarKeys = ['ordem_id', ...requiredKeys, 'contrato_id', 'valor_centavos', 'versao'];
-const otherNames = [...Object.values(columnNames), 'metadados_participante', 'logs_eventos_participante'];
+const scalarKeys = ['ordem_id', ...requiredKeys, 'contrato_id', 'versao'];
+const otherNames = [
+  ...Object.values(columnNames),
+  'metadados_participante',
+  'logs_eventos_participante',
+  'valor_reais',
+];
 
 const isNative = (value: AttributeValue | undefined): boolean =>
   value === undefined || native(value) === value;
@@ -151,6 +171,7 @@ const unmappedOrder = (item: Item): Item => {
     if (value)
       found.set(from, { from, value: from === 'status_ordem' && status !== written ? { S: status } : value });
   }
+  addDescription(item, found, {});
   return withLists(item, found, {}, undefined);
 };
 

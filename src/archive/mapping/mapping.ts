@@ -25,7 +25,12 @@ const attributesShape = z.strictObject({
   data_atualizacao: place,
   status_ordem: place,
   contrato_id: optionalPlace,
+  /** The amount, under the key of its unit. */
   valor_centavos: optionalPlace,
+  valor_reais: optionalPlace,
+  /** The requesting company's name, and what is signed. */
+  nome_requisitante: optionalPlace,
+  ato: optionalPlace,
   participantes: optionalPlace,
   regras: optionalPlace,
   metadados: optionalPlace,
@@ -46,6 +51,8 @@ const participantShape = z.strictObject({
   cliente_participante_id: optionalPlace,
   nome: optionalPlace,
   papel: optionalPlace,
+  /** Shows whether the participant signed: the date of the signature, a status or a flag. */
+  assinou: optionalPlace,
   metadados: optionalPlace,
   logs_eventos: optionalPlace,
 });
@@ -79,7 +86,12 @@ const mappingShape = z.strictObject({
    * `ORDER#{id}`, where `{id}` stands for the order id.
    */
   sortKey: z.strictObject({ name: z.string(), value: z.string() }).optional(),
-  attributes: z.preprocess(withStandardKeys, attributesShape),
+  attributes: z
+    .preprocess(withStandardKeys, attributesShape)
+    .refine(
+      ({ valor_centavos, valor_reais }) => !(valor_centavos && valor_reais),
+      'map the amount as valor_centavos or as valor_reais, not both',
+    ),
   participant: participantShape.optional(),
   /** Maps the table's status values to the standard ones. Null marks one that is still to be decided. */
   statuses: z.record(z.string(), z.string().nullable()).default({}),

@@ -1,9 +1,30 @@
 import { type Attributes, type AttributeValue, mark, textOf } from '../dynamodb/item.ts';
+import { plainName } from '../eligibility.ts';
+import { formOf } from './dates.ts';
 import { type ParticipantPlaces, participantKeys } from './mapping.ts';
 import { type Found, renamed } from './rename.ts';
 import { native, valueAt } from './values.ts';
 
 const idKey = 'cliente_participante_id';
+
+const signedWords = /^(assinad[ao]|assinou|signed|concluid[ao]|completed?|true|sim|yes|s|y|1)$/;
+
+/** Programs write the first day of their calendar for "no date". */
+const noDate = /^(0001|1900|1970)-01-01|^01\/01\/(0001|1900|1970)/;
+
+/** Whether a value records a signature: a date, a status such as `ASSINADO`, or true. */
+export const isSignature = (value: AttributeValue | undefined): boolean => {
+  if (value && 'BOOL' in value) return value.BOOL;
+  const text = textOf(value) ?? '';
+  return signedWords.test(plainName(text)) || (Boolean(formOf(text, 2)) && !noDate.test(text));
+};
+
+/** The e-mail addresses among a map's values, at any depth of maps, in lower case. */
+export const emailsIn = (map: Attributes): string[] =>
+  Object.values(map).flatMap((value) => {
+    if ('M' in value) return emailsIn(value.M);
+    return 'S' in value && /^[^\s@]+@[^\s@]+$/.test(value.S) ? [value.S.toLowerCase()] : [];
+  });
 
 /** Gives one entry of a list of participants the standard names. */
 export const standardEntry = (entry: Attributes, places: ParticipantPlaces): Attributes => {
@@ -17,6 +38,11 @@ export const standardEntry = (entry: Attributes, places: ParticipantPlaces): Att
     const isList = key === 'metadados' || key === 'logs_eventos';
     found.set(key, { from, value: id !== undefined ? { S: id } : isList ? native(value) : value });
   }
+  if (places.assinou)
+    found.set('assinou', {
+      from: places.assinou,
+      value: { BOOL: isSignature(valueAt(entry, places.assinou)) },
+    });
   return renamed(entry, { found, reserved: participantKeys });
 };
 
@@ -63,22 +89,33 @@ const ownerOf = (
   return undefined;
 };
 
+/** The participant whose e-mail address an element has. Undefined unless exactly one entry matches. */
+const addresseeOf = (element: AttributeValue, entries: readonly Attributes[]): string | undefined => {
+  const emails = 'M' in element ? emailsIn(element.M) : [];
+  const [only, other] =
+    emails.length === 0
+      ? []
+      : entries.filter((entry) => emailsIn(entry).some((email) => emails.includes(email)));
+  return other ? undefined : textOf(only?.[idKey]);
+};
+
 /**
  * Divides an order's list among its participants. It is a map keyed by their ids, a list whose elements name them, or,
  * if `mayBeParallel`, a list with one element for each, in their order.
  */
 const byParticipant = (
   list: AttributeValue | undefined,
-  ids: readonly string[],
+  entries: readonly Attributes[],
   places: ParticipantPlaces,
   mayBeParallel: (element: AttributeValue) => boolean,
 ): AttributeValue[][] => {
   if (list === undefined) return [];
+  const ids = entries.map((entry) => textOf(entry[idKey]) ?? '');
   if ('M' in list && ids.some((id) => Object.hasOwn(list.M, id)))
     return ids.map((id) => (Object.hasOwn(list.M, id) ? [native(list.M[id] as AttributeValue)] : []));
 
   const elements = 'L' in list ? list.L : [list];
-  const owners = elements.map((element) => ownerOf(element, ids, places));
+  const owners = elements.map((element) => ownerOf(element, ids, places) ?? addresseeOf(element, entries));
   const isParallel =
     elements.length === ids.length &&
     elements.every((each, at) => owners[at] === undefined && ('NULL' in each || mayBeParallel(each)));
@@ -110,15 +147,15 @@ export const joinParticipants = (
   const entries = participants
     ? entriesOf(participants, places)
     : entriesOf(metadata ?? { L: [] }, places).map(onlyId);
-  const ids = entries.map((entry) => textOf(entry[idKey]) ?? '');
 
-  const metadataOf = byParticipant(metadata, ids, places, (each) => 'M' in each && !idOf(each.M, places));
-  const eventsOf = byParticipant(events, ids, places, (each) => 'L' in each);
+  const metadataOf = byParticipant(metadata, entries, places, (each) => 'M' in each && !idOf(each.M, places));
+  const eventsOf = byParticipant(events, entries, places, (each) => 'L' in each);
 
   return {
     L: entries.map((entry, at) => {
       const [own] = metadataOf[at] ?? [];
-      const { nome, papel, logs_eventos }: Attributes = own && 'M' in own ? copyOf(own.M, places) : {};
+      const { nome, papel, assinou, logs_eventos }: Attributes =
+        own && 'M' in own ? copyOf(own.M, places) : {};
       const history = (eventsOf[at] ?? []).flatMap(eventsIn);
       return {
         M: {
@@ -126,6 +163,7 @@ export const joinParticipants = (
           ...(papel && { papel }),
           ...(logs_eventos && { logs_eventos }),
           ...entry,
+          ...(assinou && !isSignature(entry.assinou) && { assinou }),
           ...(own && { metadados: own }),
           ...(history.length > 0 && { logs_eventos: { L: history } }),
         },

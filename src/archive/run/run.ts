@@ -167,6 +167,7 @@ const archiveAll = async (
     for (const batch of await openBatches(deps.pool, sourceOf(run.table)))
       await collect(resumeBatch(context, batch));
     await selectAndArchive(context, request, folder, collect);
+    if (counts.changed > 1 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
     await remapArchived(context);
     if (counts.batches + counts.remapped > 0) await refreshLookup(context);
   } finally {
@@ -175,6 +176,9 @@ const archiveAll = async (
   }
   if (faults[0]) throw faults[0];
 };
+
+const everyDeletionRefused =
+  'every deletion was refused because the order had changed, so these orders are archived but still in DynamoDB. Either a program keeps rewriting closed orders, or the endpoint is an emulator that cannot compare lists and maps, such as dynalite; rehearse on DynamoDB Local or `lastro sandbox orders` instead';
 
 /**
  * Refreshes the index from ids to the archive's data files. A failure is only a warning, since reports can

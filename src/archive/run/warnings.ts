@@ -1,4 +1,5 @@
 import { type Item, textOf } from '../dynamodb/item.ts';
+import { openAmountFaults } from '../mapping/amount.ts';
 import { openEmptyKinds } from '../mapping/report-rows.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 
@@ -24,6 +25,7 @@ type Skipped = { readonly id: string; readonly fault: string };
 export const openWarnings = (table: string, notice: (message: string) => void) => {
   const adopt = `\`lastro archive adopt ${table}\``;
   const emptyKinds = openEmptyKinds();
+  const amounts = openAmountFaults();
   const statuses = new Set<string>();
   const causes = new Map<string, { id: string; orders: number }>();
   let held: Skipped[] | undefined = [];
@@ -46,6 +48,7 @@ export const openWarnings = (table: string, notice: (message: string) => void) =
 
   const add = (order: Judged): void => {
     if (order.verdict === 'due') emptyKinds.add(order.row);
+    amounts.add(order.item);
 
     if (order.verdict === 'unknown') noticeStatus(textOf(order.item.status_ordem) ?? '');
     // The id is escaped, since it may be the cause: it can have a character that cannot be stored.
@@ -59,6 +62,8 @@ export const openWarnings = (table: string, notice: (message: string) => void) =
   };
 
   const end = (): void => {
+    for (const note of amounts.notes()) notice(note);
+
     const empty = emptyKinds.kinds();
     if (empty.length > 0)
       notice(

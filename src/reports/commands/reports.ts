@@ -6,6 +6,7 @@ import { type CliContext, write, writeOutput } from '../../platform/cli/context.
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { typedDate } from '../../shared/written/date.ts';
+import type { Coverage } from '../contract.ts';
 import { type CommandDeps, operatorOf, withDeps } from '../dependencies.ts';
 import { reportKinds } from '../kinds/kinds.ts';
 import { checkOutputPath, pipeOut, writeOut } from '../rendering/file-output.ts';
@@ -80,6 +81,11 @@ const bodyOf = (
     }),
   );
 
+const omittedText = ({ sources }: Coverage): string =>
+  sources.includes('operational')
+    ? 'orders that are still in other DynamoDB tables; REPORT_CURRENT_ORDERS reads only LASTRO_ORDERS_TABLE'
+    : 'orders that are still in DynamoDB; to include them, set REPORT_CURRENT_ORDERS=dynamodb where the report is generated';
+
 const show = (view: ReportView): string => {
   const { reportId, status, request, purpose, rows, bytes, sha256, expiresAt } = view;
   const { coverage, failure, progress } = view;
@@ -92,6 +98,7 @@ const show = (view: ReportView): string => {
     ...(coverage === null
       ? []
       : [`  covers    orders created until ${coverage.until}, from ${coverage.sources.join(', ')}`]),
+    ...(coverage?.omitted ? [`  omits     ${omittedText(coverage)}`] : []),
     ...(rows === null && progress.expectedRows !== null
       ? [`  progress  ${progress.rows ?? 0} of ${progress.expectedRows} rows`]
       : []),
@@ -133,7 +140,13 @@ export const newCommand = async (context: CliContext, kind: string, options: New
       const { request } = parseReportBody(deps, body);
       return writeOutput(context, options.json, request, 'the request is valid; no report was created');
     }
-    const caller = operatorOf(options.purpose);
+    const readsDynamoDb = deps.config.REPORT_CURRENT_ORDERS === 'dynamodb';
+    if (readsDynamoDb && !options.wait)
+      context.stderr.write(
+        "with --no-wait a worker generates the report, so the worker's REPORT_CURRENT_ORDERS applies\n",
+      );
+
+    const caller = { ...operatorOf(options.purpose), reserves: readsDynamoDb && options.wait };
     const placed = await submitReport(deps, caller, body, undefined);
     const id = placed.location.split('/').at(-1) ?? '';
     const view = JSON.parse(placed.body) as ReportView;
@@ -144,6 +157,8 @@ export const newCommand = async (context: CliContext, kind: string, options: New
       await downloadFile(context, deps, id, { ...options, out: options.out });
     if (options.out !== '-')
       await printReport(context, options.json, reportView(await findReport(deps.db, null, id), deps.clock()));
+    else if (report.file?.coverage.omitted)
+      context.stderr.write(`the report omits ${omittedText(report.file.coverage)}\n`);
     if (report.status !== 'completed') process.exitCode = 1;
   });
 };

@@ -6,10 +6,10 @@ type DerivedField = {
   /** The field's DuckDB type. */
   readonly type: string;
   /**
-   * DuckDB expression for the field over an order from DynamoDB, and the archive column that it reads (`needs`).
+   * DuckDB expression for the field over an order from DynamoDB, and the archive columns that it reads (`needs`).
    * If absent, the field is null for such orders.
    */
-  readonly archive?: { readonly sql: string; readonly needs: string };
+  readonly archive?: { readonly sql: string; readonly needs: string | readonly string[] };
 };
 
 const statusInWords = `CASE status_ordem ${Object.entries(statusWords)
@@ -17,6 +17,27 @@ const statusInWords = `CASE status_ordem ${Object.entries(statusWords)
   .join(' ')} ELSE status_ordem END`;
 
 const storedStatus = { sql: 'status_ordem', needs: 'status_ordem' };
+
+/** An attribute that has no column of its own. */
+const attribute = (name: string) => ({
+  sql: `try(json_extract_string(metadados_ordem, '$._atributos.${name}'))`,
+  needs: 'metadados_ordem',
+});
+
+/** Each participant's name, or else id, and whether they signed. That is null if the table's mapping does not say. */
+const people = `list_transform(
+  try(json_transform(metadados_participante, '[{"nome":"VARCHAR","_atributos":{"nome":"VARCHAR","assinou":"BOOLEAN"}}]')),
+  lambda p, n: {nome: coalesce(p._atributos.nome, p.nome, cliente_participante_id[n]), assinou: p._atributos.assinou})`;
+
+const namesWhere = (condition: string): string =>
+  `list_sort(list_transform(list_filter(${people}, lambda q: ${condition}), lambda q: q.nome))`;
+
+const fromSignatures = (sql: string) => ({
+  sql: `CASE WHEN len(${namesWhere('q.assinou IS NOT NULL')}) > 0 THEN ${sql} END`,
+  needs: ['metadados_participante', 'cliente_participante_id', 'status_ordem'],
+});
+
+const isAwaited = `status_ordem IN ('em_assinatura', 'pendente')`;
 
 /**
  * Fields that describe an order's outcome, for which the archive's data model has no columns. Report kinds may use
@@ -37,12 +58,28 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
       needs: 'metadados_ordem',
     },
   },
-  signatarios: { type: 'VARCHAR[]' },
-  empresa: { type: 'VARCHAR' },
-  ato: { type: 'VARCHAR' },
+  signatarios: {
+    type: 'VARCHAR[]',
+    archive: fromSignatures(
+      `CASE WHEN ${isAwaited} THEN ${namesWhere('true')} WHEN status_ordem = 'concluida' THEN ${namesWhere('q.assinou')} ELSE [] END`,
+    ),
+  },
+  empresa: { type: 'VARCHAR', archive: attribute('nome_requisitante') },
+  ato: { type: 'VARCHAR', archive: attribute('ato') },
   situacao: { type: 'VARCHAR', archive: { sql: statusInWords, needs: 'status_ordem' } },
-  assinaturas: { type: 'VARCHAR' },
-  falta_assinar: { type: 'VARCHAR' },
+  assinaturas: {
+    type: 'VARCHAR',
+    // An erased participant's entry no longer says whether they signed, so the count is unknown.
+    archive: fromSignatures(
+      `CASE WHEN len(${namesWhere('q.assinou IS NULL')}) = 0 THEN len(${namesWhere('q.assinou')}) || ' de ' || len(cliente_participante_id) END`,
+    ),
+  },
+  falta_assinar: {
+    type: 'VARCHAR',
+    archive: fromSignatures(
+      `CASE WHEN ${isAwaited} THEN nullif(array_to_string(${namesWhere('NOT q.assinou')}, ', '), '') END`,
+    ),
+  },
 } satisfies Record<keyof OrderOutcome, DerivedField>;
 
 /** The fields that the `status` filter is compared with. An order matches if any of them has that value. */
@@ -84,8 +121,8 @@ export const outcome: KindColumn = {
 export const reason: KindColumn = { name: 'motivo', title: 'Motivo', type: 'text', sql: 'o.motivo' };
 
 /**
- * The people who signed or, while the order may be signed, who are asked to. Null for archived orders,
- * which record only participants.
+ * The people who signed or, while the order may be signed, who are asked to. Null for an order from DynamoDB
+ * whose mapping does not say who signed.
  */
 export const signers: KindColumn = {
   name: 'signatarios',

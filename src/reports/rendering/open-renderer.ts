@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { openCurrentOrders } from '../../archive/archive.ts';
+import { hasUnreadTable, openCurrentOrders } from '../../archive/archive.ts';
 import { jdbcCatalog, openFileCache, openLake, openRemoteEngine } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
@@ -17,7 +17,8 @@ export const reportLimits = (config: Config): ReportLimits => ({
   dailyPerClient: config.REPORT_DAILY_PER_CLIENT,
   retentionHours: config.REPORT_KEEP_HOURS,
   linkSeconds: config.REPORT_LINK_SECONDS,
-  reuseSeconds: config.REPORT_REUSE_SECONDS,
+  // An earlier file either lacks the orders in DynamoDB, or may have an outdated version of them.
+  reuseSeconds: config.REPORT_CURRENT_ORDERS === 'dynamodb' ? 0 : config.REPORT_REUSE_SECONDS,
   maxSeconds: config.REPORT_MAX_SECONDS,
 });
 
@@ -74,6 +75,7 @@ export const openReportMaker = ({
       letterhead: await openLetterhead(config),
       engine: engine ?? undefined,
       currentOrders: current?.read,
+      hasUnreadTable: () => hasUnreadTable(db, config),
       limits: {
         memoryLimit: config.SQL_MEMORY,
         maxTemporarySize: config.SQL_TEMPORARY,

@@ -31,6 +31,7 @@ import { parameterRules } from '../kinds/parameters.ts';
 import { statusWords } from '../kinds/words.ts';
 import { authorize } from '../requests/rights.ts';
 import { orderConditions } from './conditions.ts';
+import { isOfDeskOnly } from './desk-source.ts';
 import { makeRows, neededFields } from './query.ts';
 import { openOrderSource } from './source.ts';
 
@@ -101,6 +102,11 @@ export const produceReport = async (
       signal,
       progress: (done) => progress({ rows: Math.min(done, expectedRows), expectedRows }),
     };
+    // A report on one order that has rows has found that order.
+    const mayOmit =
+      !isOfDeskOnly(request) && (request.parameters.orderId === undefined || expectedRows === 0);
+    const omits = mayOmit && (await deps.hasUnreadTable?.());
+    const coverage = { ...source.coverage, ...(omits && { omitted: ['operational'] as const }) };
     const names = await readNames(deps.desk, request, file);
     const head: ReportHead = {
       title: kind.title,
@@ -108,7 +114,7 @@ export const produceReport = async (
       lines: headLines(request, viewer, names),
       names,
       document,
-      coverage: source.coverage,
+      coverage,
       letterhead: deps.letterhead,
     };
     const isTitled = kind.isList && (request.format === 'csv' || request.format === 'xlsx');
@@ -124,7 +130,7 @@ export const produceReport = async (
     await rename(partial, path);
     progress({ rows: written.rows, expectedRows });
     const contentType = contentTypes[request.format];
-    const { snapshotId, coverage } = source;
+    const { snapshotId } = source;
     return { ...written, path, expectedRows, contentType, snapshotId, coverage };
   } catch (error) {
     signal.throwIfAborted();

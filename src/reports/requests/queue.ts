@@ -54,14 +54,14 @@ export const runningReportsSql = `
 // Picks the next report. Among the owners (API clients or portal users) who have pending reports and are
 // below their concurrency limit, it prefers the owner with the fewest running reports, then the owner served
 // longest ago, and takes that owner's oldest report. A running report without a lease belongs to a dead
-// process and can be picked too.
+// process and can be picked too. The first attempt at a named report need not wait; see `Caller.reserves`.
 const pickSql = `
   WITH em_curso AS MATERIALIZED (${runningReportsSql})
   SELECT r.relatorio_id FROM relatorios r
   LEFT JOIN vez_relatorios v USING (cliente_id, solicitante)
   LEFT JOIN (SELECT cliente_id, solicitante, count(*) AS n FROM em_curso GROUP BY cliente_id, solicitante) c
     USING (cliente_id, solicitante)
-  WHERE (r.status_relatorio = 'na_fila' AND r.nao_antes <= $1
+  WHERE (r.status_relatorio = 'na_fila' AND (r.nao_antes <= $1 OR r.relatorio_id = $3::text AND r.tentativas = 0)
       OR r.status_relatorio = 'em_andamento' AND r.relatorio_id NOT IN (SELECT relatorio_id FROM em_curso))
     AND coalesce(c.n, 0) < $2
     AND ($3::text IS NULL OR r.relatorio_id = $3)

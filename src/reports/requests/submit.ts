@@ -19,7 +19,7 @@ import { type BodyDeps, parseReportBody, type ReportBody } from './body.ts';
 import { type EndingDeps, notifyEnd } from './complete.ts';
 import { dataVersion } from './data-version.ts';
 import { checkLimits, lockOwner, type ReportLimits } from './limits.ts';
-import { enqueueReportJob } from './queue.ts';
+import { enqueueReportJob, leaseSeconds } from './queue.ts';
 import { rightsFor } from './rights.ts';
 
 export type SubmitDeps = BodyDeps &
@@ -35,6 +35,8 @@ export type Caller = {
   readonly origin: 'api' | 'terminal';
   /** The CLI operator's reason for accessing a report that may belong to someone else. */
   readonly purpose?: string;
+  /** The caller will generate the report with its own settings, so workers leave it alone at first. */
+  readonly reserves?: boolean;
 };
 
 /**
@@ -117,7 +119,7 @@ const storeReport = async (deps: SubmitDeps, tx: Tx, asked: NewReport): Promise<
     },
   });
   if (reused) await notifyEnd(deps, tx, reused, now);
-  else await enqueueReportJob(deps.jobs, tx);
+  else await enqueueReportJob(deps.jobs, tx, caller.reserves ? { afterSeconds: leaseSeconds } : {});
   return {
     status: reused ? 200 : 202,
     location: `/v1/reports/${id}`,
@@ -143,9 +145,12 @@ const valuesOf = ({ id, caller, now, purpose, request, viewer, reuseKey, notify 
 
 const insertReport = async (tx: Tx, report: NewReport): Promise<Report> => {
   const { rows } = await tx.query<Report>(
-    `INSERT INTO relatorios (${columns}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $10)
+    `INSERT INTO relatorios (${columns}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
      RETURNING ${reportColumns}`,
-    valuesOf(report),
+    [
+      ...valuesOf(report),
+      new Date(report.now.getTime() + (report.caller.reserves ? leaseSeconds * 1_000 : 0)),
+    ],
   );
   return rows[0] as Report;
 };

@@ -95,6 +95,9 @@ const pdfHead = ({ title, lines, asOf, coverage, letterhead, document }: ReportH
   lines: [
     ...lines,
     `Abrange as ordens criadas até ${timeInBrazil.format(new Date(coverage.until))}, de: ${coverage.sources.map((source) => sourceNames[source]).join(', ')}`,
+    ...(coverage.omitted
+      ? ['Pode haver outras ordens, ainda não arquivadas, em um sistema que este relatório não consultou']
+      : []),
     `Pedido em ${timeInBrazil.format(asOf)}. Todos os horários são de Brasília (America/Sao_Paulo)`,
     ...(document
       ? [`Documento ${document.number}`, `Código de verificação ${document.code}, em ${document.url}`]
