@@ -15,6 +15,7 @@ import {
   choicesOf,
   companyFields,
   type EntryList,
+  formOf,
   recordOf,
   tablesOf,
   withInstrument,
@@ -77,6 +78,12 @@ export const person = (name: string, more: Typed = {}): Typed => ({
   ...more,
 });
 
+const submitted = (form: Row) => {
+  const record = withReservedActs(recordOf(tables, form), form, offered);
+  const violations = openQuestions(record, form, offered);
+  return { record, violations, open: violations.map(({ pointer }) => pointer.split('/').at(-1)) };
+};
+
 export type ByLaws = { kind?: string; people: Typed[]; rules: Typed[]; answers?: Typed };
 
 /** Fills in *Nova empresa*. Returns the record, and the last path segment of each question that is still open. */
@@ -94,12 +101,24 @@ export const enterByLaws = ({ kind = 'contrato_social', people, rules, answers =
     }
 
   const questions = reservedActFields(form, instrument, offered);
-  form = withInstrument(form, instrument, typeInto(questions, instrument, answers, choices()));
-  const record = withReservedActs(recordOf(tables, form), form, offered);
-  return {
-    record,
-    open: openQuestions(record, form, offered).map(({ pointer }) => pointer.split('/').at(-1)),
-  };
+  return submitted(withInstrument(form, instrument, typeInto(questions, instrument, answers, choices())));
+};
+
+/** Enters R's procuração in the company's editor, or edits the one on record. Returns what `enterByLaws` does. */
+export const editGrant = (stored: MandateCompany, typed: Typed) => {
+  const isNew = !stored.instruments?.some(({ kind }) => kind === 'procuracao');
+  let form = isNew ? addInstrument(tables, formOf(tables, stored), 'procuracao') : formOf(tables, stored);
+  const instrument = rowsIn(form.values, 'instruments').at(-1) as Row;
+  const choices = choicesOf(stored, offered);
+
+  if (isNew) {
+    form = addEntry(tables, form, 'people', instrument);
+    const row = rowsIn(form.values, 'people').at(-1) as Row;
+    form = withRow(form, 'people', row.id, typeInto(tables.people.fields, row, person('R'), choices));
+  }
+
+  const fields = [...tables.instruments.fields, ...reservedActFields(form, instrument, offered)];
+  return submitted(withInstrument(form, instrument, typeInto(fields, instrument, typed, choices)));
 };
 
 /** Fills in *Nova procuração* for the holders with these one-letter names. */

@@ -1,5 +1,14 @@
 import { expect, it } from 'vitest';
-import { type ByLaws, enterByLaws, enterGrant, person, signersOf, type Typed } from './paper-entry.ts';
+import { noAct } from '../src/pages/companies/editor/rows.ts';
+import {
+  type ByLaws,
+  editGrant,
+  enterByLaws,
+  enterGrant,
+  person,
+  signersOf,
+  type Typed,
+} from './paper-entry.ts';
 
 const acts = [
   'operate_account',
@@ -215,4 +224,30 @@ it('asks before it takes "all acts" for guarantees and real estate, or a special
     'realEstate',
     'prevails',
   ]);
+});
+
+const withAttorneys = enterByLaws(
+  estatuto(says('allowed'), { kind: 'dois-diretores-ou-diretor-com-procurador' }),
+).record;
+const directors = 'A+B A+C B+C';
+
+it('records a procuração for other matters in either form, and its holder signs nothing', () => {
+  const edited = editGrant(withAttorneys, { powers: [noAct] });
+  expect(edited.open).toEqual([]);
+
+  const reopened = editGrant(edited.record, { registry: '2º Tabelionato' }).record;
+  for (const record of [edited.record, reopened, enterGrant(withAttorneys, 'R', { powers: [noAct] })])
+    expect(signersOf(record, acts, 200_000)).toEqual(acts.map(() => directors));
+});
+
+it('asks a new or edited procuração for its acts, but not one that is untouched or being revoked', () => {
+  const general = editGrant(withAttorneys, { powers: ['*'], ...says('silent') });
+
+  expect(editGrant(withAttorneys, says('silent')).open).toEqual(['powers']);
+  expect(general.open).toEqual([]);
+  expect(signersOf(general.record, [loan, sell], 1)).toEqual(['A+B A+C A+R B+C B+R C+R', directors]);
+
+  expect(editGrant(general.record, {}).open).toEqual([]);
+  expect(editGrant(general.record, { revokedAt: '2026-02-01T12:00:00.000Z' }).open).toEqual([]);
+  expect(editGrant(general.record, { until: '2030-01-01' }).open).toEqual(['powers']);
 });

@@ -58,6 +58,7 @@ const enterCompany = async (): Promise<void> => {
   await box('Regra 2').getByLabel('Texto da cláusula').fill('Onerar imóveis depende dos sócios.');
 
   await button('Procuração').click();
+  await box('Instrumento 2').getByLabel('Poderes outorgados').selectOption('*');
   await add(2, 'Representante');
   await enterPerson(5, 'Paulo Bittencourt', cpfNumber(5), 'procurador');
   await add(2, 'Regra');

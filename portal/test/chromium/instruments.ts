@@ -64,6 +64,7 @@ export const instrumentTests = (): void => {
       .getByRole('row', { name: /Helena Prado, isoladamente/ })
       .waitFor();
     await button('Procuração').click();
+    await box('Instrumento 2').getByLabel('Poderes outorgados').selectOption('*');
     await add(2, 'Representante');
     await enter(2, 'Caio Dias');
     await add(2, 'Regra');

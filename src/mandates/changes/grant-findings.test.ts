@@ -12,7 +12,7 @@ const companyWith = (paper: object): Company =>
   checkEntry('companies', {
     cnpj: cnpjNumber(1),
     name: 'Aurora',
-    instruments: [{ id: 'p', kind: 'procuracao', issued: '2026-01-10', ...paper }],
+    instruments: [{ id: 'p', kind: 'procuracao', issued: '2026-01-10', powers: ['open_account'], ...paper }],
     people: [
       { cpf: ana, name: 'Ana', role: 'diretor' },
       { cpf: bia, name: 'Bia', role: 'diretor' },
@@ -33,10 +33,17 @@ it.each<[object, string[]]>([
   [{ until: '2027-01-10', grantedBy: [ana] }, ['grantors_insufficient']],
   [{ until: '2027-01-10', grantedBy: [ana, cpfNumber(9)] }, ['grantors_insufficient']],
   [{ until: '2027-01-10' }, ['grantors_missing']],
+  [{ until: '2027-01-10', grantedBy: [ana, bia], powers: undefined }, ['grant_unbounded']],
+  [{ powers: [] }, []],
 ])('tells the approver about a new procuração with %j', async (paper, codes) => {
   expect(await codesOf(null, companyWith(paper))).toEqual(codes);
 });
 
 it('says nothing about a procuração that is already on record', async () => {
-  expect(await codesOf(companyWith({}), companyWith({}))).toEqual([]);
+  const company = companyWith({ powers: undefined });
+  expect(await codesOf(company, company)).toEqual([]);
+});
+
+it('tells the approver when a change removes the acts of a procuração', async () => {
+  expect(await codesOf(companyWith({}), companyWith({ powers: undefined }))).toEqual(['grant_unbounded']);
 });

@@ -43,7 +43,11 @@ const instrumentSchema = z
       .max(20)
       .optional()
       .describe('Who signed a power of attorney for the company. A preview warns if they may not grant one.'),
-    powers: keys.optional().describe('The only acts that the holders of a power of attorney may sign.'),
+    powers: z
+      .array(key)
+      .max(100)
+      .optional()
+      .describe('The only acts that the holders of a power of attorney may sign. An empty list grants none.'),
     upTo: amount
       .optional()
       .describe('The ceiling per act, in reais, for the holders of a power of attorney.'),

@@ -10,7 +10,7 @@ import {
   SwitchField,
   TextField,
 } from '../../../parts/field.tsx';
-import { type Choices, type Field, textIn, textsIn, type Value, type Values } from './rows.ts';
+import { type Choices, type Field, isExclusive, textIn, textsIn, type Value, type Values } from './rows.ts';
 
 /** The context that the editor page provides to its form controls. */
 export type Editing = {
@@ -112,10 +112,10 @@ const Several = ({
           })}
           empty={shown.length > 1 ? '–' : undefined}
           value={value}
-          onChange={(chosen) => onChange(chosen === '*' ? ['*'] : unbundled(shown, index, chosen))}
+          onChange={(chosen) => onChange(isExclusive(chosen) ? [chosen] : unbundled(shown, index, chosen))}
         />
       ))}
-      {!shown.includes('') && !shown.includes('*') && (
+      {!shown.includes('') && !shown.some(isExclusive) && (
         <Button
           variant="subtle"
           size="compact-xs"

@@ -1,6 +1,6 @@
 import { instrumentKinds, periods } from '../../../../../src/shared/wording/mandates.ts';
 import { isoDay, plainDocument } from '../../../format.ts';
-import { type Field, type Item, optionsOf, type Row, textIn, type Values } from './rows.ts';
+import { type Field, type Item, noAct, optionsOf, type Row, textIn, type Values } from './rows.ts';
 import { roleFromTitle } from './titles.ts';
 
 /** The fields of instruments, representatives and approvals. */
@@ -73,7 +73,22 @@ export const instrumentFields: readonly Field[] = [
     label: 'Poderes outorgados',
     control: 'several',
     options: 'powers',
-    hint: 'Em branco: os que as regras derem',
+    required: true,
+    isWide: true,
+    first: [
+      { value: noAct, name: 'Nenhum destes atos: a procuração trata de outros assuntos' },
+      { value: '*', name: 'Todos os que o contrato social ou o estatuto admite a procuradores' },
+    ],
+    hint: ({ kind }) =>
+      kind === 'substabelecimento'
+        ? 'Em branco: os da procuração de que deriva'
+        : 'Só fica em branco se as regras desta procuração citarem os atos',
+    read: ({ powers: acts }) => ((acts as string[] | undefined)?.length === 0 ? noAct : acts),
+    write: (typed) => {
+      const acts = typed as string[];
+      if (acts.includes(noAct)) return { powers: [] };
+      return acts.includes('*') ? {} : { powers: acts };
+    },
   }),
   ofGrant({ name: 'upTo', label: 'Valor máximo', control: 'money', hint: 'Por ato' }),
   ofGrant({

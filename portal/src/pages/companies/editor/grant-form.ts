@@ -6,7 +6,7 @@ import type {
 } from '../../../../../src/client/openapi.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
-import { everyAct, instrumentFields, personFields, role } from './entry-fields.ts';
+import { instrumentFields, personFields, role } from './entry-fields.ts';
 import { doubtsIn, grantorsQuestion, isDoubt, termQuestion } from './grant-doubts.ts';
 import { reservedActs } from './reserved-acts.ts';
 import { carriedRules } from './revocation.ts';
@@ -14,6 +14,7 @@ import {
   type Field,
   fieldsFor,
   itemOf,
+  noAct,
   prefilledRow,
   type Row,
   textIn,
@@ -75,26 +76,7 @@ const instrumentField = (name: string, changes: Partial<Field> = {}): Field => (
   ...changes,
 });
 
-export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): Field[] => [
-  instrumentField('issued', { required: true }),
-  instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
-  instrumentField('upTo'),
-  { name: 'isOpenEnded', label: 'Por prazo indeterminado', control: 'flag' },
-  termQuestion,
-  instrumentField('powers', {
-    required: true,
-    isWide: true,
-    hint: (values) =>
-      textsIn(values, 'powers').some(Boolean)
-        ? undefined
-        : 'Uma procuração sem nenhum destes poderes não serve para assinar no banco, e não precisa ser cadastrada.',
-    first: everyAct,
-    write: (powers) => ((powers as string[]).includes('*') ? {} : { powers }),
-    follow: ({ values }, choices): Values => {
-      if (textsIn(values, 'powers').includes('*')) return { barred: reservedActs(choices) };
-      return previous ? {} : { barred: [] };
-    },
-  }),
+const signingFields = (previous: MandateInstrument | undefined): Field[] => [
   {
     name: 'barred',
     label: 'Atos vedados aos outorgados',
@@ -139,8 +121,34 @@ export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): F
     hint: 'Se a procuração prevê',
     when: (values) => !['', 'previous', 'alone', 'byLaws'].includes(textIn(values, 'way')),
   },
+];
+
+/** A field that does not apply to a paper that grants no act. */
+const ifGranting = (field: Field): Field => ({
+  ...field,
+  when: (values) => !textsIn(values, 'powers').includes(noAct) && (field.when?.(values) ?? true),
+});
+
+export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): Field[] => [
+  instrumentField('issued', { required: true }),
+  instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
+  instrumentField('upTo'),
+  { name: 'isOpenEnded', label: 'Por prazo indeterminado', control: 'flag' },
+  ifGranting(termQuestion),
+  instrumentField('powers', {
+    hint: (values) =>
+      textsIn(values, 'powers').includes(noAct)
+        ? 'A procuração fica no cadastro, e os outorgados não assinam nada por ela.'
+        : undefined,
+    follow: ({ values }, choices): Values => {
+      if (textsIn(values, 'powers').includes('*'))
+        return { barred: [...new Set([...textsIn(values, 'barred'), ...reservedActs(choices)])] };
+      return previous ? {} : { barred: [] };
+    },
+  }),
+  ...signingFields(previous).map(ifGranting),
   instrumentField('grantedBy'),
-  grantorsQuestion(grantorsNeeded),
+  ifGranting(grantorsQuestion(grantorsNeeded)),
   instrumentField('registry', { hint: 'Cartório, livro e folha' }),
   ...['from', 'title', 'delegatedFrom', 'id', 'document'].map((name) => instrumentField(name)),
 ];
@@ -193,9 +201,10 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
   const id = freeId(record);
   const rules = carriedRules(record, previous.id, id).filter(isPermitting);
   const acts = rules.flatMap(({ power }) => power);
+  // If the previous paper never said which acts it grants, the form asks.
   const powers =
     acts.length === 0 || acts.includes('*')
-      ? (previous.powers ?? '*')
+      ? (previous.powers ?? acts.find((act) => act === '*'))
       : [...new Set(acts)].filter((act) => previous.powers?.includes(act) ?? true);
   const [upTo] = [previous.upTo, soleRuleOf(rules)?.upTo].sort((one, other) => Number(one) - Number(other));
 
@@ -245,6 +254,8 @@ const rulesOf = (
   const carried = (previous ? carriedRules(record, previous.id, id) : [])
     .filter((rule) => !isBar(rule))
     .map((rule) => (rule.until === lastDay ? { ...rule, until: undefined } : rule));
+  if (powers?.length === 0) return carried.filter((rule) => !isPermitting(rule));
+
   const sole = soleRuleOf(carried);
   const scope = { power: powers ?? '*', upTo, instrument: id };
 

@@ -64,12 +64,15 @@ const rulesUnder = (form: Row, instrument: Row): Row[] =>
 
 const isProhibition = ({ values }: Row): boolean => ['forbid', 'mayForbid'].includes(textIn(values, 'kind'));
 
+const isPermitting = (rule: Row): boolean =>
+  !isProhibition(rule) && !['review', 'restricts'].includes(textIn(rule.values, 'kind')) && !rule.values.for;
+
 const isGeneral = (rule: Row): boolean => textsIn(rule.values, 'power').includes('*') && !isProhibition(rule);
 
 /** Returns the subjects to ask about: only a new instrument that gives all acts has any. */
 const askedOf = (form: Row, instrument: Row, offered: Offered) => {
   const { stored, values } = instrument;
-  const listsActs = isGrant(values) && textsIn(values, 'powers').some(Boolean);
+  const listsActs = isGrant(values) && textsIn(values, 'powers').some((act) => act && act !== '*');
   const givesPowers = isGrant(values) || textIn(values, 'kind') in authorities;
   const rules = rulesUnder(form, instrument);
   const isUnlimited = rules.some(isGeneral) || (values.kind === 'procuracao' && rules.every(isProhibition));
@@ -158,6 +161,26 @@ const lacksPrecedence = (form: Row, rule: MandateRule | undefined, row: Row): bo
       textsIn(row.values, 'power').some((act) => !textsIn(other.values, 'exceptPowers').includes(act)),
   );
 
+/**
+ * Whether a new or edited power of attorney leaves its acts unsaid. The API would then give its holders every act
+ * that the by-laws open to attorneys. A revocation is never held up.
+ */
+const lacksActs = (form: Row, instrument: Row): boolean => {
+  const { stored, edited, values } = instrument;
+  const inherits = values.kind === 'substabelecimento' && Boolean(values.delegatedFrom);
+  if (!isGrant(values) || inherits || values.revokedAt || textsIn(values, 'powers').some(Boolean))
+    return false;
+
+  const rules = rulesUnder(form, instrument);
+  const hasNewEntry = [...rowsIn(form.values, 'people'), ...rules].some(
+    (row) => row.values.instrument === values.id && row.stored?.instrument !== values.id,
+  );
+  if (stored && edited.length === 0 && !hasNewEntry) return false;
+
+  const permitting = rules.filter(isPermitting);
+  return permitting.length === 0 || permitting.some(isGeneral);
+};
+
 /** Returns the questions without which "all acts" could grant more than the paper does. */
 export const openQuestions = (record: MandateCompany, form: Row, offered: Offered): Violation[] => {
   const required = (path: string) => ({
@@ -179,8 +202,11 @@ export const openQuestions = (record: MandateCompany, form: Row, offered: Offere
         : [{ ...question, message: 'expected a rule for each of these acts' }];
     }),
   );
+  const ofGrants = rowsIn(form.values, 'instruments').flatMap((instrument, index) =>
+    lacksActs(form, instrument) ? [required(`instruments/${index}/powers`)] : [],
+  );
   const ofRules = rowsIn(form.values, 'rules').flatMap((row, index) =>
     lacksPrecedence(form, record.rules?.[index], row) ? [required(`rules/${index}/prevails`)] : [],
   );
-  return [...ofInstruments, ...ofRules];
+  return [...ofGrants, ...ofInstruments, ...ofRules];
 };

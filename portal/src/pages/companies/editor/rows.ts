@@ -99,6 +99,12 @@ export type Field = {
   readonly follow?: (row: Row, choices: Choices) => Values;
 };
 
+/** The choice of no act in a list of acts. No act has this key. */
+export const noAct = '(none)';
+
+/** Whether a choice in a list stands for all of its options or for none, and so excludes any other. */
+export const isExclusive = (choice: string): boolean => choice === '*' || choice === noAct;
+
 export const textIn = (values: Values, name: string): string => {
   const value = values[name];
   return typeof value === 'string' ? value : '';

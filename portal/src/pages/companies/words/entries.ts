@@ -80,7 +80,8 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
 /** Describes the acts and the ceiling of a power of attorney, and who granted it. */
 export const grantWords = ({ powers, upTo, grantedBy }: MandateInstrument, names: Names): string[] =>
   given([
-    powers && `só para ${named(powers, names)}`,
+    powers &&
+      (powers.length > 0 ? `só para ${named(powers, names)}` : 'não dá poderes para nenhum ato no banco'),
     upTo && `até ${reais(upTo)} por ato`,
     grantedBy && `outorgada por ${who(grantedBy, names)}`,
   ]);

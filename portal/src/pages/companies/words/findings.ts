@@ -33,6 +33,8 @@ const findings: Names = {
   prohibition_binds_all:
     'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
+  grant_unbounded:
+    'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
   grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
   grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la.',
