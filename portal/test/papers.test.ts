@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { noAct } from '../src/pages/companies/editor/rows.ts';
+import { violationWords } from '../src/words/violations.ts';
 import {
   type ByLaws,
   editGrant,
@@ -26,7 +27,12 @@ const seats = (...alternatives: Record<string, string>[]): Typed => ({
     roles: Object.entries(one).map(([role, count]) => ({ role, count })),
   })),
 });
-const says = (guarantees: string, realEstate = guarantees): Typed => ({ guarantees, realEstate });
+const says = (guarantees: string, realEstate = guarantees): Typed => ({
+  guarantees,
+  realEstate,
+  ...(guarantees === 'authorised' && { guaranteesBy: 'de quem o documento indica' }),
+  ...(realEstate === 'authorised' && { realEstateBy: 'de quem o documento indica' }),
+});
 
 const limitada = (names: string, kind: string, answers: Typed, ...more: Typed[]): ByLaws => ({
   people: inRole('administrador', names),
@@ -250,4 +256,26 @@ it('asks a new or edited procuração for its acts, but not one that is untouche
   expect(editGrant(general.record, {}).open).toEqual([]);
   expect(editGrant(general.record, { revokedAt: '2026-02-01T12:00:00.000Z' }).open).toEqual([]);
   expect(editGrant(general.record, { until: '2030-01-01' }).open).toEqual(['powers']);
+});
+
+it('names the act that a rule of its own leaves out', () => {
+  const sale = { kind: 'forbid', power: [sell] };
+  const { violations } = enterByLaws(limitada('AB', 'isoladamente', says('silent', 'own'), sale));
+
+  expect(violations.map(({ message }) => violationWords(message))).toEqual([
+    expect.stringContaining('Nenhuma regra cita “Onerar imóvel”'),
+  ]);
+});
+
+it('asks whose authorisation a clause needs, and keeps its words for the reviewer', () => {
+  const answers = { guarantees: 'authorised', realEstate: 'authorised' };
+  const long =
+    'de sócios que representem ao menos três quartos do capital social, reunidos em assembleia convocada para esse fim';
+  const entered = (more: Typed) => enterByLaws(limitada('AB', 'isoladamente', { ...answers, ...more }));
+  expect(entered({}).open).toEqual(['guaranteesBy', 'realEstateBy']);
+
+  const { record } = entered({ guaranteesBy: 'todos os demais sócios', realEstateBy: long });
+  const asked = record.rules?.flatMap(({ unless = [] }) => unless.map((id) => record.facts?.[id] ?? id));
+  expect(asked).toEqual(['autorização (todos os demais sócios)', `autorização ${long}`]);
+  expect(signersOf(record, [guarantee, sell], 1)).toEqual(['review', 'review']);
 });

@@ -6,7 +6,7 @@ export { parseOption } from './commands/options.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
 export { withPrecedenceByAmount } from './model/papers/by-amount.ts';
-export { isSameOffice } from './model/papers/compile-papers.ts';
+export { isSameOffice, wholeGroupOf } from './model/papers/compile-papers.ts';
 export { withPrecedence } from './model/precedence.ts';
 export { isRevoked } from './model/terms.ts';
 export { readAreaNames } from './records/reference-routes.ts';

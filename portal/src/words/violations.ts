@@ -59,7 +59,11 @@ const patterns: Patterns = [
   [/^expected an? (?:https )?URL/, () => 'Informe um endereço que comece com https://.'],
   [/^expected (?:an instant|a time) after/, () => 'O fim do período precisa vir depois do início.'],
   [/^expected one of (.+), found none/, () => 'Preencha pelo menos um dos campos abaixo.'],
-  [/^expected a rule for each of these acts/, () => 'Lance uma regra que cite cada um destes atos.'],
+  [
+    /^expected a rule for the act (.+)/,
+    (act) =>
+      `Nenhuma regra cita “${act}”. Lance a regra do documento para este ato; se ele não tem, lance uma que o proíba salvo autorização.`,
+  ],
   [/^allowed only with .* in a procuracao/, () => 'Só vale para uma regra de procuração.'],
   [
     /^a restriction in words on the holders/,

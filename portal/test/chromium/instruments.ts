@@ -45,6 +45,18 @@ const firstPixel = () =>
 
 /** These tests run in order, and each continues with the company record as the previous test left it. */
 export const instrumentTests = (): void => {
+  it('says that a company form holds an unsent draft, and discards it on request', async () => {
+    await as('Ana Moreira', '/empresas/nova');
+    await page.getByLabel('Razão social').fill('Abandonada Ltda');
+    await page.reload();
+    await button('Descartar rascunho').click();
+    expect(await page.getByLabel('Razão social').inputValue()).toBe('');
+
+    await page.reload();
+    expect(await page.getByLabel('Razão social').inputValue()).toBe('');
+    expect(await button('Descartar rascunho').count()).toBe(0);
+  });
+
   it('lets the user enter a legal instrument next to its PDF, and previews who could sign', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Moinho Boa Vista Ltda');

@@ -158,6 +158,15 @@ describe('the preview of a first record', () => {
   const [rule] = record.rules;
   const guarantee = ['sign_guarantee'];
 
+  it('still shows who gained the power to sign after the record is stored', async () => {
+    const content = { ...record, cnpj: cnpjNumber(19) } as Company;
+    await desk.apply({ companies: [content] });
+
+    const deps = { db: desk.db, partners: desk.parts.partners, usesStored: () => true };
+    const [shown] = await previewRecords(deps, [{ kind: 'companies', content, basedOn: 0 }], now, true);
+    expect(shown?.gains).toEqual(['Nuno Reis']);
+  });
+
   it.each<[string, object, (string | null)[]]>([
     ['nothing', {}, []],
     ['a suspension for one power', { people: [{ ...nuno, suspended: guarantee }] }, guarantee],

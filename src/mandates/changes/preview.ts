@@ -273,8 +273,10 @@ const companyImpact = async (
     return withAccess(mandateOf(own, await readHoldings(own, read)), own.content, channels);
   };
   // A branch without a record uses its head office's mandate, so compare its first record with that mandate.
+  // Once the change is approved, the company's own stored record is no earlier state.
+  const others: typeof stored = async (cnpj) => (cnpj === after.cnpj ? null : stored(cnpj));
   const inForce =
-    before ?? (served ? null : ((await readOwnOrHeadOffice(after.cnpj, stored))?.content ?? null));
+    before ?? (served ? null : ((await readOwnOrHeadOffice(after.cnpj, others))?.content ?? null));
   const old = { ...(await compiled(inForce, stored)), ...served };
   const next = await compiled(after, async (cnpj) => proposed.get(cnpj) ?? stored(cnpj));
   const idOf = openIds();

@@ -104,6 +104,19 @@ const record = (document: string, change: Partial<CivilRecord> = {}): CivilRecor
 const seventeen = { birthdays: { sixteenth: past, eighteenth: future } };
 
 describe('a company', () => {
+  it('the chosen signers may sign for a company that represents the party', async () => {
+    const powers: Partial<PartyPowers> = {
+      version: 2,
+      representatives: [
+        { document: 'ana', name: 'Ana', reservations: [] },
+        { document: 'holding', name: 'Holding', reservations: [], company: true },
+      ],
+      ...directors({ person: 'holding' }),
+      rules: [rule(director), { ...rule({ id: 'ana', mandatory: ['ana'] }), id: 'own', for: 'holding' }],
+    };
+    expect((await company(powers, { request: { signers: ['ana'] } })).verdict).toBe('quorum');
+  });
+
   it("an order waits for the powers partner if the quorum engine rejects the company's signing powers as invalid", async () => {
     expect(await company(directors({ person: 'somebody else' }))).toMatchObject({
       verdict: 'undetermined',

@@ -17,7 +17,7 @@ import type { OrderFacts, PartyFacts, PartyPowers } from './facts.ts';
 import type { LimitUse } from './period-limits.ts';
 import { personFailure, personInput } from './person-input.ts';
 import { companyInput } from './quorum-input.ts';
-import { signersOf } from './signers.ts';
+import { decideAmong, signersOf } from './signers.ts';
 
 type DecisionFacts = {
   orderKey: string;
@@ -158,20 +158,19 @@ const partyDecision = async (
   const { output } = decided;
   const chosen = request.signers ? new Set(request.signers.map(idOf)) : null;
   const signers = await signersOf(decide, input, output, chosen);
-  // True if the company has a quorum, but the signers chosen in the order are not enough.
+  // If the company has a quorum but the chosen signers do not, a review may still give them one.
   const isShort = output.verdict === 'quorum' && signers.size === 0;
+  const { verdict } = isShort ? await decideAmong(decide, input, chosen) : output;
+  const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(output);
+
   const lapsed = withoutUsableGrant(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
   return {
     party,
     name: facts.names.get(party.document) ?? null,
-    verdict: isShort ? 'no_quorum' : output.verdict,
+    verdict,
     reasons: output.reasons,
-    failureReason: isShort
-      ? 'signers_not_enough'
-      : output.verdict === 'no_quorum'
-        ? failureReasonOf(output)
-        : null,
+    failureReason: verdict === 'no_quorum' ? failureReason : null,
     participants: people.map((person) => {
       const found = status.get(person.id);
       return {

@@ -6,13 +6,32 @@ import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
  */
 export const maxListed = 1_000;
 
+type Decide = (input: QuorumInput) => Promise<{ output: QuorumOutput } | null>;
+
+/** Decides as if only the chosen people were available. The others are suspended, because a majority still counts them. */
+export const decideAmong = async (
+  decide: Decide,
+  input: QuorumInput,
+  chosen: ReadonlySet<string> | null,
+): Promise<QuorumOutput> => {
+  const people = input.people.map((person) =>
+    !chosen || person.company || chosen.has(person.id)
+      ? person
+      : { ...person, reservations: [{ kind: 'suspended' as const }] },
+  );
+
+  const decided = await decide({ ...input, people, limit: maxListed });
+  if (!decided) throw new Error('the engine rejected an input that it previously accepted');
+  return decided.output;
+};
+
 /**
  * Returns the people to ask for a signature: everyone in a valid combination. If the order names its signers
  * (`chosen`, opaque ids), only combinations made up entirely of them count. Empty if there is no such
  * combination.
  */
 export const signersOf = async (
-  decide: (input: QuorumInput) => Promise<{ output: QuorumOutput } | null>,
+  decide: Decide,
   input: QuorumInput,
   output: QuorumOutput,
   chosen: ReadonlySet<string> | null,
@@ -20,13 +39,5 @@ export const signersOf = async (
   const { total, minimal } = output.coalitions;
   if (output.verdict !== 'quorum') return new Set();
   if (!chosen && total === minimal.length) return new Set(minimal.flat());
-  // Suspend the other people instead of removing them, because majority rules still count them.
-  const people = chosen
-    ? input.people.map((person) =>
-        chosen.has(person.id) ? person : { ...person, reservations: [{ kind: 'suspended' as const }] },
-      )
-    : input.people;
-  const decided = await decide({ ...input, people, limit: maxListed });
-  if (!decided) throw new Error('the engine rejected an input that it previously accepted');
-  return new Set(decided.output.coalitions.minimal.flat());
+  return new Set((await decideAmong(decide, input, chosen)).coalitions.minimal.flat());
 };

@@ -17,6 +17,7 @@ import { relativeDoubtOf } from './relatives.ts';
 import { among, relevanceOf } from './relevance.ts';
 import { type BoundResolution, evaluatedMembership, reservationAt } from './resolution.ts';
 import { resolutionSchema } from './review.ts';
+import { twinKey } from './twins.ts';
 
 const named = z.object({ id: z.string(), name: z.string() });
 
@@ -199,6 +200,15 @@ const openQuestions = (party: Party, input: QuorumInput, conditionalSigners?: re
   return conditionalSigners && relevant.length === 0 ? all : relevant;
 };
 
+/** Asks once about a reservation that a renewal repeats. The answer is then bound to both grants. */
+const withoutTwins = (input: QuorumInput, questions: readonly Open[]): Open[] => {
+  const keyOf = (question: Open): unknown =>
+    question.kind === 'reservation' && question.group
+      ? twinKey(input, { person: question.person.id, group: question.group.id, about: question.about })
+      : question;
+  return [...Map.groupBy(questions, keyOf).values()].flatMap((same) => same.slice(0, 1));
+};
+
 const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswer[]): Question['earlier'] => {
   const personId = 'person' in question ? question.person.id : undefined;
   const groupId = 'group' in question ? question.group?.id : undefined;
@@ -222,24 +232,51 @@ const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswe
   };
 };
 
+/** Whether a party has a quorum, but the signers that the order names form one only after a review. */
+const awaitsChosen = ({ verdict, decision }: Party): boolean =>
+  verdict === 'undetermined' && decision.verdict === 'quorum';
+
+const readChosen = async (db: OrdersDeps['db'], orderKey: string): Promise<string[]> => {
+  const { rows } = await db.query<{ signers: string[] | null }>(
+    `SELECT pedido->'signers' AS signers FROM envelopes WHERE envelope_id = $1`,
+    [orderKey],
+  );
+  return rows[0]?.signers ?? [];
+};
+
 /** The open questions of each party. */
-const questionsOf = ({ parties, signing }: OrderView, inputs: readonly QuorumInput[]): Open[][] =>
-  parties.map((party, index) => {
+const questionsOf = async (
+  db: OrdersDeps['db'],
+  { orderKey, parties, signing }: OrderView,
+  inputs: readonly QuorumInput[],
+): Promise<Open[][]> => {
+  const chosen = parties.some(awaitsChosen) ? await readChosen(db, orderKey) : [];
+
+  return parties.map((party, index) => {
     const input = inputs[index];
     const ofSignatures = (signing?.hold?.questions ?? [])
       .filter((question) => question.party === index)
       .map(({ fact, text }): Open => ({ kind: 'fact', fact, text, about: hashOf({ fact }) }));
     const conditional = signing?.hold?.conditionalSigners?.find((one) => one.party === index);
-    return [...ofSignatures, ...(input ? openQuestions(party, input, conditional?.people) : [])];
+    const own = party.people.filter(({ document }) => chosen.includes(document)).map(({ id }) => id);
+    const people = awaitsChosen(party) ? [...own, ...(conditional?.people ?? [])] : conditional?.people;
+    return [...ofSignatures, ...(input ? withoutTwins(input, openQuestions(party, input, people)) : [])];
   });
+};
 
-/** Returns a digest of an order's review questions, which changes when one is added, removed or reworded. */
-export const questionsDigest = (order: OrderView, inputs: readonly QuorumInput[]): string =>
+const digestOf = (byParty: readonly Open[][]): string =>
   hashOf(
-    questionsOf(order, inputs).map((open) =>
+    byParty.map((open) =>
       open.map((question) => [question.about, 'person' in question ? question.person.id : null]),
     ),
   );
+
+/** Returns a digest of an order's review questions, which changes when one is added, removed or reworded. */
+export const questionsDigest = async (
+  db: OrdersDeps['db'],
+  order: OrderView,
+  inputs: readonly QuorumInput[],
+): Promise<string> => digestOf(await questionsOf(db, order, inputs));
 
 const readDetails = async (db: OrdersDeps['db'], orderKey: string, document: string) => {
   const { rows } = await db.query<{ details: GuarantorDetails }>(
@@ -259,12 +296,12 @@ export const reviewQuestions = async (
   order: OrderView,
 ): Promise<z.output<typeof questionsSchema>> => {
   const inputs = await loadInputs(db, order.orderKey);
+  const byParty = await questionsOf(db, order, inputs);
   const result: z.output<typeof questionsSchema> = {
     questions: [],
-    digest: questionsDigest(order, inputs),
+    digest: digestOf(byParty),
     documents: [],
   };
-  const byParty = questionsOf(order, inputs);
   for (const [index, party] of order.parties.entries()) {
     const open = byParty[index] ?? [];
     if (open.length === 0) continue;

@@ -6,6 +6,7 @@ import type { OrderView } from '../view/schema.ts';
 import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
 import { relativeDoubtOf } from './relatives.ts';
 import type { Resolution } from './review.ts';
+import { twinKey } from './twins.ts';
 
 /**
  * A reviewer's answer with the hash of the item that the reviewer saw. Signing powers are read again before
@@ -172,7 +173,32 @@ export const checkResolutions = (
   violations.push(...repeated(settlements));
   if (violations.length === 0)
     violations.push(...inputs.flatMap((input, party) => unreadable(input, party, bound)));
-  return { violations, bound };
+
+  const answered = new Set(bound.map((one) => `${one.party} ${doubtKey(one)}`));
+  const twins = bound
+    .flatMap((one) => twinsOf(order, inputs, one))
+    .filter((one) => !answered.has(`${one.party} ${doubtKey(one)}`));
+  return { violations, bound: [...bound, ...twins] };
+};
+
+/** Returns an answer to a reservation once for each open reservation that is the same question. */
+const twinsOf = (
+  order: OrderView,
+  inputs: readonly QuorumInput[],
+  answer: BoundResolution,
+): BoundResolution[] => {
+  const input = inputs[answer.party];
+  if (!input || answer.kind !== 'reservation' || answer.group === undefined) return [];
+
+  const key = twinKey(input, { ...answer, group: answer.group });
+  return (order.parties[answer.party]?.decision.memberships ?? []).flatMap(({ person, group, reasons }) =>
+    reasons.flatMap((reason) => {
+      if (reason.code !== 'other' || person !== answer.person) return [];
+      const found = reservationAt(input, { person, group }, reason.reservation);
+      const isTwin = found && twinKey(input, { person, group, about: hashOf(found) }) === key;
+      return isTwin ? [{ ...answer, group, reservation: reason.reservation }] : [];
+    }),
+  );
 };
 
 /** Binds a resolution to the doubt that it answers, or returns a violation. */

@@ -45,7 +45,7 @@ export const bindResolutions = async (
   digest?: string,
 ): Promise<BoundResolution[]> => {
   const inputs = await loadInputs(db, order.orderKey);
-  if (digest !== undefined && digest !== questionsDigest(order, inputs))
+  if (digest !== undefined && digest !== (await questionsDigest(db, order, inputs)))
     throw new Problem('conflict', 'The questions have changed since they were read. Read them again.');
   const { violations, bound } = checkResolutions(order, inputs, settlements);
   if (violations.length > 0) throw refused(violations);

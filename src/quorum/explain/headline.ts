@@ -140,6 +140,7 @@ export const pendingSummary = (scene: Scene): Summary => {
   if (has('source_unavailable') || isRegistryDown)
     return { headline: say.sourceUnavailable, details: [say.technicalFailure] };
   const details = [say.notARefusal];
+  if (output.verdict === 'quorum') return { headline: say.chosenNeedReview, details };
   const power = scene.input.context?.unknownGuarantorPower;
   if (typeof power === 'string' && has('unread_restriction'))
     return { headline: say.unknownGuarantorPower(printable(power)), details };

@@ -83,6 +83,7 @@ export const presentationEnglish: PresentationWording = {
   overlap: 'The rule requires different people, and there are too few',
   notEnough: 'The eligible people do not form a quorum',
   chosenNotEnough: 'The signers named in the order do not form a quorum',
+  chosenNeedReview: 'The signers named in the order may sign only if a reviewer confirms it',
   addSigner: (name) => `Add ${name} to the signers of the order`,
   thenSign: (names) => `Then ${signs(names)}`,
 

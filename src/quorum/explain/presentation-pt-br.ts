@@ -97,6 +97,7 @@ export const presentationPtBr = {
   overlap: 'A regra pede pessoas diferentes, e não há o bastante',
   notEnough: 'As pessoas habilitadas não completam o quórum',
   chosenNotEnough: 'Os signatários indicados na ordem não completam o quórum',
+  chosenNeedReview: 'Os signatários indicados na ordem só assinam se um revisor confirmar',
   addSigner: (name: string) => `Incluir ${name} entre os signatários da ordem`,
   thenSign: (names: readonly string[]) => `Então ${names.length > 1 ? 'assinam' : 'assina'} ${all(names)}`,
 

@@ -35,7 +35,7 @@ const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] 
 const sufficientRemedies = (scene: Scene): Remedy[] => {
   const { output, verdict, party, rows } = scene;
   if (verdict === 'quorum') return [];
-  if (output.verdict === 'quorum') return missingSigners(scene);
+  if (output.verdict === 'quorum') return verdict === 'no_quorum' ? missingSigners(scene) : [];
   const isOpen = output.reasons.some((one) =>
     ['source_unavailable', 'unread_restriction', 'forbidden'].includes(one),
   );

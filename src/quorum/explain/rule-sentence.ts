@@ -1,5 +1,5 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { Alternative, Rule } from '../contract.ts';
+import type { Alternative, Requirement, Rule } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
@@ -30,11 +30,24 @@ const bandText = ({ say, words }: Naming, { band }: Rule): string[] => {
   return min === null && max === null ? [] : [say.rule.band(min, max)];
 };
 
+/** Describes the requirements. Each power of attorney has its own group, so those with one name are added up. */
+const seatsText = ({ say, group }: Naming, { requires = [], counting }: Alternative): string[] => {
+  const headsOf = ({ min, by }: Requirement): number =>
+    typeof min === 'number' && by !== 'weight' && counting !== 'cumulative' ? min : 0;
+  const texts = requires.map((one) => {
+    const name = group(one.group);
+    const same = requires.filter((other) => group(other.group) === name);
+    const min = headsOf(one) > 0 ? same.reduce((sum, other) => sum + headsOf(other), 0) : one.min;
+    return say.rule.requirement({ ...one, min }, name);
+  });
+  return [...new Set(texts)];
+};
+
 const alternativeText = (scene: Naming, rule: Rule, alternative: Alternative): string => {
-  const { say, names, group, fact } = scene;
-  const { requires = [], mandatory = [], needs = [], excludesRequester } = alternative;
+  const { say, names, fact } = scene;
+  const { mandatory = [], needs = [], excludesRequester } = alternative;
   return [
-    say.all([...names(mandatory), ...requires.map((one) => say.rule.requirement(one, group(one.group)))]),
+    say.all([...names(mandatory), ...seatsText(scene, alternative)]),
     ...(isSingle(alternative) ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
@@ -77,7 +90,7 @@ const demandOf = (naming: Naming, rule: Rule): string => {
     return withFullStop([say.rule.prohibition, ...bandText(naming, rule), ...unless].join(', '));
   }
 
-  const alternatives = (rule.alternatives ?? []).map((one) => alternativeText(naming, rule, one));
+  const alternatives = [...new Set(rule.alternatives?.map((one) => alternativeText(naming, rule, one)))];
   if (alternatives.length === 0) return say.rule.nobody;
   return rule.for === undefined
     ? say.rule.sentence(alternatives, 0)

@@ -25,8 +25,8 @@ export type Scene = Facts & {
   rows: RowWording;
   party: PartyContext;
   /**
-   * The party's verdict. Even if the engine found a quorum, this is `no_quorum` if the signers named in the
-   * order do not form one.
+   * The party's verdict. If the engine found a quorum and the order names its signers, this is the verdict
+   * among those.
    */
   verdict: QuorumOutput['verdict'];
   /** The combinations that may sign; empty without a quorum. */
@@ -42,10 +42,12 @@ const collators = { 'pt-BR': new Intl.Collator('pt-BR'), en: new Intl.Collator('
 
 const none = { total: 0, totalExact: true, minimal: [] };
 
-/** The combinations that may sign. If the order names its signers, only combinations among them count. */
-const coalitionsOf = ({ input, output }: Facts, { chosen }: PartyContext): Scene['coalitions'] => {
-  if (output.verdict !== 'quorum') return none;
-  if (!chosen) return output.coalitions;
+/** The verdict and the combinations that may sign. If the order names its signers, only combinations among them count. */
+const outcomeOf = (
+  { input, output }: Facts,
+  { chosen }: PartyContext,
+): Pick<Scene, 'verdict' | 'coalitions'> => {
+  if (output.verdict !== 'quorum' || !chosen) return output;
   // People whom the order does not name are suspended, not removed, so that a majority is still counted over
   // all members.
   const people = input.people.map((person) =>
@@ -53,19 +55,19 @@ const coalitionsOf = ({ input, output }: Facts, { chosen }: PartyContext): Scene
       ? person
       : { ...person, reservations: [{ kind: 'suspended' as const }] },
   );
-  return decideUnhashed({ ...input, people }).coalitions;
+  return decideUnhashed({ ...input, people });
 };
 
 export const sceneOf = (facts: Facts, wording: Pick<Scene, 'say' | 'rows'>, party: PartyContext): Scene => {
-  const { input, output, person } = facts;
+  const { input, person } = facts;
   const { compare } = collators[wording.say.locale === 'en' ? 'en' : 'pt-BR'];
-  const coalitions = coalitionsOf(facts, party);
+  const { verdict, coalitions } = outcomeOf(facts, party);
   return {
     ...facts,
     ...wording,
     party,
-    verdict: output.verdict === 'quorum' && coalitions.total === 0 ? 'no_quorum' : output.verdict,
-    coalitions,
+    verdict,
+    coalitions: verdict === 'quorum' ? coalitions : none,
     rules: toVersion2(input).rules.filter((rule) => rule.effect !== 'forbid' && ruleApplies(rule, input)),
     names: (ids) => ids.map(person).sort(compare),
     compare,

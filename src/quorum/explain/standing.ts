@@ -98,7 +98,12 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     }
     const lost = reach(id) === 'outside' ? lostPowers(scene, scene.rows, id) : [];
     if (lost.length > 0) return ['blocked', ...lost];
-    if (verdict === 'undetermined' && (isImpeded(scene) || hasUnreadRule || reach(id) === 'counts'))
+    const isLeftOut = output.verdict === 'quorum' && party.chosen?.includes(id) === false;
+    if (
+      verdict === 'undetermined' &&
+      !isLeftOut &&
+      (isImpeded(scene) || hasUnreadRule || reach(id) === 'counts')
+    )
       return ['uncertain', say.note.pending];
     if (reach(id) === 'outside') return ['not_needed', say.note.outside];
     if (companies.has(id)) return ['not_needed', say.note.company];

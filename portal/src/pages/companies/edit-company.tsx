@@ -68,11 +68,16 @@ const useProposal = ({ view, templates }: Props) => {
   const navigate = useNavigate();
   const { cnpj } = useSearch({ strict: false });
   const tables = useMemo(() => tablesOf(templates), [templates]);
-  const { state, setState, forget } = useDraft(`cadastro ${view?.record.cnpj} ${view?.version}`, () => ({
+  const initial = () => ({
     form: view ? formOf(tables, view.record) : newForm(tables, cnpj),
     reason: '',
     proof: '',
-  }));
+  });
+  const { state, setState, forget, wasRestored } = useDraft(
+    `cadastro ${view?.record.cnpj} ${view?.version}`,
+    initial,
+  );
+  const [isRestored, setRestored] = useState(wasRestored);
   const typed = recordOf(tables, state.form);
   const offered = useOffered(typed.cnpj, view?.documents ?? [], templates);
   const record = withReservedActs(typed, state.form, offered);
@@ -100,7 +105,23 @@ const useProposal = ({ view, templates }: Props) => {
   );
 
   const change = (part: Partial<typeof state>): void => setState({ ...state, ...part });
-  return { ...state, tables, record, offered, send, submit, violations, change };
+  const discard = (): void => {
+    setState(initial());
+    forget();
+    setMissing([]);
+    setRestored(false);
+  };
+  return {
+    ...state,
+    tables,
+    record,
+    offered,
+    send,
+    submit,
+    violations,
+    change,
+    discard: isRestored ? discard : undefined,
+  };
 };
 
 /**
@@ -113,10 +134,11 @@ const addedFile = (before: MandateCompany | undefined, { instruments = [] }: Man
   )?.document;
 
 const Editor = ({ view, templates }: Props) => {
-  const { form, reason, proof, tables, record, offered, send, submit, violations, change } = useProposal({
-    view,
-    templates,
-  });
+  const { form, reason, proof, tables, record, offered, send, submit, violations, change, discard } =
+    useProposal({
+      view,
+      templates,
+    });
   const [shown, show] = useState(record.instruments?.find((one) => one.document)?.document);
   const choices = choicesOf(record, offered);
   const facts = Object.fromEntries(choices.facts.map(({ value, name }) => [value, name]));
@@ -137,6 +159,7 @@ const Editor = ({ view, templates }: Props) => {
             actions={<MoreFields {...own} of="Empresa" />}
             panel={<Proposal record={record} shown={shown} busy={send.busy} />}
           >
+            {discard && <RestoredDraft onDiscard={discard} />}
             <Refusal problem={send.problem} violations={violations} isNew={!view} />
             <RowFields {...own} />
             <InstrumentBoxes
@@ -171,6 +194,14 @@ const Editor = ({ view, templates }: Props) => {
     </EditingContext>
   );
 };
+
+const RestoredDraft = ({ onDiscard }: { onDiscard: () => void }) => (
+  <Notice tone="warn" title="Este é um rascunho que você não enviou">
+    <Button variant="default" size="xs" onClick={onDiscard}>
+      Descartar rascunho
+    </Button>
+  </Notice>
+);
 
 const Refusal = ({
   problem,

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { isDecided } from '../../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../../test/services/document-numbers.ts';
 import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../../../test/services/mandates.ts';
 import { eraseFromMandates } from '../../erasure.ts';
@@ -196,4 +197,74 @@ it('sends a mortgage to review if guarantees are forbidden, until a rule names t
   const mortgage = { ...anyAdministrator, power: 'encumber_real_estate', prevails: false };
   await desk.apply({ companies: [{ ...company, rules: [...rules, mortgage] }] });
   expect(await signers(company, 'encumber_real_estate')).toHaveLength(1);
+});
+
+it('an order that names conditional attorneys is reviewed, with each question once while a renewal overlaps', async () => {
+  const cnpj = cnpjNumber(8);
+  const papers = ['antiga', 'nova'];
+  const reservations = ['Só a conta 1234-5.'];
+  await desk.apply({
+    companies: [
+      {
+        cnpj,
+        name: 'Iório',
+        instruments: papers.map((id) => ({ id, kind: 'procuracao' })),
+        people: [
+          person(80, 'Alice', 'administrador'),
+          ...papers.flatMap((instrument) =>
+            ['Paulo', 'Queila', 'Rui'].map((name, n) =>
+              person(81 + n, name, 'procurador', { instrument, reservations }),
+            ),
+          ),
+        ],
+        rules: [
+          anyAdministrator,
+          ...papers.map((instrument) => ({
+            power: 'open_account',
+            signers: [{ procurador: 2 }],
+            instrument,
+          })),
+        ],
+      },
+    ],
+  });
+  const as = await desk.token('*', 'orders:read orders:review mandates:read');
+  const named = (...people: number[]) =>
+    desk.orderFor(cnpj, { power: 'open_account', signers: people.map((n) => cpfNumber(n)) });
+
+  const reviewed = async (outcome: string) => {
+    const order = await named(81, 82);
+    expect(order.waiting).toMatchObject({ reason: 'needs_review' });
+    expect(order.parties[0]?.presentation).toMatchObject({
+      verdict: 'undetermined',
+      rule: 'A regra pede 1 pessoa do grupo administrador, isoladamente; ou 2 pessoas do grupo procurador, em conjunto.',
+    });
+
+    const path = `/v1/orders/${order.orderKey}/review`;
+    type Asked = { person: { id: string; name: string }; group: { id: string }; reservation: number };
+    const { questions, digest } = (
+      await desk.call<{ questions: Asked[]; digest: string }>('GET', path, { as })
+    ).body;
+    expect(questions.map((one) => one.person.name).sort()).toEqual(['Paulo', 'Queila']);
+
+    const settlements = questions.map((one) => ({
+      kind: 'reservation',
+      party: 0,
+      person: one.person.id,
+      group: one.group.id,
+      reservation: one.reservation,
+      outcome,
+    }));
+    const body = { reason: 'Conferida a conta.', evidence: 'Procuração', settlements, digest };
+    expect((await desk.call('POST', path, { as, body })).status).toBe(202);
+    return desk.until(order.orderKey, isDecided, { as });
+  };
+
+  const { parties } = await reviewed('does_not_apply');
+  expect(parties[0]?.people.flatMap(({ name, signer }) => (signer ? name : [])).sort()).toEqual([
+    'Paulo',
+    'Queila',
+  ]);
+  expect((await reviewed('applies')).failureReason).toBe('signers_not_enough');
+  expect((await named(81)).failureReason).toBe('signers_not_enough');
 });

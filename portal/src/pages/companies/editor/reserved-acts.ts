@@ -14,11 +14,13 @@ type Offered = Pick<Choices, 'powers'>;
 const subjects = [
   {
     name: 'guarantees',
+    whose: 'Quem autoriza as garantias?',
     label: 'O que o documento diz sobre fiança, aval e outras garantias a terceiros?',
     acts: ['sign_guarantee'],
   },
   {
     name: 'realEstate',
+    whose: 'Quem autoriza os atos sobre imóveis?',
     label: 'O que o documento diz sobre vender ou onerar imóveis?',
     acts: ['sell_real_estate', 'encumber_real_estate'],
   },
@@ -36,6 +38,17 @@ export const reservedActs = (offered: Offered): string[] => subjectsOf(offered).
 const authorities: Readonly<Record<string, string>> = {
   contrato_social: 'dos sócios',
   estatuto: 'do conselho ou da assembleia',
+};
+
+/** What clauses usually say in place of those words. */
+const usualAuthorities: Readonly<Record<string, readonly string[]>> = {
+  contrato_social: [
+    'de todos os sócios',
+    'de sócios com a maioria do capital',
+    'de sócios com três quartos do capital',
+    'dos sócios',
+  ],
+  estatuto: ['do conselho de administração', 'da assembleia geral', 'do conselho ou da assembleia'],
 };
 
 const answersOf = (kind: string): Record<string, string> => ({
@@ -56,7 +69,7 @@ const hintOf = (kind: string, answer: string): string | undefined => {
   if (answer !== 'silent' && answer !== 'authorised') return undefined;
 
   const sole = kind === 'contrato_social' ? ' Se o único sócio é quem administra, escolha “permite”.' : '';
-  return `Cada ordem espera a autorização ${authorities[kind]}, que um revisor confere.${sole}`;
+  return `Cada ordem espera a autorização${answer === 'silent' ? ` ${authorities[kind]}` : ''}, que um revisor confere.${sole}`;
 };
 
 const rulesUnder = (form: Row, instrument: Row): Row[] =>
@@ -82,30 +95,60 @@ const askedOf = (form: Row, instrument: Row, offered: Offered) => {
 
 export const reservedActFields = (form: Row, instrument: Row, offered: Offered): Field[] => {
   const kind = textIn(instrument.values, 'kind');
-  return askedOf(form, instrument, offered).map(({ name, label }) => ({
-    name,
-    label,
-    control: 'choice',
-    required: true,
-    isWide: true,
-    options: optionsOf(answersOf(kind)),
-    hint: (values) => hintOf(kind, textIn(values, name)),
-  }));
+  return askedOf(form, instrument, offered).flatMap(({ name, label, whose }): Field[] => [
+    {
+      name,
+      label,
+      control: 'choice',
+      required: true,
+      isWide: true,
+      options: optionsOf(answersOf(kind)),
+      hint: (values) => hintOf(kind, textIn(values, name)),
+    },
+    {
+      name: `${name}By`,
+      label: whose,
+      control: 'choice',
+      required: true,
+      isWide: true,
+      options: (usualAuthorities[kind] ?? []).map((value) => ({ value, name: `Autorização ${value}` })),
+      other: 'Nas palavras da cláusula…',
+      hint: 'O revisor lê estas palavras em cada ordem.',
+      when: (values) => values[name] === 'authorised' && kind in authorities,
+    },
+  ]);
 };
 
 /** Returns an instrument's answer, or nothing if its kind has changed and no longer offers that one. */
 const answerOf = ({ values }: Row, name: string): string =>
   textIn(values, name) in answersOf(textIn(values, 'kind')) ? textIn(values, name) : '';
 
+const wordsOf = ({ values }: Row, name: string): string => textIn(values, `${name}By`).trim();
+
+/** Returns the authorisation that a reviewer is asked about, in the clause's words if it has any. */
+const authorisationOf = (instrument: Row, name: string): string => {
+  const typed = answerOf(instrument, name) === 'authorised' ? wordsOf(instrument, name) : '';
+  const words = (typed || (authorities[textIn(instrument.values, 'kind')] ?? '')).replace(
+    /^autorização\s+/i,
+    '',
+  );
+  return /^d[aeo]s?\s/i.test(words) ? `autorização ${words}` : `autorização (${words})`;
+};
+
+/** The longest id of a fact. A longer wording is stored in the company's `facts`. */
+const maxFactId = 100;
+const maxWords = 480;
+
+const factOf = (instrument: Row, name: string): [id: string, text: string] => {
+  const text = authorisationOf(instrument, name);
+  return [text.length > maxFactId ? `${textIn(instrument.values, 'id')} ${name}` : text, text];
+};
+
 /** The templates that cannot be repeated for some of their acts. */
 const singleUse = ['isoladamente-exceto', 'procurador-com-alcada'];
 
-const rulesFor = (
-  record: MandateCompany,
-  instrument: Row,
-  answer: string,
-  power: string[],
-): MandateRule[] => {
+const rulesFor = (record: MandateCompany, instrument: Row, name: string, power: string[]): MandateRule[] => {
+  const answer = answerOf(instrument, name);
   const { people = [], instruments = [], rules = [] } = record;
   const scope = { power, instrument: textIn(instrument.values, 'id') };
   const authority = authorities[textIn(instrument.values, 'kind')];
@@ -123,7 +166,7 @@ const rulesFor = (
 
   if (!authority) return [{ ...scope, forbid: true, binds: 'holders' }];
   if (answer === 'forbidden') return [{ ...scope, forbid: true }];
-  if (answer !== 'together') return [{ ...scope, forbid: true, unless: [`autorização ${authority}`] }];
+  if (answer !== 'together') return [{ ...scope, forbid: true, unless: [factOf(instrument, name)[0]] }];
 
   const isAttorney = (id: string | undefined) =>
     instruments.some((one) => one.id === id && isGrant({ kind: one.kind }));
@@ -133,18 +176,27 @@ const rulesFor = (
 
 /** Appends the rules that the answers call for. An open question counts as a paper that is silent. */
 export const withReservedActs = (record: MandateCompany, form: Row, offered: Offered): MandateCompany => {
-  const added = rowsIn(form.values, 'instruments').flatMap((instrument) =>
-    [...Map.groupBy(askedOf(form, instrument, offered), ({ name }) => answerOf(instrument, name))].flatMap(
-      ([answer, same]) =>
-        rulesFor(
-          record,
-          instrument,
-          answer,
-          same.flatMap(({ acts }) => acts),
-        ),
-    ),
-  );
-  return added.length > 0 ? { ...record, rules: [...(record.rules ?? []), ...added] } : record;
+  const answers = rowsIn(form.values, 'instruments').flatMap((instrument) => {
+    const keyOf = ({ name }: { name: string }) =>
+      `${answerOf(instrument, name)} ${authorisationOf(instrument, name)}`;
+    return [...Map.groupBy(askedOf(form, instrument, offered), keyOf).values()].map((same) => ({
+      instrument,
+      name: same[0]?.name ?? '',
+      acts: same.flatMap(({ acts }) => acts),
+    }));
+  });
+
+  const added = answers.flatMap(({ instrument, name, acts }) => rulesFor(record, instrument, name, acts));
+  if (added.length === 0) return record;
+
+  const worded = answers
+    .map(({ instrument, name }) => factOf(instrument, name))
+    .filter(([id, text]) => id !== text);
+  return {
+    ...record,
+    rules: [...(record.rules ?? []), ...added],
+    ...(worded.length > 0 && { facts: { ...record.facts, ...Object.fromEntries(worded) } }),
+  };
 };
 
 /** Whether a new rule for some acts stands beside a general one, without saying which prevails. */
@@ -192,14 +244,21 @@ export const openQuestions = (record: MandateCompany, form: Row, offered: Offere
     askedOf(form, instrument, offered).flatMap(({ name, acts }): Violation[] => {
       const answer = answerOf(instrument, name);
       const question = required(`instruments/${index}/${name}`);
+      if (answer === 'authorised') {
+        const { length } = wordsOf(instrument, name);
+        const whose = required(`instruments/${index}/${name}By`);
+        if (length > maxWords) return [{ ...whose, message: `expected at most ${maxWords} characters` }];
+        return length === 0 ? [whose] : [];
+      }
       if (answer !== 'own') return answer === '' ? [question] : [];
 
       const named = rulesUnder(form, instrument).flatMap(({ values }) =>
         ['power', 'exceptPowers', 'with/excecoes'].flatMap((field) => textsIn(values, field)),
       );
-      return acts.every((act) => named.includes(act))
-        ? []
-        : [{ ...question, message: 'expected a rule for each of these acts' }];
+      return offered.powers
+        .filter(({ value }) => acts.includes(value) && !named.includes(value))
+        .slice(0, 1)
+        .map((act) => ({ ...question, message: `expected a rule for the act ${act.name}` }));
     }),
   );
   const ofGrants = rowsIn(form.values, 'instruments').flatMap((instrument, index) =>
