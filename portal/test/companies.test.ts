@@ -3,6 +3,7 @@ import { companySchema } from '../../src/mandates/model/schema.ts';
 import { missingOf } from '../src/pages/companies/missing-documents.ts';
 import { combinationLines } from '../src/pages/companies/words/combinations.ts';
 import { itemWords } from '../src/pages/companies/words/entries.ts';
+import { findingWords } from '../src/pages/companies/words/findings.ts';
 import { fullCompany } from './sample-companies.ts';
 
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
@@ -73,4 +74,14 @@ it('the approver reads names and dates, not identifiers', () => {
   expect(itemWords('people', holder, names)).toBe(
     'Ana (529.982.247-25) · procurador · termina com o instrumento, em 15/01/2030 · Procuração',
   );
+});
+
+it('a warning about a representative starts with their name', () => {
+  const finding = {
+    severity: 'warning',
+    code: 'grant_remains',
+    field: 'people[2].role',
+    message: '',
+  } as const;
+  expect(findingWords(finding, { 'people[2]': 'Rita Sales' })).toMatch(/^Rita Sales: Esta pessoa continua/);
 });

@@ -106,6 +106,7 @@ describe('a change over HTTP', () => {
       expect.objectContaining({ ifApproved: true, gained: [['Ana Prado'], ['Bia Lins']] }),
     );
     expect(preview?.findings.map(({ code }) => code)).toContain('empty_group');
+    expect(preview?.names['people[2]']).toBe('Caio Sales');
   });
 
   it('counts the signer combinations and previews a mandate change for a company with 30 representatives', async () => {

@@ -299,6 +299,7 @@ const companyImpact = async (
   return {
     names: Object.fromEntries([
       ...documents.map(({ sha256, name }) => [`sha256:${sha256}`, name]),
+      ...(after.people ?? []).map(({ name }, index) => [fieldOf(['people', index]), name]),
       ...[before, after]
         .flatMap((one) => one?.instruments ?? [])
         .map((one) => [`instrument ${one.id}`, instrumentName(one)]),

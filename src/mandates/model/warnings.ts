@@ -7,7 +7,12 @@ import { chainOf, termOf } from './instruments.ts';
 import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
 import { clauseWarnings, isPlainCondition, wordedRules } from './papers/clause-warnings.ts';
-import { holderWarnings, prohibitionWarnings, remainingGrants } from './papers/holder-warnings.ts';
+import {
+  hasUnheldPaper,
+  holderWarnings,
+  prohibitionWarnings,
+  remainingGrants,
+} from './papers/holder-warnings.ts';
 import { proposedRole } from './papers/titles.ts';
 import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
@@ -181,8 +186,15 @@ export const changeWarnings = (before: Company | null, after: Company, now: Date
   const keyIn = (company: Company, { code, path, message }: Warning): string =>
     `${findingKey(company, code, path)} ${message}`;
   const known = new Set(companyWarnings(before, now).map((one) => keyIn(before, one)));
+  // A company's first procuração starts the warning about attorneys who cite none, but changes nothing for them.
+  const earlier = new Set(before.people?.map((entry) => canonicalJson(entry)));
+  const isUntouched = ({ code, path }: Warning): boolean =>
+    code === 'attorney_unlinked' &&
+    earlier.has(canonicalJson(after.people?.[Number(path[1])])) &&
+    !hasUnheldPaper(after);
+
   return [
-    ...companyWarnings(after, now).filter((one) => !known.has(keyIn(after, one))),
+    ...companyWarnings(after, now).filter((one) => !known.has(keyIn(after, one)) && !isUntouched(one)),
     ...remainingGrants(before, after, now.getTime()),
   ];
 };

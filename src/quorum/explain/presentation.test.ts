@@ -39,6 +39,26 @@ describe('the presentation', () => {
     },
   );
 
+  it("the rule's sentence gives each combination once, and does not leave out a sole signer", () => {
+    const sentence = (...sets: string[]): string | undefined => {
+      const alternatives = sets.map((id) => ({ id, requires: [...id].map((group) => ({ group, min: 1 })) }));
+      const input: QuorumInput = {
+        ...explained('on-leave').input,
+        people: [...'abcd'].map((id) => ({ id })),
+        groups: [...'abcd'].map((id) => ({ id, members: [{ person: id, from: null, to: null }] })),
+        rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
+      };
+      const { presentation } = explainInParts(input, decide(input), { language: 'pt-BR' });
+      return /A regra pede ([^"]*)/.exec(JSON.stringify(presentation))?.[1];
+    };
+
+    expect(sentence('ab', 'ba')).toBe('1 pessoa do grupo a e 1 pessoa do grupo b, em conjunto.');
+    expect(sentence('aa')).toBe('2 pessoas do grupo a, em conjunto.');
+    expect(sentence('ab', 'ac', 'bc', 'abc', 'd')).toMatch(
+      /^1 pessoa do grupo d, isoladamente; .*mais 1 alternativa/,
+    );
+  });
+
   it("describes a gap between a person's two terms of office as a leave of absence, and suggests no renewal", () => {
     const { input, text } = explained('on-leave');
     expect(text).toContain('afastada até 15/03/2027');

@@ -1,5 +1,5 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { Alternative, Requirement, Rule } from '../contract.ts';
+import type { Alternative, Rule } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
@@ -30,24 +30,29 @@ const bandText = ({ say, words }: Naming, { band }: Rule): string[] => {
   return min === null && max === null ? [] : [say.rule.band(min, max)];
 };
 
-/** Describes the requirements. Each power of attorney has its own group, so those with one name are added up. */
-const seatsText = ({ say, group }: Naming, { requires = [], counting }: Alternative): string[] => {
-  const headsOf = ({ min, by }: Requirement): number =>
-    typeof min === 'number' && by !== 'weight' && counting !== 'cumulative' ? min : 0;
-  const texts = requires.map((one) => {
-    const name = group(one.group);
-    const same = requires.filter((other) => group(other.group) === name);
-    const min = headsOf(one) > 0 ? same.reduce((sum, other) => sum + headsOf(other), 0) : one.min;
-    return say.rule.requirement({ ...one, min }, name);
+/** Words an alternative's signers. A role that is split into groups, such as one per procuração, is counted once. */
+const signerTexts = ({ say, names, group }: Naming, alternative: Alternative): string[] => {
+  const { requires = [], mandatory = [], counting } = alternative;
+  const alike = Map.groupBy(requires, (one) =>
+    typeof one.min === 'number' && one.by !== 'weight' && counting !== 'cumulative' ? group(one.group) : one,
+  );
+  const merged = [...alike.values()].flatMap((parts) => {
+    const min = parts.reduce((sum, one) => sum + Number(one.min), 0);
+    return parts.length > 1 ? parts.slice(0, 1).map((first) => ({ ...first, min })) : parts;
   });
-  return [...new Set(texts)];
+  return [...names(mandatory), ...new Set(merged.map((one) => say.rule.requirement(one, group(one.group))))];
 };
 
-const alternativeText = (scene: Naming, rule: Rule, alternative: Alternative): string => {
-  const { say, names, fact } = scene;
-  const { mandatory = [], needs = [], excludesRequester } = alternative;
+const alternativeText = (
+  scene: Naming,
+  rule: Rule,
+  alternative: Alternative,
+  signers = signerTexts(scene, alternative),
+): string => {
+  const { say, fact } = scene;
+  const { needs = [], excludesRequester } = alternative;
   return [
-    say.all([...names(mandatory), ...seatsText(scene, alternative)]),
+    say.all(signers),
     ...(isSingle(alternative) ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
@@ -56,13 +61,20 @@ const alternativeText = (scene: Naming, rule: Rule, alternative: Alternative): s
   ].join(', ');
 };
 
-const alternativesFor = (scene: Scene, company: string | undefined): string[] => [
-  ...new Set(
-    scene.rules
-      .filter((rule) => rule.for === company)
-      .flatMap((rule) => (rule.alternatives ?? []).map((one) => alternativeText(scene, rule, one))),
-  ),
-];
+/** Words each alternative once, in whatever order it names its signers. If some will be left out, sole signers come first. */
+const alternativesFor = (scene: Scene, company: string | undefined): string[] => {
+  const found = new Map<string, { text: string; isAlone: boolean }>();
+  for (const rule of scene.rules.filter((one) => one.for === company))
+    for (const one of rule.alternatives ?? []) {
+      const key = alternativeText(scene, rule, one, signerTexts(scene, one).toSorted());
+      if (!found.has(key))
+        found.set(key, { text: alternativeText(scene, rule, one), isAlone: isSingle(one) });
+    }
+
+  const all = [...found.values()];
+  if (all.length > maxAlternatives) all.sort((one, other) => Number(other.isAlone) - Number(one.isAlone));
+  return all.map(({ text }) => text);
+};
 
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
 export const ruleSentence = (scene: Scene): string | null => {

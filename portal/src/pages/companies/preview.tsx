@@ -27,7 +27,7 @@ const peopleWords = (people: readonly string[], one: string, many: string): stri
  * mandate.
  */
 export const Impact = ({
-  preview: { name, differences, gains, loses, losesCosigner, acts, findings, isWhole, represents },
+  preview: { name, differences, gains, loses, losesCosigner, acts, findings, isWhole, represents, names },
   word = name,
 }: {
   preview: MandatePreview;
@@ -68,13 +68,15 @@ export const Impact = ({
           .filter(Boolean)
           .join(' ')}
       />
-      <Warnings findings={findings} />
+      <Warnings findings={findings} names={names} />
     </>
   );
 };
 
-const Warnings = ({ findings }: Pick<MandatePreview, 'findings'>) => {
-  const warnings = [...new Set(findings.filter(({ severity }) => severity !== 'info').map(findingWords))];
+const Warnings = ({ findings, names }: Pick<MandatePreview, 'findings' | 'names'>) => {
+  const warnings = [
+    ...new Set(findings.filter(({ severity }) => severity !== 'info').map((one) => findingWords(one, names))),
+  ];
   return (
     warnings.length > 0 && (
       <Notice tone="warn" title="Confira antes de aprovar">
@@ -95,7 +97,7 @@ export const RecordPreview = ({ preview, names }: { preview: MandatePreview; nam
   if (preview.kind !== 'companies')
     return (
       <>
-        <Warnings findings={preview.findings} />
+        <Warnings findings={preview.findings} names={preview.names} />
         <RecordDifferences kind={preview.kind} preview={preview} names={names} />
         <Parameters preview={preview} names={names} />
       </>

@@ -7,12 +7,21 @@ import { citesPowerOfAttorney, isAttorneyRole, isBounding, isPermitting, mayOver
 
 const endOf = (term: Term): number => spanOf(validityOf(term)).end;
 
+const heldPapers = (company: Company): Set<string> =>
+  new Set((company.people ?? []).flatMap((entry) => boundsOf(company, entry).map(({ id }) => id)));
+
+/** Whether a power of attorney has no holder, and so may be meant for an attorney who cites none. */
+export const hasUnheldPaper = (company: Company): boolean => {
+  const held = heldPapers(company);
+  return (company.instruments ?? []).some((one) => isBounding(company, one) && !held.has(one.id));
+};
+
 /** Warns about powers of attorney and attorneys that are not linked to each other. */
 export const holderWarnings = (company: Company, now: number): Warning[] => {
   const { name, instruments = [], people = [], rules = [] } = company;
   if (!instruments.some((one) => isBounding(company, one))) return [];
 
-  const held = new Set(people.flatMap((entry) => boundsOf(company, entry).map(({ id }) => id)));
+  const held = heldPapers(company);
   const unheld = rules.flatMap((rule, index): Warning[] => {
     const isGrant = (isPermitting(rule) || rule.binds === 'holders') && citesPowerOfAttorney(company, rule);
     if (!isGrant || held.has(rule.instrument ?? '') || endOf(termOf(company, rule)) <= now) return [];

@@ -146,6 +146,20 @@ describe('a procuração', () => {
     expect(signers(record, loan)).toBe('no_quorum');
     expect(warnings(record)).toEqual(['holder_missing', 'attorney_unlinked']);
   });
+
+  it('draws a warning about an earlier attorney only if it may be meant for them', () => {
+    const R = director('R', { role: 'procurador' });
+    const introduced = (...people: Representative[]): string[] =>
+      changeWarnings(
+        company([A, R], [jointly]),
+        company([A, R, ...people], [jointly, alone(loan, 'p', { prevails: false })], paper('p')),
+        new Date(now),
+      ).flatMap(({ code, path }) => (code === 'attorney_unlinked' ? path.join('.') : []));
+
+    expect(introduced(attorney('Q', 'p'))).toEqual([]);
+    expect(introduced(attorney('Q', 'p'), director('S', { role: 'procurador' }))).toEqual(['people.3']);
+    expect(introduced()).toEqual(['people.1']);
+  });
 });
 
 describe.each(['procurador', 'substabelecido'])('a substabelecimento to a %s', (role) => {

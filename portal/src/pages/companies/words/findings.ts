@@ -1,7 +1,7 @@
 // Describes what needs attention in a mandate: terms of office, rules and approvals that are about to expire,
 // and warnings such as an amount range that no rule covers.
 
-import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
+import type { CompanyMandate, MandatePreview } from '../../../../../src/client/openapi.ts';
 import type { Names } from '../../../../../src/shared/wording/mandates.ts';
 import { upperFirst } from '../../../words/words.ts';
 
@@ -57,15 +57,14 @@ const findings: Names = {
   not_fully_checked: 'As regras são extensas demais para uma conferência completa.',
 };
 
-export const findingWords = ({
-  code,
-  field,
-  message,
-}: {
-  code: string;
-  field: string;
-  message: string;
-}): string => {
-  const [, list, index] = /^(rules|people)\[(\d+)]/.exec(field) ?? [];
-  return `${list ? `${list === 'rules' ? 'Regra' : 'Representante'} ${Number(index) + 1}: ` : ''}${findings[code] ?? message}`;
+/** Words a warning, after the name of the person or the number of the rule that it is about. */
+export const findingWords = (
+  { code, field, message }: MandatePreview['findings'][number],
+  names: Names,
+): string => {
+  const text = findings[code] ?? message;
+  const [entry, list, index] = /^(rules|people)\[(\d+)]/.exec(field) ?? [];
+  if (!entry) return text;
+
+  return `${names[entry] ?? `${list === 'rules' ? 'Regra' : 'Representante'} ${Number(index) + 1}`}: ${text}`;
 };
