@@ -1,11 +1,12 @@
 import { randomInt } from 'node:crypto';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { openCliContext } from '../../src/entry/commands/context.ts';
 import { listenError } from '../../src/entry/ports.ts';
 import { up } from '../../src/entry/up.ts';
+import { readPolicies } from '../../src/lake/policies/policies.ts';
 import { homeMode } from '../../src/platform/cli/home-dir.ts';
 import { copyExamples, type Demo } from './run-command.ts';
 
@@ -18,6 +19,19 @@ const freePort = async (from: number): Promise<string> => {
     const port = from + randomInt(5_000);
     if ((await listenError('127.0.0.1', port))?.code !== 'EADDRINUSE') return String(port);
   }
+};
+
+/** Opens the consolidated payments to analysts, as an administrator would. Returns the policy file. */
+const writePolicies = async (folder: string): Promise<string> => {
+  const file = join(folder, 'lake-policies.json');
+  const { purposes, tables } = await readPolicies();
+  const payments = { about: 'Pagamentos de exemplo, um documento por linha', readers: 'lake' };
+
+  await writeFile(
+    file,
+    JSON.stringify({ purposes, tables: { 'exemplo.pagamentos': payments, '*': tables['*'] } }),
+  );
+  return file;
 };
 
 /**
@@ -38,6 +52,7 @@ export const startInstallation = async (stack: AsyncDisposableStack, signal: Abo
     LASTRO_PORT: await freePort(20_000),
     LASTRO_SANDBOX_PORT: await freePort(25_000),
     LASTRO_LOG_LEVEL: 'error',
+    LAKE_POLICIES: await writePolicies(folder),
   });
 
   const context = openCliContext(process);
