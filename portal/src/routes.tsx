@@ -137,7 +137,7 @@ const tree = root.addChildren([
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany),
   page('/cadastros', 'mandates:read', records, 'aba', 'item'),
   page('/cadastros/$tipo', 'mandates:write', editRecord, 'item'),
-  page('/laboratorio', 'quorum:decide', laboratory),
+  page('/laboratorio', 'quorum:decide', laboratory, 'cnpj'),
   page('/consorcios', 'consorcios:read', consorcios),
   page('/consorcios/$grupo/$cota', 'consorcios:read', quota),
   page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo'),

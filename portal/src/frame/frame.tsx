@@ -12,6 +12,7 @@ import { useApiQuery } from '../parts/api-query.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { ButtonLink } from '../parts/links.tsx';
 import { StateWord } from '../parts/state.tsx';
+import { useUnsentWarning } from '../session/drafts.ts';
 import { useLive } from '../session/live.tsx';
 import { signIn } from '../session/person.ts';
 import { useDesk } from '../session/session.tsx';
@@ -20,6 +21,7 @@ import { useLetterKeys } from './keys.ts';
 import { KeysDialog } from './keys-dialog.tsx';
 import { Denied } from './missing.tsx';
 import { PersonMenu } from './person-menu.tsx';
+import { useSearchState } from './search.ts';
 import { type Section, useSections } from './sections.ts';
 
 const loadPalette = () => import('./palette.tsx');
@@ -29,15 +31,15 @@ const Palette = lazy(loadPalette);
 export const Frame = () => {
   const { may } = useDesk();
   const navigate = useNavigate();
-  const [searching, setSearching] = useState(false);
+  const { text, open: search, ...palette } = useSearchState();
   const [isHelping, setHelping] = useState(false);
   const page = useMatches().at(-1);
   const scope = page?.staticData.scope;
   const path = page?.pathname ?? '/';
   const mayCreate = may('orders:write');
-  const search = (): void => setSearching(true);
   useFocusRecovery();
-  // Preload the search palette so that keys typed right after Ctrl+K are not lost.
+  useUnsentWarning();
+  // Preload the search palette so that it opens at once.
   useEffect(() => {
     const timer = setTimeout(loadPalette, 1_000);
     return () => clearTimeout(timer);
@@ -90,9 +92,9 @@ export const Frame = () => {
       <Bottom shown={shown} path={path} mayCreate={mayCreate} />
       <Expired />
       {isHelping && <KeysDialog onClose={() => setHelping(false)} />}
-      {searching && (
+      {text !== null && (
         <Suspense>
-          <Palette onClose={() => setSearching(false)} />
+          <Palette text={text} {...palette} />
         </Suspense>
       )}
     </div>

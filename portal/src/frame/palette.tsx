@@ -2,7 +2,7 @@ import { Kbd } from '@mantine/core';
 import { createSpotlight, Spotlight } from '@mantine/spotlight';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { useNavigate } from '@tanstack/react-router';
-import { type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
+import { type KeyboardEvent, type ReactNode, useEffect, useRef } from 'react';
 import type { OrderSummary } from '../../../src/client/openapi.ts';
 import { counted, document, money } from '../format.ts';
 import { useApiQuery } from '../parts/api-query.ts';
@@ -12,6 +12,7 @@ import { StateWord } from '../parts/state.tsx';
 import { useDesk } from '../session/session.tsx';
 import { orderState } from '../words/order-state.ts';
 import { partyName } from '../words/words.ts';
+import type { Search } from './search.ts';
 import { useSections } from './sections.ts';
 import '@mantine/spotlight/styles.layer.css';
 
@@ -34,10 +35,9 @@ const chooseFirst = (): HTMLElement | null => {
  * The command palette: searches companies, people, orders and actions. With no text, it lists recent orders and
  * pages.
  */
-const Palette = ({ onClose }: { onClose: () => void }) => {
+const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { text: string }) => {
   const { may } = useDesk();
   const navigate = useNavigate();
-  const [text, setText] = useState('');
   const found = useFound(text);
   const { q: searchText, companies, signers, isOld } = found;
   useEffect(() => spotlight.open(), []);
@@ -78,11 +78,12 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
       store={store}
       query={text}
       onQueryChange={setText}
-      onSpotlightClose={onClose}
+      onSpotlightClose={close}
       lockScroll={false}
       centered={false}
       transitionProps={{ duration: 0 }}
       shortcut={null}
+      clearQueryOnClose={false}
       size={620}
       radius={12}
       yOffset={108}
@@ -92,6 +93,10 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
       <Spotlight.Search
         placeholder="Empresa, pessoa, CNPJ ou contrato"
         aria-label="Buscar ou executar"
+        onFocus={({ currentTarget }) => {
+          currentTarget.setSelectionRange(text.length, text.length);
+          onReady();
+        }}
         onKeyDownCapture={waitForAnswer}
         leftSection={<IconSearch size={18} stroke={1.8} aria-hidden />}
       />

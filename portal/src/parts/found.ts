@@ -9,7 +9,7 @@ export type FoundCompany = { document: string; name: string | null; orders: numb
  * Searches the orders and the stored mandates as the user types, as far as the user may read them. A company
  * from a partner system is found only by its orders, and one without orders only by its mandate.
  */
-export const useFound = (text: string) => {
+export const useFound = (text: string, maxCompanies = 5) => {
   const { may } = useDesk();
   const [q] = useDebouncedValue(text.trim(), 150);
   const isAsked = q.length > 1;
@@ -36,7 +36,7 @@ export const useFound = (text: string) => {
   );
   return {
     q,
-    companies: [...companies.values()].slice(0, 5),
+    companies: [...companies.values()].slice(0, maxCompanies),
     orders: inOrders?.orders ?? [],
     signers: inOrders?.people ?? [],
     people: stored?.people ?? [],

@@ -1,8 +1,14 @@
-import { useCallback, useRef, useState } from 'react';
+import { useCallback, useEffect, useRef, useState } from 'react';
+import { takeOwnRedirect } from './person.ts';
 import { useDesk } from './session.tsx';
 
 /** A form's state, with its last submitted request and that request's Idempotency-Key. */
-type Draft<State> = { readonly state: State; readonly sent: { text: string; key: string } | undefined };
+type Draft<State> = {
+  readonly state: State;
+  readonly sent: { text: string; key: string } | undefined;
+  /** The page of a form that is meant to be sent. */
+  readonly page?: { readonly title: string; readonly href: string } | undefined;
+};
 
 type Drafts = { readonly by: string; readonly forms: Readonly<Record<string, Draft<unknown> | undefined>> };
 
@@ -30,6 +36,40 @@ const storeDrafts = (drafts: Drafts): void => {
   }
 };
 
+const storeDraft = (by: string, name: string, draft: Draft<unknown> | undefined): void =>
+  storeDrafts({ by, forms: { ...draftsOf(by).forms, [name]: draft } });
+
+const unsentOf = (by: string) =>
+  Object.entries(draftsOf(by).forms).flatMap(([name, draft]) => (draft?.page ? { name, ...draft.page } : []));
+
+/** The forms that the user has started in this tab and not sent. */
+export const useUnsent = () => {
+  const by = useDesk().person.id;
+  const [drafts, setDrafts] = useState(() => unsentOf(by));
+  const discard = (name: string): void => {
+    storeDraft(by, name, undefined);
+    setDrafts(unsentOf(by));
+  };
+  return { drafts, discard };
+};
+
+/** Makes the browser ask before it closes a tab that holds an unsent form, whichever page is showing. */
+export const useUnsentWarning = (): void => {
+  const by = useDesk().person.id;
+  useEffect(() => {
+    const warn = (event: BeforeUnloadEvent): void => {
+      if (!takeOwnRedirect() && unsentOf(by).length > 0) event.preventDefault();
+    };
+    window.addEventListener('beforeunload', warn);
+    return () => window.removeEventListener('beforeunload', warn);
+  }, [by]);
+};
+
+const currentPage = (): Draft<unknown>['page'] => ({
+  title: window.document.querySelector('main h1')?.textContent ?? 'Formulário',
+  href: window.location.pathname + window.location.search,
+});
+
 /**
  * Form state that survives a reload, back navigation or session expiry until the tab is closed. Starts from
  * the draft saved under `name`, or else from `initial`. Call `forget` after submitting.
@@ -37,16 +77,19 @@ const storeDrafts = (drafts: Drafts): void => {
  * `keyOf` returns a request's Idempotency-Key. The key stays the same while the request does, so a double
  * click, or a retry after a lost response and a reload, gets the first attempt's result.
  */
-export const useDraft = <State>(name: string, initial: () => State) => {
+export const useDraft = <State>(name: string, initial: () => State, isToSend = true) => {
   const by = useDesk().person.id;
   const [before] = useState(() => draftsOf(by).forms[name] as Draft<State> | undefined);
   const [state, setNow] = useState<State>(() => before?.state ?? initial());
   const sent = useRef(before?.sent);
   const latest = useRef(state);
+  const page = useRef(before?.page);
   const save = useCallback(
-    (draft: Draft<State> | undefined): void =>
-      storeDrafts({ by, forms: { ...draftsOf(by).forms, [name]: draft } }),
-    [by, name],
+    (draft: Draft<State> | undefined): void => {
+      if (isToSend) page.current ??= currentPage();
+      storeDraft(by, name, draft && { ...draft, page: page.current });
+    },
+    [by, name, isToSend],
   );
   const setState = useCallback(
     (next: State): void => {
@@ -75,3 +118,6 @@ export const useDraft = <State>(name: string, initial: () => State) => {
   };
   return { state, setState, update, keyOf, forget, wasRestored: before !== undefined };
 };
+
+/** Like `useDraft`, for input that is no loss, such as a query or a report's filters. Closing the tab drops it without a warning. */
+export const useScratch = <State>(name: string, initial: () => State) => useDraft(name, initial, false);

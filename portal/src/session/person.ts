@@ -26,10 +26,25 @@ const fetchJson = async (path: string, init: RequestInit = {}): Promise<unknown>
 export const readPerson = async (): Promise<Person | null> =>
   ((await fetchJson('/session')) as { person: Person | null }).person;
 
+let isOwnRedirect = false;
+
+/** Sends the tab to a sign-in, a sign-out or a download, without the warning about unsent forms. */
+export const redirect = (url: string): void => {
+  isOwnRedirect = true;
+  window.location.assign(url);
+};
+
+/** Returns true, once, if the page is being left through `redirect`. */
+export const takeOwnRedirect = (): boolean => {
+  const was = isOwnRedirect;
+  isOwnRedirect = false;
+  return was;
+};
+
 /** Redirects to the identity provider, which returns the user to the current page. */
 export const signIn = (): void => {
   const { pathname, search, hash } = window.location;
-  window.location.assign(`/session/start?${new URLSearchParams({ returnTo: pathname + search + hash })}`);
+  redirect(`/session/start?${new URLSearchParams({ returnTo: pathname + search + hash })}`);
 };
 
 /**
@@ -42,5 +57,5 @@ export const signOut = async (everywhere: boolean): Promise<void> => {
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ everywhere }),
   })) as { location: string };
-  window.location.assign(location);
+  redirect(location);
 };

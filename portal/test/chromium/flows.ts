@@ -5,11 +5,11 @@ import { register } from '../../../src/load/cli.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { as, badLayout, button, desk, go, inaccessible, link, page, verdict } from './fixture.ts';
 
+const lastro = (...args: string[]) =>
+  runCommand(register, args, { pool: desk.db, env: { LASTRO_HOME: desk.home } });
+
 const load = (name: string, table: string, ...options: string[]) =>
-  runCommand(register, ['load', join(desk.home, name), '--table', table, '--readers', 'lake', ...options], {
-    pool: desk.db,
-    env: { LASTRO_HOME: desk.home },
-  });
+  lastro('load', join(desk.home, name), '--table', table, '--readers', 'lake', ...options);
 
 const badLayouts = async (): Promise<string[]> =>
   (await Array.fromAsync([390, 960, 1_366], badLayout)).flat();
@@ -39,6 +39,38 @@ export const flowTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
+  it("gives the data team advice that empties a load's quarantine, and loads no row twice", async () => {
+    await writeFile(join(desk.home, 'tarifas.csv'), 'id,valor\n1,10\n2,vinte\n3,30\n');
+    await load('tarifas.csv', 'cobranca.tarifas', '--type', 'valor=long');
+    await as('Iara Campos', '/dados?tipo=load&nome=cobranca.tarifas');
+    const command = await page.getByText(/^lastro load rollback run_/).textContent();
+
+    await lastro(...String(command).split(' ').slice(1));
+    await writeFile(join(desk.home, 'tarifas.csv'), 'id,valor\n1,10\n2,20\n3,30\n');
+    await load('tarifas.csv', 'cobranca.tarifas');
+
+    await page.reload();
+    await verdict(/^Última execução concluída/).waitFor();
+    expect(await page.getByText('lastro load rollback').count()).toBe(0);
+    await link('Ver a tabela').click();
+    await page.getByRole('complementary', { name: 'Tabela' }).getByText('3', { exact: true }).waitFor();
+  });
+
+  it('tells the data team how to ask for a table that they may not read', async () => {
+    await writeFile(join(desk.home, 'folha.csv'), 'id,salario\n1,10\n');
+    await lastro('load', join(desk.home, 'folha.csv'), '--table', 'pessoal.folha');
+    const advice = page.getByText('Peça a quem administra o Lastro a leitura de');
+
+    await as('Iara Campos', '/dados?tipo=load&nome=pessoal.folha');
+    await advice.waitFor();
+    expect(await link('Ver a tabela').count()).toBe(0);
+
+    for (const table of ['pessoal.folha', 'pessoal.inexistente']) {
+      await go(`/lake?tabela=${table}`);
+      await page.getByRole('complementary', { name: 'Tabela' }).locator(advice).getByText(table).waitFor();
+    }
+  });
+
   it('lets the data team see why a load failed, and retry it', async () => {
     // The worker's child process finds the database in its environment, as in a deployment.
     vi.stubEnv('DATABASE_URL', desk.databaseUrl);
@@ -46,7 +78,12 @@ export const flowTests = (): void => {
     await expect(load('acordos.csv', 'cobranca.acordos')).rejects.toThrow('acordos.csv');
     await writeFile(join(desk.home, 'acordos.csv'), 'id,valor\n1,10\n2,20\n');
 
-    await as('Iara Campos', '/dados');
+    await as('Iara Campos', '/hoje');
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: /^cobranca.acordos.*A última execução falhou/ })
+      .waitFor();
+    await go('/dados');
     await page.getByRole('row', { name: /^cobranca.acordos Carga Falhou/ }).waitFor();
     expect(await inaccessible()).toEqual([]);
     await link('cobranca.acordos').click();

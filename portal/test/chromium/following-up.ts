@@ -8,6 +8,9 @@ const create = () => button('Criar ordem Ctrl ↵').click();
 const tasks = (name: string) => page.getByRole('region', { name });
 const pdf = { name: 'CCB nº 77.pdf', mimeType: 'application/pdf', buffer: Buffer.from('%PDF-1.7\n%%EOF\n') };
 
+const warnsOnClose = (): Promise<boolean> =>
+  page.evaluate(() => !window.dispatchEvent(new Event('beforeunload', { cancelable: true })));
+
 export const followUpTests = (): void => {
   it('following up: finds an order by a part of its contract, and shows who is missing and how to reach them', async () => {
     const { orderKey } = await desk.decide(orderOf('joint', { contractId: 'GIRO 2026/0418' }));
@@ -75,7 +78,78 @@ export const followUpTests = (): void => {
     expect(await page.getByLabel('Contrato (opcional)').inputValue()).toBe('CCB 77');
     await create();
     await link(pdf.name).waitFor();
-    expect(page.url()).not.toBe(first);
+    const second = page.url();
+    expect(second).not.toBe(first);
+
+    await page
+      .getByText(/^Refaz a/)
+      .getByRole('link')
+      .click();
+    await page.getByText('Esta ordem foi refeita').waitFor();
+    expect(page.url()).toBe(first);
+    expect(await link(/Refazer|refaça a ordem/).count()).toBe(0);
+    await page
+      .getByText(/^O contrato segue na/)
+      .getByRole('link')
+      .click();
+    await page.waitForURL(second);
+    expect(await warnsOnClose()).toBe(false);
+  });
+
+  it('following up: warns before a tab with an unsent form is closed, and lists the form on the first screen', async () => {
+    await as('Ana Moreira', '/ordens/nova');
+    await page.getByLabel('Contrato (opcional)').waitFor();
+    expect(await warnsOnClose()).toBe(false);
+    await page.getByLabel('Contrato (opcional)').fill('CCB 78');
+
+    await go('/hoje');
+    await tasks('Rascunhos nesta aba').waitFor();
+    expect(await warnsOnClose()).toBe(true);
+    expect(await inaccessible()).toEqual([]);
+    await tasks('Rascunhos nesta aba').getByRole('link', { name: 'Nova ordem' }).click();
+    expect(await page.getByLabel('Contrato (opcional)').inputValue()).toBe('CCB 78');
+
+    await go('/hoje');
+    await button('Descartar').click();
+    expect(await warnsOnClose()).toBe(false);
+  });
+
+  it('following up: keeps the keys that are typed while the search is still loading', async () => {
+    const typed = Promise.withResolvers<void>();
+    await as('Ana Moreira', '/ordens');
+    await page.route('**/palette-*.js', async (route) => {
+      await typed.promise;
+      await route.continue();
+    });
+    await page.reload();
+    await heading('Ordens').waitFor();
+
+    await page.keyboard.press('Control+K');
+    await page.keyboard.type('anto');
+    typed.resolve();
+    const field = page.getByRole('textbox', { name: 'Buscar ou executar' });
+    await field.and(page.locator(':focus')).waitFor();
+    await page.keyboard.type('nio');
+
+    expect(await field.inputValue()).toBe('antonio');
+    expect(page.url()).toMatch(/\/ordens$/);
+    await page.keyboard.press('Escape');
+    await field.waitFor({ state: 'detached' });
+  });
+
+  it("following up: leads from Empresas to the orders and rules of a partner's company", async () => {
+    await desk.decide(orderOf('joint'));
+    await as('Ana Moreira', '/empresas');
+    await page.getByRole('searchbox').fill('Aurora Alimentos');
+    const row = page.getByRole('row', { name: /^Aurora Alimentos S.A./ });
+    expect(await row.getByRole('link', { name: /orde(m|ns)$/ }).getAttribute('href')).toContain(
+      '12ABC34501DE35',
+    );
+    expect(await page.getByText('Nada encontrado').count()).toBe(0);
+
+    await row.getByRole('link', { name: 'Ver quem assina' }).click();
+    await page.getByText(/^Aurora Alimentos S.A., com os poderes de hoje/).waitFor();
+    await verdict(/^Ana Beatriz Moraes assina com/).waitFor();
   });
 
   it("following up: takes a guarantor's data and spouse in the form, which one reviewer confirms from the first screen", async () => {

@@ -5,8 +5,9 @@ import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { Link, Navigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { ResponseOf } from '../../api/client.ts';
-import { date, document, shortInstant } from '../../format.ts';
+import { date, document, plainDocument, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useFound } from '../../parts/found.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -15,6 +16,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CompanyLink, useIsClient } from './links.tsx';
+import { UnstoredCompanies } from './unstored.tsx';
 import './companies.css';
 
 type Found = ResponseOf<'POST /v1/mandates/search'>;
@@ -26,6 +28,10 @@ export const CompaniesPage = () => {
   const [text, setText] = useState('');
   const [q] = useDebouncedValue(text.trim(), 250);
   const found = useApiQuery('POST /v1/mandates/search', { body: { q }, keep: true });
+  // The search of orders takes its text in a URL, so it gets no number but a whole CNPJ.
+  const mayBeCpf = /^\d{1,13}$/.test(plainDocument(text));
+  const desk = useFound(mayBeCpf ? '' : text, 20);
+  const unstored = desk.isOld ? [] : desk.companies.filter(({ isStored }) => !isStored);
   const [only, another] = found.data?.companies ?? [];
   if (isClient && only && !another)
     return <Navigate to="/empresas/$cnpj" params={{ cnpj: only.cnpj }} replace />;
@@ -63,8 +69,11 @@ export const CompaniesPage = () => {
       )}
       {!isClient && q === '' && <Waiting />}
       <QueryResult to={found} waiting="Carregando empresas">
-        {(data) => <Results found={data} q={q} isClient={isClient} />}
+        {(data) => (
+          <Results found={data} q={q} isClient={isClient} mayHaveOthers={desk.isOld || unstored.length > 0} />
+        )}
       </QueryResult>
+      {unstored.length > 0 && <UnstoredCompanies companies={unstored} />}
     </Page>
   );
 };
@@ -127,15 +136,18 @@ const Results = ({
   found: { companies, people },
   q,
   isClient,
+  mayHaveOthers,
 }: {
   found: Found;
   q: string;
   isClient: boolean;
+  /** Whether the search may still show companies that have no stored mandate. */
+  mayHaveOthers: boolean;
 }) => {
-  if (companies.length + people.length === 0) {
+  if (companies.length + people.length === 0 && !mayHaveOthers) {
     const advice = isClient
       ? 'Peça o cadastro ao seu gerente.'
-      : 'Cadastre a primeira, ou importe uma planilha de representantes. Empresas de um sistema parceiro não aparecem aqui.';
+      : 'Cadastre a primeira, ou importe uma planilha de representantes. As de um sistema parceiro aparecem na busca, se tiverem ordens.';
     return (
       <EmptyState
         icon={<IconBuilding size={24} stroke={1.5} />}

@@ -20,7 +20,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
-import { useDraft } from '../../session/drafts.ts';
+import { useScratch } from '../../session/drafts.ts';
 import { ResultPanel } from './result-panel.tsx';
 import { type ConsorcioPlan, initialForm, reais, requestOf, type SimulationForm } from './simulation.ts';
 import './consorcios.css';
@@ -30,7 +30,7 @@ import './consorcios.css';
  * right.
  */
 export const ConsorciosPage = () => {
-  const { state: wish, setState } = useDraft<SimulationForm>('consorcio', () => initialForm);
+  const { state: wish, setState } = useScratch<SimulationForm>('consorcio', () => initialForm);
   const change = (part: Partial<SimulationForm>): void => setState({ ...wish, ...part });
   const { violations } = requestOf(wish);
   const [asked] = useDebouncedValue(wish, 400);

@@ -121,7 +121,7 @@ export const typeWords = (type: string): string => types.find(([pattern]) => pat
 
 /** What to do with the quarantined rows of each kind of flow. */
 export const quarantineAdvice: Partial<Record<DataFlow['kind'], string>> = {
-  load: 'Estas linhas não entraram na tabela. Corrija-as no arquivo e carregue só as linhas corrigidas.',
+  load: 'Estas linhas não entraram na tabela. Desfaça a carga e carregue o arquivo corrigido.',
   pipeline: 'Corrija a origem ou o contrato do pipeline, e reprocesse a quarentena.',
   consolidate: 'Estes documentos não entraram na tabela. Corrija-os e reprocesse a quarentena.',
   stream: 'Estes eventos não puderam ser lidos. Peça ao produtor que os reenvie.',

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { DataFlow, RunSummary } from '../../../../src/client/openapi.ts';
+import type { ResponseOf } from '../../api/client.ts';
 import { count, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
@@ -11,6 +12,7 @@ import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { ClosedTable } from '../lake/closed-table.tsx';
 import { flowKinds, flowState, hoursWords, problemSentences, runStates, sourceWords } from './flow-words.ts';
 import { FlowLink } from './links.tsx';
 import { Quarantine } from './quarantine.tsx';
@@ -18,11 +20,20 @@ import { RunPanel } from './run-panel.tsx';
 
 const route = getRouteApi('/dados');
 
+const isListed = (readable: ResponseOf<'GET /v1/tables'> | undefined, flow: DataFlow): boolean =>
+  readable?.items.some(({ table }) => table === flow.table) ?? false;
+
 /** One data flow: what is wrong with it, its runs and its quarantine. */
 export const FlowPage = ({ flow }: { flow: DataFlow }) => {
   const { may } = useDesk();
   const { execucao } = route.useSearch();
   const navigate = route.useNavigate();
+  const hasTable = may('lake:read') && flow.succeededAt !== null;
+  const tables = useApiQuery('GET /v1/tables', {
+    when: hasTable,
+    again: (list) => !isListed(list, flow) && 10_000,
+  });
+  const isReadable = hasTable && isListed(tables.data, flow);
   const open = (runId: string | undefined): void =>
     void navigate({
       search: (before) => ({ ...before, execucao: runId }),
@@ -43,8 +54,7 @@ export const FlowPage = ({ flow }: { flow: DataFlow }) => {
       }
       about={flow.about}
       actions={
-        may('lake:read') &&
-        flow.succeededAt && (
+        isReadable && (
           <ButtonLink to="/lake" search={{ tabela: flow.table }} variant="default">
             Ver a tabela
           </ButtonLink>
@@ -55,6 +65,7 @@ export const FlowPage = ({ flow }: { flow: DataFlow }) => {
       }
     >
       <Standing flow={flow} />
+      {hasTable && !isReadable && tables.isSuccess && <ClosedTable table={flow.table} />}
       {flow.failingChecks.length > 0 && (
         <Section title="Verificações reprovadas">
           <ul className="lines">

@@ -36,6 +36,7 @@ export const Quarantine = ({ flow: { kind, name }, runId }: { flow: DataFlow; ru
             <p className="soft">
               {items.length === 0 ? 'Nenhuma linha continua em quarentena.' : quarantineAdvice[kind]}
             </p>
+            {kind === 'load' && items.length > 0 && <Rollback items={items} />}
             <div className="actions">
               {reasons.map((one) => (
                 <Button
@@ -68,6 +69,24 @@ export const Quarantine = ({ flow: { kind, name }, runId }: { flow: DataFlow; ru
 };
 
 type Item = QuarantinePage['items'][number];
+
+/** How to undo the loads that set rows aside. Lastro cannot tell whether a later load brought the same rows. */
+const Rollback = ({ items }: { items: readonly Item[] }) => (
+  <>
+    <ul className="lines quarantined">
+      {[...Map.groupBy(items, ({ runId }) => runId)].map(([runId, entries]) => (
+        <li key={runId}>
+          <small>Para desfazer a carga de {sourceWords(entries[0]?.origin ?? '')}</small>
+          <pre>lastro load rollback {runId}</pre>
+        </li>
+      ))}
+    </ul>
+    <p className="soft">
+      Antes, confira as execuções posteriores: uma linha que já foi corrigida e carregada à parte continua
+      nesta lista, e entraria duas vezes.
+    </p>
+  </>
+);
 
 const placeWords = ({ origin, position }: Item, kind: DataFlow['kind']): string => {
   if (kind === 'load') return `Linha ${position} de ${sourceWords(origin)}`;

@@ -1,6 +1,7 @@
 import { Button, Slider, Switch } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import IconLink from '@tabler/icons-react/icons/IconLink';
+import { useSearch } from '@tanstack/react-router';
 import { type ReactNode, useState } from 'react';
 import { limitMoney, money } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -9,7 +10,7 @@ import { SelectField, TextField } from '../../parts/field.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
-import { useDraft } from '../../session/drafts.ts';
+import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { groupName, together } from '../../words/decision.ts';
 import {
@@ -29,7 +30,7 @@ import {
   withoutPerson,
 } from './case.ts';
 import { LimitField } from './limit-field.tsx';
-import { CompanyAct, LoadCompany } from './load-company.tsx';
+import { CompanyAct, LinkedCompany, LoadCompany } from './load-company.tsx';
 import { ResultPanel } from './result-panel.tsx';
 import { Rules } from './rules.tsx';
 import './laboratory.css';
@@ -78,7 +79,7 @@ const useVerdicts = (state: LabCase) => {
  */
 export const LaboratoryPage = () => {
   const { may } = useDesk();
-  const draft = useDraft<LabCase>('quórum', () => example);
+  const draft = useScratch<LabCase>('quórum', () => example);
   const [shared, setShared] = useState(() => fromFragment(window.location.hash));
   const state = shared ?? draft.state;
   const { company, amountCents, input } = state;
@@ -89,6 +90,9 @@ export const LaboratoryPage = () => {
     draft.setState(changed);
   };
   const { bands, most, error, refetch, ...answer } = useVerdicts(state);
+  const { cnpj } = useSearch({ from: '/laboratorio' });
+  if (cnpj) return <LinkedCompany cnpj={cnpj} amountCents={amountCents} change={change} />;
+
   return (
     <Page
       title="Laboratório de quórum"

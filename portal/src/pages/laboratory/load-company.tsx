@@ -1,6 +1,7 @@
 import { Button, UnstyledButton } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { useState } from 'react';
+import { useNavigate } from '@tanstack/react-router';
+import { useEffect, useState } from 'react';
 import type { Call } from '../../api/client.ts';
 import { plainDocument, document as written } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
@@ -9,7 +10,9 @@ import { useAreas } from '../../parts/areas.ts';
 import { Dialog } from '../../parts/dialog.tsx';
 import { SelectField, TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
+import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { caseOf, knownActs, type LabCase, type LabCompany } from './case.ts';
 
@@ -25,6 +28,42 @@ const loadRules = async (
   const query = { areaId, platform, power };
   const found = await call('GET /v1/companies/{cnpj}/rules', { path: { cnpj }, query });
   change(caseOf(found, { areaId, platform }, amountCents));
+};
+
+/** Loads a company's rules for the area, act and platform of its latest order, or else the first available ones. */
+const loadCompany = async (
+  call: Call,
+  document: string,
+  firstArea: string | undefined,
+  load: Load,
+): Promise<void> => {
+  const { last } = await call('GET /v1/companies/{cnpj}', { path: { cnpj: document } });
+  const areaId = last?.areaId ?? firstArea ?? '';
+  const standards = await call('GET /v1/areas/{areaId}/standards', { path: { areaId } });
+  const acts = knownActs(standards);
+  const power = (acts.find(({ key }) => key === last?.power) ?? acts[0])?.key ?? '';
+  const platform = last?.platform ?? standards.platforms[0]?.key ?? '';
+  await loadRules(call, { document, areaId, platform, power }, load);
+};
+
+/** Loads the company that a link names. It stands in for the laboratory meanwhile, so no other case passes for it. */
+export const LinkedCompany = ({ cnpj, ...load }: Load & { cnpj: string }) => {
+  const { call } = useDesk();
+  const { choices } = useAreas();
+  const navigate = useNavigate();
+  const { run, problem } = useAction(async () => {
+    await loadCompany(call, cnpj, choices[0]?.value, load);
+    if (window.location.search.includes(cnpj)) await navigate({ to: '/laboratorio', replace: true });
+  });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each company is loaded once
+  useEffect(() => void run(), [cnpj]);
+
+  return (
+    <Page title="Laboratório de quórum">
+      <Waiting for="Carregando a empresa" while={!problem} />
+      {problem && <ProblemNotice problem={problem} retry={run} />}
+    </Page>
+  );
 };
 
 /** A button that loads a company's people, groups and rules into the laboratory. */
@@ -62,15 +101,8 @@ const CompanyDialog = ({ onClose, ...load }: Load & { onClose: () => void }) => 
   const { choices } = useAreas();
   const [text, setText] = useState('');
   const { companies, error, isMissing } = useCompanies(text);
-  // Use the area, act and platform of the company's latest order, or else the first available ones.
   const choose = useAction(async (document: string) => {
-    const { last } = await call('GET /v1/companies/{cnpj}', { path: { cnpj: document } });
-    const areaId = last?.areaId ?? choices[0]?.value ?? '';
-    const standards = await call('GET /v1/areas/{areaId}/standards', { path: { areaId } });
-    const acts = knownActs(standards);
-    const power = (acts.find(({ key }) => key === last?.power) ?? acts[0])?.key ?? '';
-    const platform = last?.platform ?? standards.platforms[0]?.key ?? '';
-    await loadRules(call, { document, areaId, platform, power }, load);
+    await loadCompany(call, document, choices[0]?.value, load);
     onClose();
   });
   const [first] = companies;

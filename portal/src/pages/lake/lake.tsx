@@ -10,7 +10,7 @@ import { Form } from '../../parts/form.tsx';
 import { Page, WithList } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
-import { useDraft } from '../../session/drafts.ts';
+import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { duration } from '../insights/period.ts';
 import { chartOf } from './chart.ts';
@@ -29,7 +29,7 @@ const maxRows = 1_000;
 export const LakePage = () => {
   const { call } = useDesk();
   const { tabela } = route.useSearch();
-  const { state: sql, setState: setSql } = useDraft('sql', () => '');
+  const { state: sql, setState: setSql } = useScratch('sql', () => '');
   const [answer, setAnswer] = useState<LakeAnswer>();
   const editor = useRef<HTMLTextAreaElement>(null);
   const runQuery = useAction(async () => {

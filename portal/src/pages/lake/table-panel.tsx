@@ -8,6 +8,7 @@ import { Facts, Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { flowKinds, flowState } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
+import { ClosedTable } from './closed-table.tsx';
 
 const shownAs = { clear: null, masked: 'com máscara', hidden: 'oculta' } as const;
 const readers = {
@@ -17,67 +18,77 @@ const readers = {
 } as const;
 
 /** Shows a table's columns, who may read it, and its versions, which can be inserted into the query. */
-export const TablePanel = ({ table, insert }: { table: string; insert: (text: string) => void }) => (
-  <Panel label="Tabela" title={table} narrow>
-    <QueryResult to={useApiQuery('GET /v1/tables/{table}', { path: { table } })}>
-      {(data) => (
-        <>
-          <p className="soft">{data.about}</p>
-          <Button variant="default" size="xs" onClick={() => insert(table)}>
-            Pôr na consulta
-          </Button>
-          <Facts
-            rows={[
-              ['Linhas', data.rows === null ? null : count(data.rows)],
-              [
-                'Tamanho',
-                data.bytes === null
-                  ? null
-                  : `${size(data.bytes)} em ${counted(data.files ?? 0, 'arquivo', 'arquivos')}`,
-              ],
-              ['Partição', data.partitionBy.join(', ') || null],
-              ['Atualizada', data.changed && instantInWords(data.changed)],
-              ['Origem', data.source || null],
-              ['Quem lê', readers[data.readers]],
-            ]}
-          />
-          <Writers table={table} />
-          <Section title="Colunas">
-            <ul className="pairs">
-              {data.columns.map(({ name, type, about, shown }) => (
-                <li key={name} title={about}>
-                  <code>{name}</code>
-                  <small>{shownAs[shown] ?? type}</small>
-                </li>
-              ))}
-            </ul>
-          </Section>
-          {data.versions.length > 0 && (
-            <Section title="Versões">
+export const TablePanel = ({ table, insert }: { table: string; insert: (text: string) => void }) => {
+  const found = useApiQuery('GET /v1/tables/{table}', { path: { table } });
+  if (found.error?.status === 404)
+    return (
+      <Panel label="Tabela" title={table} narrow>
+        <ClosedTable table={table} />
+      </Panel>
+    );
+
+  return (
+    <Panel label="Tabela" title={table} narrow>
+      <QueryResult to={found}>
+        {(data) => (
+          <>
+            <p className="soft">{data.about}</p>
+            <Button variant="default" size="xs" onClick={() => insert(table)}>
+              Pôr na consulta
+            </Button>
+            <Facts
+              rows={[
+                ['Linhas', data.rows === null ? null : count(data.rows)],
+                [
+                  'Tamanho',
+                  data.bytes === null
+                    ? null
+                    : `${size(data.bytes)} em ${counted(data.files ?? 0, 'arquivo', 'arquivos')}`,
+                ],
+                ['Partição', data.partitionBy.join(', ') || null],
+                ['Atualizada', data.changed && instantInWords(data.changed)],
+                ['Origem', data.source || null],
+                ['Quem lê', readers[data.readers]],
+              ]}
+            />
+            <Writers table={table} />
+            <Section title="Colunas">
               <ul className="pairs">
-                {data.versions.map((version) => (
-                  <li key={version.id}>
-                    <span>
-                      <span className="faint">{shortInstant(version.at)}</span> {changeWords(version)}
-                    </span>
-                    <Button
-                      variant="subtle"
-                      size="compact-xs"
-                      aria-label={`Usar a versão de ${instantInWords(version.at)}`}
-                      onClick={() => insert(`${table} AT (VERSION => ${version.id})`)}
-                    >
-                      Usar
-                    </Button>
+                {data.columns.map(({ name, type, about, shown }) => (
+                  <li key={name} title={about}>
+                    <code>{name}</code>
+                    <small>{shownAs[shown] ?? type}</small>
                   </li>
                 ))}
               </ul>
             </Section>
-          )}
-        </>
-      )}
-    </QueryResult>
-  </Panel>
-);
+            {data.versions.length > 0 && (
+              <Section title="Versões">
+                <ul className="pairs">
+                  {data.versions.map((version) => (
+                    <li key={version.id}>
+                      <span>
+                        <span className="faint">{shortInstant(version.at)}</span> {changeWords(version)}
+                      </span>
+                      <Button
+                        variant="subtle"
+                        size="compact-xs"
+                        aria-label={`Usar a versão de ${instantInWords(version.at)}`}
+                        onClick={() => insert(`${table} AT (VERSION => ${version.id})`)}
+                      >
+                        Usar
+                      </Button>
+                    </li>
+                  ))}
+                </ul>
+              </Section>
+            )}
+          </>
+        )}
+      </QueryResult>
+    </Panel>
+  );
+};
 
 /** Links to the runs and the quarantine of each data flow that writes the table. */
 const Writers = ({ table }: { table: string }) =>

@@ -10,12 +10,9 @@ import { AreaField } from '../../parts/field.tsx';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
+import { useRedone } from './redone.tsx';
 
 export const isOpen = ({ status }: Order): boolean => status === 'draft' || status === 'processing';
-
-/** Whether the order has ended without signatures, so that its contract needs a new order. */
-export const isUnsignable = ({ hold, presentation }: Order): boolean =>
-  !hold && ['bad', 'off'].includes(presentation.tone);
 
 type DialogProps = { order: Order; close: () => void };
 
@@ -117,6 +114,7 @@ export const OrderActions = ({ order }: { order: Order }) => {
   const { may } = useDesk();
   const [dialog, setDialog] = useState<'cancel' | 'withdraw' | 'decide' | null>(null);
   const { orderKey } = order;
+  const { mayRedo } = useRedone(order);
   const close = (): void => setDialog(null);
   return (
     <>
@@ -133,12 +131,12 @@ export const OrderActions = ({ order }: { order: Order }) => {
       {may('orders:write') && (
         <ButtonLink
           to="/ordens/nova"
-          search={isUnsignable(order) ? { refazer: orderKey } : { como: orderKey }}
+          search={mayRedo ? { refazer: orderKey } : { como: orderKey }}
           variant="default"
           className="wide-only"
           leftSection={<IconCopy size={15} aria-hidden />}
         >
-          {isUnsignable(order) ? 'Refazer' : 'Duplicar'}
+          {mayRedo ? 'Refazer' : 'Duplicar'}
         </ButtonLink>
       )}
       {may('orders:write') && order.signingState === 'awaiting_signatures' && (

@@ -13,11 +13,12 @@ import { verdictOf } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
 import { CompanyLinks } from './company-links.tsx';
 import { Inquiries } from './inquiries.tsx';
-import { isOpen, isUnsignable, OrderActions } from './order-actions.tsx';
+import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
 import { Papers } from './papers.tsx';
 import { PartySection } from './party-section.tsx';
 import { Progress } from './progress.tsx';
+import { Redone } from './redone.tsx';
 import { SignedDocuments } from './signed-documents.tsx';
 import './order.css';
 
@@ -36,7 +37,6 @@ export const OrderPage = () => {
     again: (answer) => (answer?.hold === 'changed' ? 1_000 : answer && isOpen(answer) ? 15_000 : false),
   });
   const nameOf = useNames();
-  const { may } = useDesk();
   if (!order)
     return (
       <Page
@@ -77,21 +77,13 @@ export const OrderPage = () => {
       <div role="status">
         <Verdict {...verdictOf(order)} />
       </div>
+      <Redone order={order} />
       <Progress order={order} />
       {order.waiting?.reason === 'waiting_partner' && <Inquiries order={order} waiting={order.waiting} />}
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}
       <Papers order={order} />
-      {may('orders:write') && isUnsignable(order) && (
-        <p className="soft">
-          {order.verdict === 'no_quorum' ? 'Resolvida a pendência' : 'Para retomar'},{' '}
-          <Link to="/ordens/nova" search={{ refazer: orderKey }}>
-            refaça a ordem com os mesmos dados
-          </Link>
-          . Esta fica como está.
-        </p>
-      )}
       <SignedDocuments order={order} />
     </Page>
   );

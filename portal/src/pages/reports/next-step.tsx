@@ -2,6 +2,7 @@ import { Button, type ButtonProps } from '@mantine/core';
 import type { Report } from '../../../../src/client/openapi.ts';
 import { useChange } from '../../parts/action.ts';
 import { ButtonLink } from '../../parts/links.tsx';
+import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 
@@ -16,7 +17,7 @@ export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps
     if (report.links.download) {
       const { url } = await call('GET /v1/reports/{reportId}/download', { path });
       // The file comes as an attachment: the browser saves it and stays on this page.
-      window.location.assign(url);
+      redirect(url);
     } else await call('POST /v1/reports/{reportId}/cancel', { path });
   });
   const isRunning = report.status === 'queued' || report.status === 'running';

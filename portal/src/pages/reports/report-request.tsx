@@ -19,7 +19,7 @@ import { FormErrors } from '../../parts/form-errors.tsx';
 import { useCompany } from '../../parts/names.ts';
 import { Panel } from '../../parts/page.tsx';
 import { retryWhileInProgress } from '../../parts/retry-in-progress.ts';
-import { useDraft } from '../../session/drafts.ts';
+import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { kindTitle, reportFormat } from '../../words/reports.ts';
 import { archivedStatus, parameterName } from '../../words/words.ts';
@@ -62,7 +62,7 @@ export const ReportRequest = ({
   const navigate = useNavigate();
   const kinds = useApiQuery('GET /v1/reports/kinds');
   const kind = kinds.data?.items.find(({ name }) => name === kindName);
-  const { state, setState, keyOf, forget } = useDraft(
+  const { state, setState, keyOf, forget } = useScratch(
     `relatorio ${kindName} ${JSON.stringify(parameters)}`,
     () => reportStateOf(kindName, parameters),
   );

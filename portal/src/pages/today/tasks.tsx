@@ -10,6 +10,8 @@ import { deadline } from '../../words/deadline.ts';
 import { orderState, progressWords, type State } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
 import { CompanyLink, useIsClient } from '../companies/links.tsx';
+import { flowState, problemSentences } from '../flows/flow-words.ts';
+import { FlowLink, useFlows } from '../flows/links.tsx';
 
 export type Task = { key: string; link: ReactNode; about: string; state: State };
 
@@ -223,10 +225,33 @@ const useLapses = (): TaskList => {
   };
 };
 
+const useTroubledFlows = (): TaskList => {
+  const flows = useFlows();
+
+  return {
+    title: 'Cargas e pipelines com problema',
+    tasks: (flows.data?.items ?? [])
+      .filter(({ problems }) => problems.length > 0)
+      .toSorted((one, other) => Number(other.problems[0] === 'failed') - Number(one.problems[0] === 'failed'))
+      .map((flow) => ({
+        key: `${flow.kind} ${flow.name}`,
+        link: (
+          <FlowLink flow={flow} runId={flow.problems[0] === 'failed' ? flow.lastRun?.runId : undefined} />
+        ),
+        about: joined(...problemSentences(flow)),
+        state: flowState(flow),
+      })),
+    more: <Link to="/dados">Abrir as cargas e pipelines</Link>,
+    isCut: false,
+    queries: [flows],
+  };
+};
+
 /** Returns what needs the user, with what only they or a colleague can release first. */
 export const useTaskLists = (): TaskList[] => [
   useReviews(),
   ...useChanges(),
+  useTroubledFlows(),
   useStopped(),
   useRefused(),
   useLongWaiting(),

@@ -7,8 +7,10 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { unbroken } from '../../parts/unbroken.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
+import { useUnsent } from '../../session/drafts.ts';
 import { FirstSteps, useSetup } from '../records/first-steps.tsx';
 import { type TaskList, useTaskLists } from './tasks.tsx';
+import { Unsent } from './unsent.tsx';
 import './today.css';
 
 const maxShown = 5;
@@ -17,6 +19,7 @@ const maxShown = 5;
 export const TodayPage = () => {
   const setup = useSetup();
   const lists = useTaskLists();
+  const unsent = useUnsent();
   const queries = lists.flatMap((list) => list.queries);
   const isLoading = queries.some((query) => query.isLoading);
   const failed = queries.find(({ error }) => error);
@@ -27,10 +30,11 @@ export const TodayPage = () => {
       {failed?.error && <ProblemNotice problem={failed.error} retry={failed.refetch} />}
       <Waiting for="Carregando o que precisa de você" while={isLoading} />
       {setup && <FirstSteps setup={setup} />}
+      {unsent.drafts.length > 0 && <Unsent {...unsent} />}
       {shown.map((list) => (
         <Tasks key={list.title} {...list} />
       ))}
-      {!isLoading && !failed && !setup && shown.length === 0 && (
+      {!isLoading && !failed && !setup && shown.length + unsent.drafts.length === 0 && (
         <EmptyState
           icon={<IconCircleCheck size={24} stroke={1.5} />}
           title="Nada espera por você"
