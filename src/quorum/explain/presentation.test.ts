@@ -49,13 +49,13 @@ describe('the presentation', () => {
         rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
       };
       const { presentation } = explainInParts(input, decide(input), { language: 'pt-BR' });
-      return /A regra pede ([^"]*)/.exec(JSON.stringify(presentation))?.[1];
+      return /A regra pede (\d[^"]*)/.exec(JSON.stringify(presentation))?.[1];
     };
 
-    expect(sentence('ab', 'ba')).toBe('1 pessoa do grupo a e 1 pessoa do grupo b, em conjunto.');
-    expect(sentence('aa')).toBe('2 pessoas do grupo a, em conjunto.');
+    expect(sentence('ab', 'ba')).toBe('1 pessoa do grupo A e 1 pessoa do grupo B, em conjunto.');
+    expect(sentence('aa')).toBe('2 pessoas do grupo A, em conjunto.');
     expect(sentence('ab', 'ac', 'bc', 'abc', 'd')).toMatch(
-      /^1 pessoa do grupo d, isoladamente; .*mais 1 alternativa/,
+      /^1 pessoa do grupo D, isoladamente; .*mais 1 alternativa/,
     );
   });
 
