@@ -33,9 +33,9 @@ const openAuthority = async (context: CliContext, { company, power, amount }: Op
   // to sign for the company is reported as undetermined.
   await detectRestore(context);
   const usesStoredPowers = mandates.usesStoredRecords(context.config(), 'powers');
-  return async ({ signatures: signers }: PdfCheck): Promise<Authority> => {
+  return async (file: PdfCheck): Promise<Authority> => {
     const decisions = openDecisions();
-    const question = { ...act, signers, receivedAt: new Date(), client: 'command' };
+    const question = { ...act, signers: file.signatures, file, receivedAt: new Date(), client: 'command' };
     return checkAuthority({ db, decisions, usesStoredPowers }, question).finally(() => decisions.close());
   };
 };
@@ -55,6 +55,10 @@ const holderText = ({ holder, cpf, cnpj }: CheckedSignature): string =>
 const printable = (line: string): string => line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
 
 const adviceOn = ({ status, signatures }: PdfCheck, authority: Authority | undefined): string[] => {
+  if (signatures.length > 0 && status !== 'invalid' && signatures.every(({ holder }) => holder !== 'person'))
+    return [
+      "No person's certificate signed this file. If people signed on a platform, report their signatures to the order from the platform's record.",
+    ];
   if (status === 'valid') return [];
 
   const open = signatures.filter((one) => one.status !== 'valid' && !one.ignored);

@@ -4,7 +4,7 @@ import { readPowersAsKnown } from '../../mandates/mandates.ts';
 import { withoutAlias } from '../../partners/partners.ts';
 import { type PersonIds, personIds } from '../../platform/privacy/person-ids.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
-import type { CheckedSignature } from '../../signed-pdf/contract.ts';
+import type { CheckedSignature, Outcome as FileOutcome } from '../../signed-pdf/contract.ts';
 import { type Reading, statusOf } from '../signing/powers.ts';
 import { checkParty, restrictedTo } from '../signing/sufficiency.ts';
 import {
@@ -34,8 +34,14 @@ export type Signer = Pick<
   'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource' | 'claimedAt' | 'ignored'
 >;
 
-/** `client` identifies the caller for scheduling on the quorum engine's threads. */
-export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
+export type AuthorityQuestion = AskedAct & {
+  signers: readonly Signer[];
+  /** The result of the whole file's check, which tells an unsigned file from one whose signatures were not read. */
+  file?: FileOutcome;
+  receivedAt: Date;
+  /** Identifies the caller for scheduling on the quorum engine's threads. */
+  client: string;
+};
 
 /** Returns why a signature cannot be attributed to a person, or null if it can. */
 export const exclusionOf = ({ status, holder, cpf, ignored }: Signer) => {
@@ -201,7 +207,7 @@ export const checkAuthority = async (
   deps: AuthorityDeps,
   question: AuthorityQuestion,
 ): Promise<Authority> => {
-  const { signers, receivedAt, client } = question;
+  const { signers, file, receivedAt, client } = question;
   const known = new Map<number, KnownPowers>();
   const isBeforeRecord = (): boolean => [...known.values()].some((one) => one.isBeforeRecord);
   const result = (
@@ -231,6 +237,8 @@ export const checkAuthority = async (
     if (powers.isUnconfirmed) return unknown('unconfirmed_mandate');
     known.set(time, powers);
   }
+  if (signers.length === 0 && file?.status === 'indeterminate') return unknown('indeterminate_signature');
+
   const decide: Decide = async (input) => {
     const decided = await deps.decisions.decide(client, input);
     if (!decided) throw new Error('the engine rejected an input built from a stored mandate');

@@ -84,7 +84,13 @@ export const signatureCheckRoutes =
             detail: { sha256 },
           });
           if (!act) return check;
-          const question = { ...act, signers: check.signatures, receivedAt: now, client: caller };
+          const question = {
+            ...act,
+            signers: check.signatures,
+            file: check,
+            receivedAt: now,
+            client: caller,
+          };
           return { ...check, ...(await checkAuthority(deps, question)) };
         },
       ),

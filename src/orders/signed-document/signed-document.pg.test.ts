@@ -8,7 +8,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { contractPdf, nextObject, signPdf, timestampPdf } from '../../../test/services/signed-pdfs.ts';
-import { crlOf, inDays, pem, testAuthority } from '../../../test/services/signing-authority.ts';
+import { cmsOf, crlOf, inDays, pem, testAuthority } from '../../../test/services/signing-authority.ts';
 import { register } from '../../entry/signatures/cli.ts';
 import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { eraseOrders, ordersOfPerson } from '../erasure.ts';
@@ -311,6 +311,15 @@ describe('a signature check without an order', () => {
     ]);
     expect(await run(signPdf(contract, ana), flags)).toEqual([1, expect.stringContaining('Missing: ')]);
     expect(await run(contract, ['--json'])).toEqual([1, expect.stringContaining('"signatures":[]')]);
+
+    expect(await run(contract, flags)).toEqual([1, expect.stringContaining('authority insufficient')]);
+    expect(await run(cmsOf(contract, ana), flags)).toEqual([
+      1,
+      expect.stringContaining('authority undetermined'),
+    ]);
+    expect((await run(signPdf(contract, authority.seal('SELO', cnpjNumber(443))), []))[1]).toContain(
+      "from the platform's record",
+    );
   });
 
   it('`lastro signatures check` gives one verdict for each of several files, or of a folder', async () => {
