@@ -1,5 +1,5 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { Alternative, Rule } from '../contract.ts';
+import type { Alternative, Requirement, Rule } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
@@ -33,14 +33,16 @@ const bandText = ({ say, words }: Naming, { band }: Rule): string[] => {
 /** Words an alternative's signers. A role that is split into groups, such as one per procuração, is counted once. */
 const signerTexts = ({ say, names, group }: Naming, alternative: Alternative): string[] => {
   const { requires = [], mandatory = [], counting } = alternative;
-  const alike = Map.groupBy(requires, (one) =>
-    typeof one.min === 'number' && one.by !== 'weight' && counting !== 'cumulative' ? group(one.group) : one,
-  );
-  const merged = [...alike.values()].flatMap((parts) => {
-    const min = parts.reduce((sum, one) => sum + Number(one.min), 0);
-    return parts.length > 1 ? parts.slice(0, 1).map((first) => ({ ...first, min })) : parts;
+  const headsOf = ({ min, by }: Requirement): number =>
+    typeof min === 'number' && by !== 'weight' && counting !== 'cumulative' ? min : 0;
+
+  const texts = requires.map((one) => {
+    const name = group(one.group);
+    const same = requires.filter((other) => group(other.group) === name);
+    const min = headsOf(one) > 0 ? same.reduce((sum, other) => sum + headsOf(other), 0) : one.min;
+    return say.rule.requirement({ ...one, min }, name);
   });
-  return [...names(mandatory), ...new Set(merged.map((one) => say.rule.requirement(one, group(one.group))))];
+  return [...names(mandatory), ...new Set(texts)];
 };
 
 const alternativeText = (
