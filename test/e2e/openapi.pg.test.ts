@@ -43,6 +43,16 @@ describe('the OpenAPI document', () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
+  it('gives no union an object or a list as its default, which client generators refuse', () => {
+    const unions: unknown[] = [];
+    JSON.stringify(document, (_, value) => {
+      if (value?.anyOf && value.default instanceof Object) unions.push(value);
+      return value;
+    });
+
+    expect(unions).toEqual([]);
+  });
+
   it("documents every operation's errors as problem responses, with their headers", () => {
     for (const { name, operation } of operations) {
       const { responses, security } = operation;

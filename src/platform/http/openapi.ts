@@ -197,6 +197,11 @@ const withComponents = (document: { paths?: object; components?: object }): Docu
       delete copy.items;
       copy.maxItems = copy.prefixItems.length;
     }
+    // Nor can they read an object or a list as the default of a nullable field, so it moves to the field's own type.
+    if (copy.anyOf && typeof copy.default === 'object' && copy.default !== null) {
+      copy.anyOf[0] = { ...copy.anyOf[0], default: copy.default };
+      delete copy.default;
+    }
     if (typeof copy.title !== 'string') return copy;
     schemas[copy.title] = copy;
     return { $ref: `#/components/schemas/${copy.title}` };
