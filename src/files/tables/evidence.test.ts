@@ -311,6 +311,7 @@ describe('ordinary reports', () => {
     ['a total of one row', 'nome;valor\na;10,00\nTotal agência 1;10,00', 1],
     ['an unlabelled total of one row', 'nome;valor\na;10,00\n;10,00', 1],
     ['a row below the total', 'nome;valor\na;10,00\nb;20,00\nTotal;30,00\nMeta;50,00', 3],
+    ['a legend', 'uf;ef;im\nBA;1;3\nCE;2;4\n\nLegenda;;\nef;Eficiência;\nim;Índice;', 2],
     ['notes', 'uf;n\nBA;1\nCE;2\nFonte: censo;\nNotas:;\n(1) Por decisão judicial;\nDados preliminares;', 2],
   ])('a report with %s keeps exactly its data rows, without a disagreement', async (_, text, count) => {
     const { rows, notes } = await read(text);

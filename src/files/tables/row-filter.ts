@@ -13,7 +13,7 @@ import {
 } from './totals.ts';
 
 const footerLabel =
-  /^((fontes?|sources?|notas?|notes?|obs|observa[cç](ão|ões)|elabora[cç]ão|legenda)\s*[.:]|(\((\d\d?|\*+)\)|\*+) ?\p{L}+ \p{L}|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
+  /^((fontes?|sources?|notas?|notes?|obs|observa[cç](ão|ões)|elabora[cç]ão|legenda)\s*[.:]|(legenda?|notas|notes)$|(\((\d\d?|\*+)\)|\*+) ?\p{L}+ \p{L}|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
 const maxFooterRows = 200;
 
 /** Whether a row looks like a footnote. It is treated as one only if no data row follows it. */
@@ -24,6 +24,10 @@ const isFooter = ({ offset }: Layout, row: Row, previousLine: number, followsEnd
   const standsApart = followsEnd || (row.cells.length === offset + 1 && row.line > previousLine + 1);
   return footerLabel.test(label) || (standsApart && /\p{L} \p{L}/u.test(label));
 };
+
+/** Whether a row below a footnote is more of it: a line of text, or a column's title with its explanation. */
+const continuesFooter = ({ titles }: Layout, row: Row): boolean =>
+  extentOf(row) <= (titles.includes(cellText(row.cells[0])) ? 2 : 1) && !readingsOf(row.cells[0]);
 
 const widthProblem = ({ header, offset, rawWidth, shortRows }: Layout, row: Row): RowProblem | undefined => {
   const [width, found] = [header.length, row.cells.length];
@@ -126,8 +130,7 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
     const row = fitted(layout, record);
     const { kind, checks = [] } = totals?.judge(row) ?? {};
     const isRepeated = kind === 'closing' && held.some((one) => labelText(one.row) === labelText(row));
-    const followsFooter =
-      held.length > 0 && !held.at(-1)?.kind && extentOf(row) === 1 && !readingsOf(row.cells[0]);
+    const followsFooter = held.length > 0 && !held.at(-1)?.kind && continuesFooter(layout, row);
     const closes =
       (kind === 'closing' && !isRepeated) ||
       kind === 'partial' ||
