@@ -28,6 +28,11 @@ it.for([
   expect(await rowsOf('caixa')).toEqual([{ id: 1 }]);
 });
 
+it('does not count the drop of a missing table as skipped, unless it drops others too', async () => {
+  expect(await skippedBy('DROP TABLE Antiga\nCREATE TABLE Antiga (Id int)')).toEqual([]);
+  expect(await skippedBy('DROP TABLE Ausente, Antiga')).toHaveLength(1);
+});
+
 it('applies the migrations of an idempotent Entity Framework script once', async () => {
   const script = `IF OBJECT_ID(N'[History]') IS NULL BEGIN CREATE TABLE [History] ([Id] nvarchar(9) NOT NULL); END;
     GO

@@ -2,7 +2,7 @@ import type pg from 'pg';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { isWord, treeOf } from '../dialect.ts';
-import { UnsupportedError } from '../errors.ts';
+import { StandInError, UnsupportedError } from '../errors.ts';
 import { isSetting, runStatement } from '../run-statement.ts';
 import { withTypedConstants } from './constants.ts';
 import { type DateFormat, DateOrderError, isDayFirst } from './dates.ts';
@@ -167,6 +167,10 @@ export type LoadedScript = {
   readonly contradictions: number[];
 };
 
+/** Whether a statement failed to drop one object because it does not exist. The database is then as the script wants it. */
+const dropsNothing = ({ text }: SimpleStatement, error: unknown): boolean =>
+  error instanceof StandInError && error.number === 3701 && /^drop\b[^,]*$/i.test(text);
+
 /** Runs a script to its end. `dateFormat` applies until the script sets one. */
 export const loadScript = async (
   pool: pg.Pool,
@@ -178,6 +182,7 @@ export const loadScript = async (
   const contradictions: number[] = [];
   const onSkip: ScriptDeps['onSkip'] = (statement, reason) => skipped.push(skippedOf(statement, reason));
   const onError: ScriptDeps['onError'] = (statement, error) => {
+    if (dropsNothing(statement, error)) return;
     if (error instanceof DateOrderError && session.origin === 'default') contradictions.push(statement.line);
     onSkip(statement, messageOf(error));
   };
