@@ -99,6 +99,8 @@ export const useSimulation = (
     // Refetch the list of bank departments (areas), which may have been fetched before the server knew the
     // name of this order's area.
     void queries.invalidateQueries({ queryKey: ['GET /v1/areas'] });
+    // The order's page reads the contract's other orders, and may open before the new order's event arrives.
+    void queries.invalidateQueries({ queryKey: ['GET /v1/orders'] });
     await navigate({ to: '/ordens/$orderKey', params: { orderKey: placed.orderKey } });
   });
   const isRefused = refusal && (refusal.content === content || !ready);
