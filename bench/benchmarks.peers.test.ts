@@ -39,12 +39,13 @@ const tinyRuns: Record<string, string> = {
 
 const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
+  'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>
     spawnSync('pgloader', ['--version']).error ? 'pgloader is not installed' : undefined,
 };
 
-/** This one exits with 1 if it misses its time limit, which says nothing on a busy machine. */
-const timed = 'orders/order-changes.ts';
+/** These exit with 1 if they miss a time limit, which says nothing on a busy machine. */
+const timed = ['orders/order-changes.ts', 'orders/fairness.ts'];
 
 const expectToRun = async (script: string, args: string[], env = {}) => {
   const options = { cwd: checkout, env: { ...process.env, ...env }, maxBuffer: 2 ** 26 };
@@ -56,7 +57,7 @@ const expectToRun = async (script: string, args: string[], env = {}) => {
   );
 
   const hasThrown = /^Node\.js v\d/m.test(stderr);
-  expect(script === timed && code === 1 && !hasThrown ? 0 : code, stderr.slice(-4_000)).toBe(0);
+  expect(timed.includes(script) && code === 1 && !hasThrown ? 0 : code, stderr.slice(-4_000)).toBe(0);
   expect(stdout).toMatch(/\d/);
   expect(stdout).not.toMatch(/\bNaN\b|\bundefined\b/);
 };

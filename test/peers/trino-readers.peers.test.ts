@@ -224,7 +224,7 @@ it('Trino, configured as in the manual, keeps reading the REST catalog after its
   });
   opened.defer(desk.close);
   const url = await shortenTokens(desk.sandbox.issuer, desk.url);
-  const manual = await readFile(join(import.meta.dirname, '../../docs/data/lake.md'), 'utf8');
+  const manual = await readFile(join(import.meta.dirname, '../../docs/data/engines.md'), 'utf8');
   const properties = (/^iceberg\.catalog\.type=rest\n[^`]+/m.exec(manual)?.[0] ?? '')
     .replace(/https:\/\/[\w.]+/g, url)
     .replace('CLIENT_ID:CLIENT_SECRET', 'staff-CRD01:sandbox-staff-CRD01')
