@@ -1,4 +1,4 @@
-import { namesIn, parseInput } from '../../quorum/quorum.ts';
+import { parseInput } from '../../quorum/quorum.ts';
 import { roleId } from '../../shared/wording/roles.ts';
 import { centsOf } from './fields.ts';
 import { chainOf, isPowerOfAttorney, termOf } from './instruments.ts';
@@ -231,7 +231,7 @@ const compiledIssues = (company: Company): Issue[] => {
         : mandate.groups[Number(index)]?.members[Number(member)];
     return { path: (origin && mandate.origins.get(origin)) ?? [], message };
   });
-  const facts = namesIn(mandate.rules, ['needs', 'unless']);
+  const facts = mandate.facts.map(({ id }) => id);
   // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
   // system.
   const unused = (company.rules?.length ? (company.approvals ?? []) : []).flatMap(

@@ -40,3 +40,21 @@ it.each([
     expect(refusedFields('areas', { id: 'JUR01', name: 'Jurídico', minAmount, maxAmount })).toEqual(refused);
   },
 );
+
+it.each([
+  ['conselho', []],
+  ['conselo', ['approvals.0.fact']],
+])('checks an approval of %s against a rule that goes to review for a missing title', (fact, refused) => {
+  const company = {
+    cnpj: cnpjNumber(1),
+    name: 'Aurora',
+    people: [
+      { cpf: cpfNumber(1), name: 'Ana', role: 'diretor' },
+      { cpf: cpfNumber(2), name: 'Bruno', role: 'presidente' },
+    ],
+    rules: [{ power: '*', signers: [{ diretor: 'all' }], needs: ['conselho'] }],
+    facts: { conselho: 'Aprovação do conselho' },
+    approvals: [{ fact, text: 'Ata de 3 de março' }],
+  };
+  expect(refusedFields('companies', company)).toEqual(refused);
+});
