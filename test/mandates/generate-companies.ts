@@ -216,7 +216,8 @@ export const isSound = (record: Company): boolean => {
   const stem = ({ role }: Grant) => plain(role).slice(0, 4);
   const isBefore = (a: Grant, b: Grant) => {
     const { until, revokedAt } = effectiveDates(record, a);
-    return Math.min(until + 1, Math.floor(revokedAt)) <= effectiveDates(record, b).from;
+    const next = effectiveDates(record, b);
+    return until < next.from || (Math.floor(revokedAt) <= next.from && revokedAt <= next.revokedAt);
   };
   const overlap = (a: Grant, b: Grant) =>
     a !== b && a.who === b.who && stem(a) === stem(b) && !isBefore(a, b) && !isBefore(b, a);

@@ -1,6 +1,6 @@
 /** The reference model of "Powers of attorney" and "Special clauses" in docs/reference/decision-rules.md. */
 import { powers } from './dice.ts';
-import { type Act, applies, covers, factOf, type Option, optionsOf, plain } from './model-rules.ts';
+import { type Act, applies, board, covers, factOf, type Option, optionsOf, plain } from './model-rules.ts';
 import { chainOf, instrumentsFrom, type Term } from './model-terms.ts';
 import type { Company, Instrument, Rule } from './story.ts';
 
@@ -78,17 +78,21 @@ const isEnough = (own: Asked, other: Asked): boolean => {
   return own === other || (own === 'all' && typeof other !== 'object') || Number(own) > Number(other);
 };
 
+/** The board is the directors with their president, so a clause that counts the board counts directors. */
+const askedOf = ({ roles }: Option, role: string): Asked =>
+  roles[role] ?? (role === 'diretor' ? roles[board] : undefined);
+
 const satisfies = (own: Option, other: Option): boolean =>
   !other.notTogether &&
   (!other.excludesRequester || own.excludesRequester === true) &&
   isPart(other.needs, own.needs) &&
   isPart(other.mandatory, own.mandatory) &&
-  Object.entries(other.roles).every(([role, count]) => isEnough(own.roles[role], count));
+  Object.entries(other.roles).every(([role, count]) => isEnough(askedOf(own, role), count));
 
 const asksMore = (own: Option, other: Option): boolean =>
   satisfies(own, other) &&
   Object.entries(other.roles).some(
-    ([role, count]) => JSON.stringify(count) !== JSON.stringify(own.roles[role]),
+    ([role, count]) => JSON.stringify(count) !== JSON.stringify(askedOf(own, role)),
   );
 
 const prevailsUnmarked = (rule: Rule, siblings: Rule[], act: Act): boolean => {
