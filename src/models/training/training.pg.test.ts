@@ -286,7 +286,9 @@ describe('the `lastro model new` command', () => {
     );
     await desk.load('credito.plano', `renda,sexo,nome,classe\n${rows.join('\n')}\n`);
     const options = ['--from', 'credito.plano', '--target', 'classe'];
-    await expect(desk.model('new', 'plano', ...options)).rejects.toThrow('--bad 2');
+    await expect(desk.model('new', 'plano', ...options)).rejects.toThrow(
+      'has the values 1 and 2. Name each one that means a default with --bad VALUE',
+    );
     const { variables, skipped, evaluation, report } = await runAsGenerated(
       'plano',
       ...options,
