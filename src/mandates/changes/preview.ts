@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { PartnerName } from '../../partners/partners.ts';
+import { yieldAfter } from '../../platform/event-loop.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
@@ -293,6 +294,8 @@ const companyImpact = async (
   const findings = (await analyse(caller, 'lint', { input }))?.filter(
     (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
   );
+  const warnings = after.active === false ? [] : await yieldAfter(() => changeWarnings(before, after, at));
+
   const { nameOf, named } = namesOf([old, next], idOf);
   const records = JSON.stringify([before, after]);
   const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));
@@ -331,7 +334,7 @@ const companyImpact = async (
     })),
     isWhole: impact?.isWhole ?? false,
     findings: [
-      ...(after.active === false ? [] : changeWarnings(before, after, at))
+      ...warnings
         .filter(({ code }) => code !== 'role_not_held')
         .map(({ code, path, message }) => ({
           severity: 'warning' as const,

@@ -1,3 +1,4 @@
+import { yieldAfter } from '../../platform/event-loop.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -46,7 +47,7 @@ export const checkProposal = async (
   for (const { kind, value, index } of given) {
     const refuse = (path: Path, message: string): void =>
       void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), message });
-    const { entry, issues } = checkEntry(kind, value, clock());
+    const { entry, issues } = await yieldAfter(() => checkEntry(kind, value, clock()));
     for (const { path, message } of issues) refuse(path, message);
     if (!entry) continue;
     if (!mayChange(principal, recordName(entry)))

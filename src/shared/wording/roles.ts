@@ -18,16 +18,17 @@ export const roleStem = (role: string): string =>
     .join(' ');
 
 export const usualOffices = ['diretor', 'administrador', 'procurador', 'gerente', 'conselheiro'];
+const usualStems = usualOffices.map(roleStem);
 
 /** Returns the role among `roles` that a title suggests, such as `diretor` for "Diretora Financeira". */
 export const roleForTitle = (title: string, roles: readonly string[]): string | undefined => {
   const words = roleStem(title).split(' ');
   const isPresident = /^(vice[ -])?president[ea]$/.test(roleId(title));
+  const offices = isPresident
+    ? ['diretor']
+    : usualStems.filter((stem) => words.length > 1 && words.includes(stem));
 
-  return roles.find((role) => {
-    const stem = roleStem(role);
-    return isPresident
-      ? stem === 'diretor'
-      : usualOffices.map(roleStem).includes(stem) && words.length > 1 && words.includes(stem);
-  });
+  return offices.length === 0
+    ? undefined
+    : [...new Set(roles)].find((role) => offices.includes(roleStem(role)));
 };

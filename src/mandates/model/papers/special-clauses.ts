@@ -89,8 +89,10 @@ export const overriddenBy = <T extends Worded>(special: T, rules: readonly T[], 
       written !== special.written &&
       written.instrument === special.written.instrument &&
       written.prevails !== false &&
-      isWithin(special.rule, forAnyAmount(rule)) &&
-      comparisons(special.rule, rule, rolesOf).every(({ length }) => length > 0),
+      special.rule.alternatives?.every((own) =>
+        rule.alternatives?.some((other) => compare(own, other, rolesOf)),
+      ) &&
+      isWithin(special.rule, forAnyAmount(rule)),
   );
   const isStricter = admitting.some(
     (general) =>
