@@ -46,7 +46,7 @@ export const trainCommand = async (
       none: `next: lastro model promote ${name} ${version.number} --reason …`,
     }[role ?? 'none'];
     const outcome = !isNew
-      ? 'unchanged: identical to an existing version'
+      ? 'unchanged: identical to an existing version, whose figures these are; new rows count once their outcome has matured'
       : verdict.objections.length > 0
         ? 'it did not pass the gate: correct the definition, or promote it with --overrule and the id in brackets'
         : next;
