@@ -95,7 +95,8 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const cleaned = mentioned.filter(
       (order) => !groundOf(order) && order.mentions.some(({ isNumber }) => !isNumber),
     );
-    const reports = (await deps.issuedReports?.([...orders, ...mentioned])) ?? [];
+    const completed = search.incomplete.filter((order) => !groundOf(order));
+    const reports = (await deps.issuedReports?.([...orders, ...mentioned, ...completed])) ?? [];
     const live = await deps.liveOrders([...orders, ...mentioned].map(({ orderId }) => orderId));
     const none = {
       erasureId: null,
@@ -106,6 +107,8 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       retained,
       erased: 0,
       anonymised: 0,
+      /** Orders that lost the rest of a party's data, after an earlier erasure had replaced only the id. */
+      completed: 0,
       files: 0,
       snapshots: 0,
       versions: 0,
@@ -130,7 +133,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       });
       return none;
     }
-    const changed = [...orders, ...cleaned];
+    const changed = [...orders, ...cleaned, ...completed];
     const versions = new Set(changed.map(versionKey));
     await purgeStrayFiles(deps, (row) => roleOf(row, request.subject) !== null || versions.has(rowKey(row)));
     const erasureId = newId('era', now);
@@ -138,7 +141,8 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const erasure = { erasureId, at: now, search, changed, reports, mentions };
     const written = await commitErasure({ ...tools, failpoint: deps.failpoint }, basis, request, erasure);
     await deps.failpoint?.('after-erase');
-    return { ...none, erasureId, mentions, ...written, ...(await finishErasures(deps, tools)) };
+    const purged = await finishErasures(deps, tools);
+    return { ...none, erasureId, mentions, completed: completed.length, ...written, ...purged };
   });
 
 type Search = Awaited<ReturnType<typeof findSubject>>;

@@ -1,8 +1,11 @@
 import { type Lake, planFiles, type Table } from '../../lake/lake.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
 import { type Item, textOf } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
 import { instantOf, itemOf } from '../table/row-codec.ts';
+import { hasRemains } from './anonymise.ts';
+import { isClient } from './client-id.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
 
 /** The subject of an erasure: a client, as requester or participant, or specific orders. */
@@ -24,8 +27,8 @@ export type MentionedOrder = FoundOrder & { readonly mentions: readonly Mention[
 
 export const roleOf = (row: ArchivedRow, subject: Subject): 'requester' | 'participant' | 'named' | null => {
   if ('orderIds' in subject) return subject.orderIds.includes(row.ordem_id) ? 'named' : null;
-  if (row.cliente_requisitante_id === subject.clientId) return 'requester';
-  return row.cliente_participante_id?.includes(subject.clientId) ? 'participant' : null;
+  if (isClient(row.cliente_requisitante_id, subject.clientId)) return 'requester';
+  return row.cliente_participante_id?.some((id) => isClient(id, subject.clientId)) ? 'participant' : null;
 };
 
 const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path: string): FoundOrder => ({
@@ -38,13 +41,21 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
   path,
 });
 
+/** The orders in which earlier erasures replaced a mention. */
+const ordersWithReplacedMentions = async (db: Db): Promise<ReadonlySet<string>> => {
+  const { rows } = await db.query<{ id: string }>(
+    `SELECT DISTINCT m->>'orderId' AS id FROM archive_erasures, jsonb_array_elements(mentions) m WHERE m->>'outcome' = 'replaced'`,
+  );
+  return new Set(rows.map(({ id }) => id));
+};
+
 /**
  * Finds the subject's archived orders, and other orders that mention the person by a given identifier or one
  * from their participant entries. A search by order id prunes files by their bounds; a search for mentions
  * reads all files.
  */
 export const findSubject = async (
-  { lake }: { readonly lake: Lake },
+  { lake, pool }: { readonly lake: Lake; readonly pool: Db },
   table: Table,
   { subject, known = [] }: { readonly subject: Subject; readonly known?: readonly Identifier[] },
 ) => {
@@ -72,18 +83,23 @@ export const findSubject = async (
   }
   const finder = openFinder(identifiers);
   const mentioned: MentionedOrder[] = [];
+  const replaced = await ordersWithReplacedMentions(pool);
+  /** Orders in which release 0.4.0 or earlier replaced a party's id as a mention, and left their other data. */
+  const incomplete: FoundOrder[] = [];
   for (const file of finder.count > 0 ? all : []) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
-        if (!finder.mayMention(row) || roleOf(row, subject)) continue;
+        const wasCleaned = replaced.has(row.ordem_id);
+        if (!(wasCleaned || finder.mayMention(row)) || roleOf(row, subject)) continue;
         const item = itemOf(row);
         const mentions = finder.find(item);
         if (mentions.length > 0)
           mentioned.push({ ...foundOrder(row, item, 'mentioned', file.path), mentions });
+        if (wasCleaned && hasRemains(item)) incomplete.push(foundOrder(row, item, 'mentioned', file.path));
       }
     }
   }
   /** The table's data files, by path. */
   const files = new Map(plan.files.map((each) => [each.file.path, each]));
-  return { orders, mentioned, finder, files };
+  return { orders, mentioned, incomplete, finder, files };
 };

@@ -6,7 +6,11 @@ const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention)
   `  ${orderId} (${areaId}) ${kind} in ${where}: ${outcome}`;
 
 /** Output lines for what an erasure found besides the person's archived orders: mentions, and orders in DynamoDB. */
-export const otherCopiesText = ({ mentions, live }: Pick<Erased, 'mentions' | 'live'>): string[] => {
+export const otherCopiesText = ({
+  mentions,
+  completed,
+  live,
+}: Pick<Erased, 'mentions' | 'completed' | 'live'>): string[] => {
   const lines: string[] = [];
   if (mentions.length > 0) {
     // List the mentions that were not replaced first, because the list may be truncated.
@@ -15,6 +19,10 @@ export const otherCopiesText = ({ mentions, live }: Pick<Erased, 'mentions' | 'l
   }
   if (mentions.length > maxListedMentions)
     lines.push(`  and ${mentions.length - maxListedMentions} more; see --json`);
+  if (completed > 0)
+    lines.push(
+      `completed earlier erasures in ${completed} orders, where only the person's id had been replaced`,
+    );
   if (live.length > 0)
     lines.push(`also in DynamoDB, where the order service must erase them: ${live.join(', ')}`);
   return lines;

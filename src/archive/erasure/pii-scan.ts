@@ -1,6 +1,7 @@
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
+import { isClient } from './client-id.ts';
 
 /**
  * An identifier to search for in free text: the digits of a CPF or of a Brazilian phone number (without 55),
@@ -50,7 +51,7 @@ export const identifiersOf = (item: Item, clientId: string): Identifier[] => {
   const { participantes } = item;
   const entries = participantes === undefined ? [] : 'L' in participantes ? participantes.L : [participantes];
   for (const entry of entries)
-    if ('M' in entry && textOf(entry.M.cliente_participante_id) === clientId) visit(entry, '');
+    if ('M' in entry && isClient(textOf(entry.M.cliente_participante_id), clientId)) visit(entry, '');
   return found;
 };
 
