@@ -2,6 +2,7 @@ import type { Lake } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { deskSource } from './desk/copy.ts';
+import { changedText, findChangedOrder } from './erasure/changed-orders.ts';
 import { findBatch } from './journal/batches.ts';
 import { receiptsOf, saltBytes } from './journal/receipts.ts';
 import { versionsOf } from './journal/versions.ts';
@@ -22,6 +23,11 @@ export const makeReceipt = async (
   const version = (await versionsOf(db, orderId)).find((each) => hash === undefined || each.hash === hash);
   const batch = version && (await findBatch(db, version.batchId));
   const missing = `order ${orderId} is not in the archive, or its batch is not verified yet`;
+  if (!version && (await findChangedOrder({ db, lake }, orderId)))
+    throw new ExpectedError(
+      `order ${orderId} is archived, but ${changedText}; \`lastro archive show\` prints it`,
+      1,
+    );
   if (!version || !batch?.statement) throw new ExpectedError(missing, 1);
   const receipts = await receiptsOf(db, batch.batchId);
   const { position } = version;

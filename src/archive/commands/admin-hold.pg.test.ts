@@ -25,6 +25,7 @@ const archive = (...args: string[]): Promise<CommandRun> =>
   });
 
 it('`archive hold` without --reason or --release warns that it changed nothing, and says whether a legal hold is in place', async () => {
+  await database.pool.query("INSERT INTO areas VALUES ('CRD01', 'CRD', '1', 'Crédito')");
   const none = await archive('hold', 'CRD01', '--json');
   expect(JSON.parse(none.stdout)).toEqual([]);
   expect(none.stderr).toMatch(/nothing was changed: CRD01 has NO legal hold.*--reason/);
@@ -36,4 +37,23 @@ it('`archive hold` without --reason or --release warns that it changed nothing, 
 
   expect((await archive('hold', 'CRD01', '--release')).stderr).toBe('');
   expect((await archive('area', 'CRD01')).stderr).toBe('');
+});
+
+it('holds an area that has no orders yet, and warns that this protects no order', async () => {
+  const { stdout, stderr } = await archive('hold', 'CDR01', '--reason', 'Processo 123');
+
+  expect(stdout).toMatch(/CDR01 .*LEGAL HOLD/);
+  expect(stderr).toMatch(/order of area CDR01, so this legal hold protects no order yet.*Known areas: /);
+  expect((await archive('hold', 'CDR01', '--release')).stderr).toBe('');
+});
+
+it.each([
+  ['hold', '43.464.097/0001-04', '--reason', 'Processo 123'],
+  ['hold', '16197306930', '--reason', 'Processo 123', '--dry-run'],
+  ['area', '43464097000104', '--retention-months', '60'],
+])('refuses `archive %s %s`, which names a customer instead of an area', async (command, id, ...options) => {
+  await expect(archive(command, id, ...options)).rejects.toThrow(
+    new RegExp(`that is a CPF or CNPJ.*client-orders.*lastro archive ${command} AREA --re`),
+  );
+  expect(JSON.parse((await archive('area', id, '--json')).stdout)).toEqual([]);
 });

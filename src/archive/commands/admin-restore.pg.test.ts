@@ -130,3 +130,34 @@ it("restores each order's newest archived version into both a DynamoDB table and
     expect(await versionsIn(table)).toEqual({ o1: 1, o2: 2 });
   }
 });
+
+it('refuses a legal hold on an order, and names the command that holds its area', async () => {
+  await createTable('first');
+  await archiveOrders('first', { 'OA-1': 1 });
+
+  await expect(archive('first', 'hold', 'OA-1', '--reason', 'Processo 123')).rejects.toThrow(
+    /OA-1 is an order.*`lastro archive hold CRD01 --reason TEXT`/,
+  );
+  expect((await archive('first', 'hold', 'CRD01', '--reason', 'Processo 123')).stderr).toBe('');
+});
+
+it('shows an order that an erasure anonymised, and says why it has no receipt and cannot be restored', async () => {
+  await createTable('first');
+  await archiveOrders('first', { kept: 1, gone: 1 });
+  await archive('first', 'erase', '--order', 'kept', '--anonymise', '--reference', 'LGPD-1');
+  await archive('first', 'erase', '--order', 'gone', '--reference', 'LGPD-2');
+
+  const shown = await archive('first', 'show', 'kept');
+  expect(JSON.parse(shown.stdout)).toMatchObject({
+    ordem_id: 'kept',
+    cliente_requisitante_id: 'anonimizado',
+  });
+  expect(shown.stderr).toContain('an erasure anonymised');
+
+  await expect(archive('first', 'receipt', 'kept')).rejects.toThrow('is archived, but an erasure anonymised');
+  await expect(archive('first', 'hold', 'kept', '--reason', 'Processo 1')).rejects.toThrow('is an order');
+  const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
+  expect(stderr).toMatch(/^kept: cannot be restored, because an erasure.*\ngone: not archived\n$/);
+  expect(await versionsIn('first')).toEqual({});
+  await expect(archive('first', 'show', 'gone')).rejects.toThrow('is not in the archive');
+});

@@ -15,6 +15,7 @@ import { withArchive } from '../dependencies.ts';
 import { deskSource } from '../desk/copy.ts';
 import type { Item } from '../dynamodb/item.ts';
 import { parseAge, parseMonth } from '../eligibility.ts';
+import { changedText, findChangedOrder } from '../erasure/changed-orders.ts';
 import { type AreaChange, changeArea } from '../erasure/retention.ts';
 import { makeReceipt } from '../issue-receipt.ts';
 import { listAreas } from '../journal/area-rules.ts';
@@ -27,7 +28,9 @@ import { restoreOrders } from '../run/restore.ts';
 import { archiveStatus } from '../run/status.ts';
 import { encodeMembers } from '../table/json-codec.ts';
 import { readVersions } from '../table/read-versions.ts';
+import { itemOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import { checkArea } from './area-check.ts';
 import { notArchivedText, restoreDesk, showDeskOrder } from './desk.ts';
 
 type Json = { json?: boolean };
@@ -189,7 +192,7 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
       counts[outcome] = (counts[outcome] ?? 0) + 1;
       if (order && outcome === 'newer') context.stderr.write(`${orderId}: ${outcome}\n`);
       if (outcome === 'not archived')
-        context.stderr.write(`${orderId}: ${await notArchivedText(archive.pool, orderId)}\n`);
+        context.stderr.write(`${orderId}: ${await notArchivedText(archive, orderId)}\n`);
       if (otherTable === undefined) continue;
       if (order)
         context.stderr.write(
@@ -216,23 +219,32 @@ export const showCommand = (
 ): Promise<void> =>
   withArchive(context, async (archive) => {
     const [version] = await versionsOf(archive.pool, orderId);
+    const changed = version
+      ? undefined
+      : await findChangedOrder({ db: archive.pool, lake: archive.lake }, orderId);
     await recordAudit(archive.pool, {
       at: archive.clock(),
       by: operator(),
       action: 'archive.show',
       resource: orderId,
       detail: {
-        found: version !== undefined,
+        found: (version ?? changed) !== undefined,
         ...(unmasked === undefined ? { masked: true } : { masked: false, reason: unmasked }),
       },
     });
+
+    const print = (item: Item): Promise<void> => {
+      const text = `{${encodeMembers(item)}}\n`;
+      return write(context.stdout, unmasked === undefined ? maskJsonText(text) : text);
+    };
+    if (changed) {
+      await write(context.stderr, `order ${orderId} is not as it was archived: ${changedText}\n`);
+      return print(itemOf(changed));
+    }
     if (!version) throw new ExpectedError(`order ${orderId} is not in the archive`, 1);
     if ((await findBatch(archive.pool, version.batchId))?.source === deskSource)
       return showDeskOrder(context, archive, orderId, unmasked);
-    for await (const { item } of readVersions(archive.lake, [version])) {
-      const text = `{${encodeMembers(item)}}\n`;
-      await write(context.stdout, unmasked === undefined ? maskJsonText(text) : text);
-    }
+    for await (const { item } of readVersions(archive.lake, [version])) await print(item);
   });
 
 /** Implements `lastro archive compact`. */
@@ -289,14 +301,27 @@ const areaChange = (options: AreaOptions): AreaChange => {
   };
 };
 
+/** The protection that a change sets, if any. Lifting one is never checked, so that a mistake can be undone. */
+const protectionOf = ({ hold, retentionMonths }: AreaChange): Parameters<typeof checkArea>[2] | undefined => {
+  if (hold) return { rule: 'legal hold', commandFor: (id) => `lastro archive hold ${id} --reason TEXT` };
+  if (!retentionMonths) return undefined;
+  return {
+    rule: 'retention period',
+    commandFor: (id) => `lastro archive area ${id} --retention-months ${retentionMonths}`,
+  };
+};
+
 /** Implements `lastro archive area [ID]`. */
 export const areaCommand = (
   context: CliContext,
   areaId: string | undefined,
   options: AreaOptions,
 ): Promise<void> =>
-  withArchive(context, async ({ pool, clock, journal }) => {
+  withArchive(context, async ({ pool, lake, clock, journal }) => {
     const change = areaChange(options);
+    const protection = protectionOf(change);
+    const warning =
+      protection && areaId !== undefined && (await checkArea({ db: pool, lake }, areaId, protection));
     if (Object.values(change).some((value) => value !== undefined)) {
       if (areaId === undefined) throw new ExpectedError('expected the id of an area to change');
       if (!options.dryRun) {
@@ -314,6 +339,7 @@ export const areaCommand = (
         `${id.padEnd(14)} age ${olderThan ?? 'default'}, retention ${retentionMonths === null ? 'none' : `${retentionMonths} months`}${hold ? `, LEGAL HOLD since ${hold.since.toISOString().slice(0, 10)}: ${hold.reason}` : ''}`,
     );
     await writeOutput(context, options.json, areas, lines.join('\n') || 'No area-specific rules.');
+    if (warning) await write(context.stderr, `warning: ${warning}\n`);
   });
 
 /** `lastro archive hold ID`. Without `--reason` or `--release` it only shows the area's rules, and warns of that. */

@@ -1,10 +1,10 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import type { OpenedArchive } from '../dependencies.ts';
 import { loadCopies } from '../desk/read.ts';
 import { restoreDeskOrders } from '../desk/restore.ts';
 import { parseMonth } from '../eligibility.ts';
+import { changedText, findChangedOrder } from '../erasure/changed-orders.ts';
 
 type DeskRestoreOptions = {
   order?: string[];
@@ -42,9 +42,16 @@ export const restoreDesk = async (
 };
 
 /** Says why an order cannot be restored to DynamoDB. */
-export const notArchivedText = async (db: Db, orderKey: string): Promise<string> => {
+export const notArchivedText = async (
+  { pool: db, lake }: OpenedArchive,
+  orderKey: string,
+): Promise<string> => {
   const { rowCount } = await db.query('SELECT FROM archived_orders WHERE envelope_id = $1', [orderKey]);
-  return rowCount ? 'a desk order, which never goes to DynamoDB; add --desk to restore it' : 'not archived';
+  if (rowCount) return 'a desk order, which never goes to DynamoDB; add --desk to restore it';
+
+  return (await findChangedOrder({ db, lake }, orderKey))
+    ? `cannot be restored, because ${changedText}; \`lastro archive show\` prints it`
+    : 'not archived';
 };
 
 /** Prints a desk order's copy exactly, so that its SHA-256 is the hash in its receipt. */

@@ -107,7 +107,7 @@ describe('an erasure', () => {
     expect(rows.find((row) => row.ordem_id === 'retida')?.metadados_ordem).toContain('123.456.789-09');
     expect(await verifyReceipt(kept, { jwks: publicJwks(archive.deps.keys) })).toMatchObject({ valid: true });
     await expect(makeReceipt({ db: database.pool, lake: archive.lake }, { orderId: 'cita' })).rejects.toThrow(
-      /not in the archive/,
+      /is archived, but an erasure/,
     );
     const { rows: register } = await database.pool.query('SELECT mentions FROM archive_erasures');
     expect(byOrder(register[0]?.mentions)).toEqual(expectedMentions('replaced'));

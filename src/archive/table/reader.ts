@@ -1,5 +1,5 @@
 import type { AsyncBuffer } from 'hyparquet';
-import { planFiles, readLocation, type ScanFile, type Table } from '../../lake/lake.ts';
+import { type Predicate, planFiles, readLocation, type ScanFile, type Table } from '../../lake/lake.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { monthOf } from '../eligibility.ts';
 import { type ArchivedRow, openArchivedFile } from './parquet-reader.ts';
@@ -29,11 +29,15 @@ export const bufferOf = (store: Store, { path, bytes }: { path: string; bytes: n
 
 type Window = { readonly areaId: string; readonly month: Date };
 
-/** Returns the current Iceberg data files of an area and month, with the delete files that apply to them. */
+/**
+ * Returns the current Iceberg data files of an area and month, with the delete files that apply to them. Files whose
+ * bounds rule out `more` are left out.
+ */
 export const scanWindow = async (
   lake: { readonly store: Store },
   table: Table,
   { areaId, month }: Window,
+  more: Predicate = [],
 ): Promise<readonly ScanFile[]> => {
   const { from, to } = monthOf(month);
   const plan = await planFiles(lake, table, {
@@ -41,6 +45,7 @@ export const scanWindow = async (
       { column: 'area_id', op: '=', value: areaId },
       { column: 'data_criacao', op: '>=', value: from.toISOString() },
       { column: 'data_criacao', op: '<', value: to.toISOString() },
+      ...more,
     ],
   });
   return plan.files;

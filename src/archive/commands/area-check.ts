@@ -1,0 +1,53 @@
+import type { Lake } from '../../lake/lake.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { readDocument } from '../../shared/written/document.ts';
+import { findChangedOrder } from '../erasure/changed-orders.ts';
+
+type Deps = { readonly db: Db; readonly lake: Lake };
+
+const maxListed = 10;
+
+const knownAreas = async (db: Db): Promise<string[]> => {
+  const { rows } = await db.query<{ id: string }>(
+    'SELECT area_id AS id FROM areas UNION SELECT area_id FROM archive_batches ORDER BY 1',
+  );
+  return rows.map(({ id }) => id);
+};
+
+const areaOfOrder = async (deps: Deps, orderId: string): Promise<string | undefined> => {
+  const { rows } = await deps.db.query<{ area_id: string }>(
+    `SELECT area_id FROM envelopes WHERE envelope_id = $1
+     UNION SELECT area_id FROM archive_receipts JOIN archive_batches USING (batch_id) WHERE ordem_id = $1`,
+    [orderId],
+  );
+  // A hold can be placed while the object store is unavailable.
+  return (rows[0] ?? (await findChangedOrder(deps, orderId).catch(() => undefined)))?.area_id;
+};
+
+/**
+ * Checks the id that a legal hold or a retention period is about to be set on. Returns a warning if it is no known
+ * area; an area may be protected before its first order arrives. `commandFor` gives the same command for another id.
+ * @throws ExpectedError if the id is an order's, or a CPF or CNPJ
+ */
+export const checkArea = async (
+  deps: Deps,
+  id: string,
+  { rule, commandFor }: { readonly rule: string; readonly commandFor: (areaId: string) => string },
+): Promise<string | undefined> => {
+  const areas = await knownAreas(deps.db);
+  if (areas.includes(id)) return undefined;
+
+  const areaId = await areaOfOrder(deps, id);
+  if (areaId !== undefined)
+    throw new ExpectedError(
+      `nothing was changed: ${id} is an order, and a ${rule} covers a whole area. To protect it with its area, run \`${commandFor(areaId)}\``,
+    );
+  if (readDocument(id) !== undefined)
+    throw new ExpectedError(
+      `nothing was changed: that is a CPF or CNPJ, and a ${rule} covers a whole area. The report \`client-orders\` shows the areas of a customer's orders; for each, run \`${commandFor('AREA')}\``,
+    );
+
+  const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
+  return `neither the desk nor the archive has an order of area ${id}, so this ${rule} protects no order yet. It covers a whole area, never one order or customer. Known areas: ${listed.join(', ') || 'none'}`;
+};
