@@ -157,6 +157,8 @@ it('shows an order that an erasure anonymised, and says why it has no receipt an
   await expect(archive('first', 'receipt', 'kept')).rejects.toThrow('is archived, but an erasure anonymised');
   await expect(archive('first', 'hold', 'kept', '--reason', 'Processo 1')).rejects.toThrow('is an order');
   const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
+  expect(process.exitCode).toBe(1);
+  process.exitCode = undefined;
   expect(stderr).toMatch(/^kept: cannot be restored, because an erasure.*\ngone: not archived\n$/);
   expect(await versionsIn('first')).toEqual({});
   await expect(archive('first', 'show', 'gone')).rejects.toThrow('is not in the archive');

@@ -290,7 +290,7 @@ describe('erasure', () => {
     for (const receipt of kept) expect(await check(receipt)).toBe('valid');
     for (const id of ['o3', 'o4', 'o5']) expect(await check(await receiptOf(id))).toBe('valid');
     await expect(receiptOf('o0')).rejects.toThrow(/not in the archive/);
-    await expect(receiptOf('o2')).rejects.toThrow(/not in the archive/);
+    await expect(receiptOf('o2')).rejects.toThrow(/is archived, but an erasure/);
     // A receipt issued before the erasure still verifies, although it can no longer be reissued.
     expect(await check(lost)).toBe('valid');
     const { rows: trail } = await database.pool.query(

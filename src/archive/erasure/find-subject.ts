@@ -86,7 +86,8 @@ export const findSubject = async (
   const replaced = await ordersWithReplacedMentions(pool);
   /** Orders in which release 0.4.0 or earlier replaced a party's id as a mention, and left their other data. */
   const incomplete: FoundOrder[] = [];
-  for (const file of finder.count > 0 ? all : []) {
+  const isSearched = finder.count > 0 || ('clientId' in subject && replaced.size > 0);
+  for (const file of isSearched ? all : []) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
         const wasCleaned = replaced.has(row.ordem_id);
