@@ -85,7 +85,7 @@ const centsOf = ({ metadados_ordem }: SourceRow): string | null => {
   return /^\d{1,18}$/.test(String(value)) ? String(value) : null;
 };
 
-const json = (value: unknown): string | null => (value === undefined ? null : comparable(value));
+const json = (value: unknown): string | null => (value === undefined ? null : writeLossless(value));
 
 const each = (row: SourceRow, items: unknown[], name: string): ExpectedRow[] =>
   items.map((item, at) => ({ ...base(row), posicao: String(at + 1), [name]: json(item) }));
@@ -107,13 +107,20 @@ const explode: Record<string, Explode> = {
       ...kept
     } = order(row);
     return [
-      { ...kept, valor_centavos: centsOf(row), resultado: row.status_ordem, motivo: null, signatarios: null },
+      {
+        ...kept,
+        valor_centavos: centsOf(row),
+        resultado: row.status_ordem,
+        motivo: null,
+        signatarios: null,
+        assinaram: null,
+      },
     ];
   },
   'area-orders': (row) => [order(row)],
   'contract-orders': (row) => [order(row)],
   'requester-orders': (row) => [order(row)],
-  'participant-orders': (row) => [order(row)],
+  'participant-orders': (row) => [{ ...order(row), assinaram: null }],
   'order-participants': (row) =>
     places(row, undefined).map(({ id, at }) => {
       const entry = elements(row.metadados_participante)[at] as { _atributos?: { papel?: string } } | null;
@@ -178,11 +185,26 @@ const writeLossless = (value: unknown): string => {
   return JSON.stringify(value);
 };
 
+const jsonColumns = ['regra', 'metadados', 'notificacao', 'evento'];
+
+type Choice = { filter: Filter; participant?: string; unmasked: boolean };
+
 /** Computes a report's expected rows in TypeScript, independently of the reports' SQL. */
-export const expectedRows = (
+export const expectedRows = (kind: string, rows: readonly SourceRow[], choice: Choice): ExpectedRow[] =>
+  rowsAsStored(kind, rows, choice).map((row) =>
+    Object.fromEntries(
+      Object.entries(row).map(([name, value]) => [
+        name,
+        value !== null && jsonColumns.includes(name) ? comparable(document(value)) : value,
+      ]),
+    ),
+  );
+
+/** The expected rows, with each JSON column as plain JSON whose members are in their stored order. */
+export const rowsAsStored = (
   kind: string,
   rows: readonly SourceRow[],
-  { filter, participant, unmasked }: { filter: Filter; participant?: string; unmasked: boolean },
+  { filter, participant, unmasked }: Choice,
 ): ExpectedRow[] =>
   rows
     .filter(filter)

@@ -8,7 +8,7 @@ import { produceReport, reportKinds } from '../../src/reports/reports.ts';
 import { maskText } from '../../src/shared/mask.ts';
 import { columnsOf, reportCases } from './report-cases.ts';
 import { pdfText } from './report-files.ts';
-import { type ExpectedRow, expectedRows, type SourceRow } from './report-oracle.ts';
+import { type ExpectedRow, rowsAsStored, type SourceRow } from './report-oracle.ts';
 import type { ReportSuiteFixture } from './report-suite.ts';
 
 /** Looks up a participant's name in the order's metadata. The PDF shows it instead of the id. */
@@ -45,7 +45,7 @@ const onPaper = (row: ExpectedRow, columns: readonly ReportColumnDescription[], 
       return value;
     })
     .join('')
-    .replaceAll(/[\s\p{Cc}]/gu, '');
+    .replaceAll(/\s/g, '');
 
 /**
  * Restores a row's text from the PDF, which prints invisible characters and those without a glyph as code
@@ -56,7 +56,7 @@ const asText = (drawn: string): string =>
     // Remove the direction marks that pdftotext adds. Marks from the data would appear as code points.
     .replaceAll(/[\u202b\u202c]/g, '')
     .replaceAll(/‹U\+([0-9A-F]{4,6})›/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)))
-    .replaceAll(/[\s\p{Cc}]/gu, '');
+    .replaceAll(/\s/g, '');
 
 /**
  * Detects right-to-left text. PDF readers reorder it, so such rows are compared regardless of character
@@ -89,12 +89,17 @@ export const reportPdfSuite = (
         const { parameters, ...choice } =
           reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
         // PDF reports show one status column instead of the signing state (`situacao_assinatura`) and the
-        // result (`resultado`).
+        // result (`resultado`), and who signed instead of `signatarios`.
         const columns = columnsOf(kind).filter(
           ({ name }) =>
-            !['situacao_assinatura', 'resultado', 'estado', 'contradita_em', 'causa_encerramento'].includes(
-              name,
-            ),
+            ![
+              'situacao_assinatura',
+              'resultado',
+              'signatarios',
+              'estado',
+              'contradita_em',
+              'causa_encerramento',
+            ].includes(name),
         );
         const produced = await produceReport(
           deps,
@@ -107,7 +112,7 @@ export const reportPdfSuite = (
         );
         const text = await pdfText(produced.path);
         if (text === null) return skip('pdftotext (poppler-utils) is not installed');
-        const expected = expectedRows(kind, rows, { ...choice, unmasked: false });
+        const expected = rowsAsStored(kind, rows, { ...choice, unmasked: false });
         expect(produced.rows).toBe(expected.length);
         const title = reportKinds.find(({ name }) => name === kind)?.title.replaceAll(' ', '') ?? '';
         const heads = columns.map((column) => column.title.replaceAll(' ', '')).join('');
@@ -129,12 +134,10 @@ export const reportPdfSuite = (
           const drawn = asText(found[at]?.replace(/Total:\d+orde.*/, '') ?? '');
           const wanted = onPaper(row, columns, nameOf);
           const stored = json === undefined ? '' : (row[json] ?? '');
-          // The oracle sorts a document's members, so its words are compared without their order and case.
-          const words =
-            stored && jsonInWords(stored.replaceAll(/#(?=-?\d)/g, ''), true).replaceAll(/\s/g, '');
-          expect(characters(drawn.toLowerCase())).toBe(characters((wanted + words).toLowerCase()));
           // The JSON document is always the last column.
-          if (!isRightToLeft(wanted + words)) expect(drawn.slice(0, wanted.length)).toBe(wanted);
+          const whole = wanted + (stored && jsonInWords(stored, true).replaceAll(/\s/g, ''));
+          if (isRightToLeft(whole)) expect(characters(drawn)).toBe(characters(whole));
+          else expect(drawn).toBe(whole);
         }
       },
     );
