@@ -101,6 +101,7 @@ describe('report coverage', () => {
       ['c', 12_500_000, 'retirada', 'Retirada pela área', []],
       ['d', 12_500_000, 'sem_quorum', 'Os signatários indicados não bastam', []],
     ]);
+    expect(rows.map((row) => row.assinaram)).toEqual([[], ['Ana Beatriz Moraes', 'Carla Nogueira'], [], []]);
     expect(
       await rowsOf(await ask({ kind: 'contract-orders', parameters: { contractId: 'c' } })),
     ).toMatchObject([{ status_ordem: 'concluido', situacao_assinatura: 'retirada' }]);

@@ -5,7 +5,7 @@ import { z } from 'zod';
 export const reportStatuses = ['queued', 'running', 'completed', 'failed', 'cancelled', 'expired'] as const;
 export const reportFormats = ['csv', 'json', 'ndjson', 'parquet', 'xlsx', 'pdf'] as const;
 
-/** The filters of the portal's order list. Each limits a report to the desk's orders; `source` does only that. */
+/** The filters of the portal's order list. `source` only limits a report to the desk's orders. */
 export const listParameterNames = [
   'source',
   'q',

@@ -36,6 +36,23 @@ const order = (id: number, more: Wire = {}): Wire => ({
   ...more,
 });
 
+const createTable = async (TableName: string, items: readonly Wire[]): Promise<void> => {
+  await client.send(
+    new CreateTableCommand({
+      TableName,
+      BillingMode: 'PAY_PER_REQUEST',
+      KeySchema: [
+        { AttributeName: 'pk', KeyType: 'HASH' },
+        { AttributeName: 'sk', KeyType: 'RANGE' },
+      ],
+      AttributeDefinitions: ['pk', 'sk'].map((AttributeName) => ({ AttributeName, AttributeType: 'S' })),
+    }),
+  );
+  const describeTable = new DescribeTableCommand({ TableName });
+  await vi.waitUntil(async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE', 30_000);
+  for (const Item of items) await client.send(new PutItemCommand({ TableName, Item }));
+};
+
 beforeAll(async () => {
   database = await testDatabase();
   folder = await mkdtemp(join(tmpdir(), 'lastro-adopt-'));
@@ -45,19 +62,6 @@ beforeAll(async () => {
     region: 'us-east-1',
     credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
   });
-  await client.send(
-    new CreateTableCommand({
-      TableName: 'pedidos',
-      BillingMode: 'PAY_PER_REQUEST',
-      KeySchema: [
-        { AttributeName: 'pk', KeyType: 'HASH' },
-        { AttributeName: 'sk', KeyType: 'RANGE' },
-      ],
-      AttributeDefinitions: ['pk', 'sk'].map((AttributeName) => ({ AttributeName, AttributeType: 'S' })),
-    }),
-  );
-  const describeTable = new DescribeTableCommand({ TableName: 'pedidos' });
-  await vi.waitUntil(async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE', 30_000);
   const items = [
     ...Array.from({ length: 9 }, (_, id) => order(id)),
     order(9, { status: { S: 'PENDING' } }),
@@ -65,7 +69,7 @@ beforeAll(async () => {
     { pk: { S: 'ORDER#1' }, sk: { S: 'SIGNER#12' }, name: { S: 'Ana' } },
     { pk: { S: 'CLIENT#4711' }, sk: { S: 'CLIENT#4711' }, name: { S: 'Bia' } },
   ];
-  for (const Item of items) await client.send(new PutItemCommand({ TableName: 'pedidos', Item }));
+  await createTable('pedidos', items);
 });
 afterAll(async () => {
   client.destroy();
@@ -144,4 +148,28 @@ it('rejects an unreadable mapping file', async () => {
   await expect(lastro(['plan'], { LASTRO_ORDERS_MAPPING: join(folder, 'keys.json') })).rejects.toThrow(
     /invalid mapping; generate one with `lastro archive adopt/,
   );
+});
+
+it('says first, and with exit code 1, that a table keyed by customer cannot be archived', async () => {
+  const items = [1, 2].map((id) => order(id, { pk: { S: 'CUSTOMER#4711' }, sk: { S: `ORDER#${id}` } }));
+  await createTable('por-cliente', items);
+
+  const stdout = await lastro(['adopt', 'por-cliente', '--out', join(folder, 'por-cliente.json')]);
+
+  expect(process.exitCode).toBe(1);
+  process.exitCode = undefined;
+  expect(stdout).toMatch(/^por-cliente: the sort key sk .*cannot be archived\n.*keyed by customer/);
+  expect(stdout).not.toMatch(/no sampled order|to use it/);
+});
+
+it('takes a sort key with digits for a constant if every order has the same', async () => {
+  await createTable(
+    'com-versao',
+    [1, 2].map((id) => order(id, { sk: { S: 'v0' } })),
+  );
+
+  expect(JSON.parse(await lastro(['adopt', 'com-versao', '--json']))).toMatchObject({
+    mapping: { sortKey: { name: 'sk', value: 'v0' } },
+    due: 2,
+  });
 });

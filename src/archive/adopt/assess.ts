@@ -170,17 +170,16 @@ export const assessMapping = (
   const items = orders.map(({ item }) => item);
   const { example, emptyKinds } = reportsOf(orders);
   const isStandard = needsNoMapping(table, orders);
+  const obstacle =
+    mapping.sortKey?.value.includes('*') && orders.length === 0
+      ? `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this table cannot be archived`
+      : null;
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
     ...mappingNotes(items, mapping, emptyKinds),
     ...amounts.notes(),
     ...(!attributes.versao && !isStandard
       ? ['if an attribute is incremented on every write, map it as versao']
-      : []),
-    ...(mapping.sortKey?.value.includes('*')
-      ? [
-          `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this table cannot be archived`,
-        ]
       : []),
     ...(stay['another thing than an order']
       ? ['items that are not orders stay in the table, even if they belong to a deleted order']
@@ -220,7 +219,9 @@ export const assessMapping = (
     /** One sampled order, with its values in the list of orders and its row count in each report kind. */
     example,
     /** Warnings for the operator to review before archiving. */
-    notes,
+    notes: obstacle === null ? notes : [obstacle],
+    /** Why no order of the table can be archived, whatever its attributes. */
+    obstacle,
   };
 };
 

@@ -38,6 +38,14 @@ const itemOf = (id: string, amount: string, isSigned: boolean) => ({
   eventos: { S: JSON.stringify([{ tipo: 'CRIADA' }, { tipo: 'ASSINADA', autor: 'Lia@example.com' }]) },
 });
 
+/** Refused after Lia had signed. */
+const refused = {
+  ...itemOf('4', '500', false),
+  razao_social: { S: 'Padaria São João S.A.' },
+  status: { S: 'RECUSADA' },
+  motivo: { S: 'Valor divergente' },
+};
+
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'lastro-described-'));
   desk = await openDesk();
@@ -55,7 +63,12 @@ beforeAll(async () => {
   const describeTable = new DescribeTableCommand({ TableName });
   await vi.waitUntil(async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE', 30_000);
 
-  for (const Item of [itemOf('1', '15000.5', true), itemOf('2', '19000', true), itemOf('3', '0.07', false)])
+  for (const Item of [
+    itemOf('1', '15000.5', true),
+    itemOf('2', '19000', true),
+    itemOf('3', '0.07', false),
+    refused,
+  ])
     await client.send(new PutItemCommand({ TableName, Item }));
   client.destroy();
 });
@@ -98,6 +111,7 @@ it('reports the amounts, companies and signatures of a table in reais, and says 
   const signed = { empresa: 'Aurora Ltda', assinaturas: '2 de 2', falta_assinar: null };
   expect(archived.stdout).toMatch(/omits .*still in DynamoDB.*REPORT_CURRENT_ORDERS=dynamodb/);
   expect(archived.rows).toMatchObject([
+    { ato: 'CCB 4', situacao: 'Recusada', motivo: 'Valor divergente' },
     { ...signed, ato: 'CCB 2', valor_centavos: 1_900_000 },
     { ...signed, ato: 'CCB 1', valor_centavos: 1_500_050 },
   ]);
@@ -106,11 +120,57 @@ it('reports the amounts, companies and signatures of a table in reais, and says 
   const live = { ...table, REPORT_CURRENT_ORDERS: 'dynamodb' };
   const all = await report(['orders-overview'], live);
   expect(all.stdout).not.toContain('omits');
-  expect(all.rows).toHaveLength(3);
-  expect(all.rows[0]).toMatchObject({ valor_centavos: 7, assinaturas: '1 de 2', falta_assinar: 'Rui Reis' });
+  expect(all.rows).toHaveLength(4);
+  expect(all.rows[1]).toMatchObject({ valor_centavos: 7, assinaturas: '1 de 2', falta_assinar: 'Rui Reis' });
 
   const own = await report(['client-orders', '--param', `clientId=${requester}`]);
   expect(own.rows[0]).toMatchObject({ signatarios: ['Lia Prado', 'Rui Reis'] });
   const events = await report(['participant-events', '--param', `participantId=${lia}`]);
-  expect(events.rows).toHaveLength(2);
+  expect(events.rows).toHaveLength(3);
+});
+
+// These read the orders that the first test archived, and the open one that it left in DynamoDB.
+const withOpenOrders = () => ({
+  LASTRO_ORDERS_TABLE: TableName,
+  LASTRO_ORDERS_MAPPING: join(folder, 'proposed.json'),
+  REPORT_CURRENT_ORDERS: 'dynamodb',
+});
+
+it('says who signed, in every state', async () => {
+  const assinaram = [['Lia Prado', 'Rui Reis'], ['Lia Prado', 'Rui Reis'], ['Lia Prado'], ['Lia Prado']];
+  const states = ['assinada', 'assinada', 'aguardando_assinaturas', 'recusada'];
+
+  const own = await report(['client-orders', '--param', `clientId=${requester}`], withOpenOrders());
+  const his = await report(['participant-orders', '--param', `participantId=${rui}`], withOpenOrders());
+
+  expect(own.rows.map((row) => row.assinaram)).toEqual(assinaram);
+  expect(his.rows.map((row) => row.assinaram)).toEqual(assinaram);
+  expect(his.rows.map((row) => row.situacao_assinatura)).toEqual(states);
+});
+
+it.each([
+  [['state=awaiting_signatures'], ['3']],
+  [['signingState=signed'], ['2', '1']],
+  [['state=on_hold'], []],
+  [['q=joao padar sa'], ['4']],
+  [['q=rora'], []],
+  [["q=d'água (x"], []],
+  [['q=Rui', 'state=refused'], ['4']],
+  [
+    [`q=${lia}`, 'state=signed'],
+    ['2', '1'],
+  ],
+  [[`q=${requester.slice(0, 8)}`], ['4', '3', '2', '1']],
+  [['q=Aurora', 'source=desk'], []],
+])('the overview with %j finds the orders %j from DynamoDB', async (parameters, ids) => {
+  const flags = parameters.flatMap((each) => ['--param', each]);
+  const { rows } = await report(['orders-overview', ...flags], withOpenOrders());
+
+  expect(rows.map((row) => row.ordem_id)).toEqual(ids);
+});
+
+it('a list of pending orders says so if it did not read DynamoDB', async () => {
+  const { stdout } = await report(['orders-overview', '--param', 'state=awaiting_signatures']);
+
+  expect(stdout).toMatch(/omits .*still in DynamoDB/);
 });

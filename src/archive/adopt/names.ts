@@ -95,6 +95,12 @@ export const attributeGuesses: Readonly<Record<Exclude<AttributeKey, 'versao'>, 
     shapes: ['text'],
     name: whole(`ato|act|(${deal})?(titulo|title|assunto|subject)(${deal})?|nome${deal}|${deal}name`),
   },
+  motivo_encerramento: {
+    shapes: ['text'],
+    name: whole(
+      'motivo((d[aoe])?(encerramento|recusa|cancelamento))?|(void(ed)?|cancel(l?ation)?|declined?|reject(ion)?|status)?reason',
+    ),
+  },
   logs_eventos_participante: {
     shapes: lists,
     name: whole(`(logs?)?(${history})(d[aoe]s?|por|by)?(${people})|(${people})(${history})(logs?)?`),

@@ -185,6 +185,12 @@ const eventsNameParticipants = (
     );
   });
 
+/** A sort key that looks variable, such as `v0`, is a constant if several items all have the same. */
+const constantOr = (pattern: string, items: readonly Item[], name: string): string => {
+  const [only, other] = new Set(items.map((item) => textOf(item[name])));
+  return pattern.includes('*') && items.length > 1 && other === undefined ? (only ?? pattern) : pattern;
+};
+
 /** Guesses how a DynamoDB table's attributes map to order fields. An operator should review the mapping before use. */
 export const proposeMapping = (table: InspectedTable): TableMapping => {
   const [key, sortKey] = table.keys;
@@ -218,7 +224,7 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
   return {
     version,
     key: { name: key?.name ?? '', type: key?.type === 'N' ? 'N' : 'S', prefix },
-    sortKey: sortKey && { name: sortKey.name, value: sort ?? '' },
+    sortKey: sortKey && { name: sortKey.name, value: constantOr(sort ?? '', items, sortKey.name) },
     attributes,
     participant,
     statuses: statusesOf(items, attributes.status_ordem),

@@ -7,7 +7,13 @@ import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
-import { type AttributeKey, attributeKeys, participantKeys, readMapping } from '../mapping/mapping.ts';
+import {
+  type AttributeKey,
+  attributeKeys,
+  participantKeys,
+  readMapping,
+  type TableMapping,
+} from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -30,12 +36,23 @@ export const adoptCommand = async (
       },
     );
   const file = out ?? mapping;
+  if (adoption.obstacle !== null) {
+    process.exitCode = 1;
+    return writeOutput(context, json, adoption, `${table}: ${adoption.obstacle}\n${keyAdvice(chosen, file)}`);
+  }
+
   const next =
     file === undefined
       ? 'write the mapping with --out FILE, review it, and try it with --mapping FILE'
       : `to use it: LASTRO_ORDERS_TABLE=${table} LASTRO_ORDERS_MAPPING=${resolve(file)}`;
   await writeOutput(context, json, adoption, `${textOf(adoption)}\n${next}`);
 };
+
+const keyAdvice = ({ key }: TableMapping, file: string | undefined): string =>
+  [
+    `- the partition key ${key.name} must hold the order id; a table that is keyed by customer must first be copied to one that is keyed by order`,
+    `- if ${key.name} does hold it, set sortKey.value ${file === undefined ? 'in the file that --out writes' : `in ${file}`} to the sort key of an order's own item, and try it with --mapping`,
+  ].join('\n');
 
 const textOf = (adoption: Adoption): string => {
   const { table, items, sample, mapping, statuses, dates, due, stay, unmapped, example, notes } = adoption;

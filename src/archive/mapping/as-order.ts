@@ -47,7 +47,7 @@ const textValue = ({ from, value }: Found, convert = (text: string): string => t
 
 /** Adds the amount, in cents, and the texts that describe an order to the attributes `found` so far. */
 const addDescription = (item: Item, found: Map<string, Found>, places: Places): void => {
-  for (const key of ['nome_requisitante', 'ato'] as const) {
+  for (const key of ['nome_requisitante', 'ato', 'motivo_encerramento'] as const) {
     const text = findAttribute(item, places, key);
     if (text) found.set(key, text);
   }

@@ -31,6 +31,8 @@ const attributesShape = z.strictObject({
   /** The requesting company's name, and what is signed. */
   nome_requisitante: optionalPlace,
   ato: optionalPlace,
+  /** Why the order ended unsigned. Customers read it in their reports. */
+  motivo_encerramento: optionalPlace,
   participantes: optionalPlace,
   regras: optionalPlace,
   metadados: optionalPlace,

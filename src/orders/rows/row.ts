@@ -17,6 +17,8 @@ export type OrderOutcome = OrderOverview & {
   readonly valor_centavos: number | null;
   /** The people who signed or, while the order may be signed, who are asked to. */
   readonly signatarios: readonly string[];
+  /** The people whose signatures count so far, in any state. */
+  readonly assinaram: readonly string[];
 };
 
 /** A desk order with the archive's columns. `status_ordem` is the outcome of its first decision. */
@@ -97,4 +99,6 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
       UNION SELECT nome, documento FROM participantes p
       WHERE p.envelope_id = e.envelope_id AND p.signatario AND e.state = 'awaiting_signatures'
     ) s ORDER BY 1)`),
+  assinaram: selected(`ARRAY(SELECT coalesce(max(nome), max(documento)) FROM assinaturas a
+    WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL GROUP BY pessoa_id ORDER BY 1)`),
 };

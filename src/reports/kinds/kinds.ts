@@ -17,7 +17,7 @@ import {
 } from './columns.ts';
 import { eachElement, eachParticipant, eachParticipantEvent, participantEntry } from './elements.ts';
 import type { ParameterNeed, ReportKind } from './kind.ts';
-import { amount, outcome, reason, signers, stateColumns } from './outcome.ts';
+import { amount, outcome, reason, signedBy, signers, stateColumns } from './outcome.ts';
 import { ordersOverview } from './overview.ts';
 import { parameterRules } from './parameters.ts';
 
@@ -44,6 +44,7 @@ const kinds: readonly ReportKind[] = [
       reason,
       signers,
       ...stateColumns,
+      signedBy,
     ],
   },
   {
@@ -76,7 +77,7 @@ const kinds: readonly ReportKind[] = [
     about: 'Orders that a client takes part in.',
     audience: 'area',
     parameters: { participantId: 'required', areaId: 'optional' },
-    columns: orderColumns,
+    columns: [...orderColumns, signedBy],
   },
   {
     name: 'order-participants',

@@ -1,4 +1,5 @@
 import type { OrderOutcome } from '../../orders/orders.ts';
+import { quoteText } from '../../platform/duckdb/session.ts';
 import type { KindColumn } from './kind.ts';
 import { statusWords } from './words.ts';
 
@@ -37,7 +38,10 @@ const fromSignatures = (sql: string) => ({
   needs: ['metadados_participante', 'cliente_participante_id', 'status_ordem'],
 });
 
-const isAwaited = `status_ordem IN ('em_assinatura', 'pendente')`;
+/** The statuses in which an order from DynamoDB awaits signatures. */
+export const awaitedStatuses = ['em_assinatura', 'pendente'];
+
+const isAwaited = `status_ordem IN (${awaitedStatuses.map(quoteText).join(', ')})`;
 
 /**
  * Fields that describe an order's outcome, for which the archive's data model has no columns. Report kinds may use
@@ -45,12 +49,21 @@ const isAwaited = `status_ordem IN ('em_assinatura', 'pendente')`;
  */
 export const derivedFields: Readonly<Record<string, DerivedField>> = {
   status_comum: { type: 'VARCHAR', archive: storedStatus },
-  situacao_assinatura: { type: 'VARCHAR' },
+  situacao_assinatura: {
+    type: 'VARCHAR',
+    archive: {
+      // A text search, because parsing the participants would slow down every report of an area.
+      sql: `CASE WHEN contains(metadados_participante, '"assinou":') THEN CASE WHEN ${isAwaited} THEN 'aguardando_assinaturas'
+        ELSE CASE status_ordem WHEN 'concluida' THEN 'assinada' WHEN 'cancelada' THEN 'retirada'
+          WHEN 'expirada' THEN 'expirada' WHEN 'recusada' THEN 'recusada' END END END`,
+      needs: ['metadados_participante', 'status_ordem'],
+    },
+  },
   estado: { type: 'VARCHAR' },
   contradita_em: { type: 'TIMESTAMPTZ' },
   causa_encerramento: { type: 'VARCHAR' },
   resultado: { type: 'VARCHAR', archive: storedStatus },
-  motivo: { type: 'VARCHAR' },
+  motivo: { type: 'VARCHAR', archive: attribute('motivo_encerramento') },
   valor_centavos: {
     type: 'BIGINT',
     archive: {
@@ -64,6 +77,7 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
       `CASE WHEN ${isAwaited} THEN ${namesWhere('true')} WHEN status_ordem = 'concluida' THEN ${namesWhere('q.assinou')} ELSE [] END`,
     ),
   },
+  assinaram: { type: 'VARCHAR[]', archive: fromSignatures(namesWhere('q.assinou')) },
   empresa: { type: 'VARCHAR', archive: attribute('nome_requisitante') },
   ato: { type: 'VARCHAR', archive: attribute('ato') },
   situacao: { type: 'VARCHAR', archive: { sql: statusInWords, needs: 'status_ordem' } },
@@ -122,13 +136,22 @@ export const reason: KindColumn = { name: 'motivo', title: 'Motivo', type: 'text
 
 /**
  * The people who signed or, while the order may be signed, who are asked to. Null for an order from DynamoDB
- * whose mapping does not say who signed.
+ * whose mapping does not say who signed. PDFs show `signedBy` instead.
  */
 export const signers: KindColumn = {
   name: 'signatarios',
-  title: 'Signatários',
+  title: 'Assinaram ou devem assinar',
   type: 'list',
   sql: 'o.signatarios',
+  onPaper: null,
+};
+
+/** The people who have signed, in any state. Null for an order from DynamoDB whose mapping does not say. */
+export const signedBy: KindColumn = {
+  name: 'assinaram',
+  title: 'Assinaram',
+  type: 'list',
+  sql: 'o.assinaram',
 };
 
 /** The order's state, contradiction and cause of ending, as the API names them. PDFs have the status column instead. */

@@ -51,7 +51,7 @@ type ParameterRule = {
   readonly condition: (value: string) => ParameterCondition;
 };
 
-/** The order list applies these filters itself; see `readDeskRows`. */
+/** These filters are applied elsewhere; see `readDeskRows` and `listFilterSql`. */
 const ofList = (title: string, about: string): ParameterRule => ({ title, about, condition: () => ({}) });
 
 export const parameterRules: { readonly [Name in ParameterName]: ParameterRule } = {
@@ -94,10 +94,7 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
     about: 'The order id.',
     condition: (value) => ({ predicate: equals('ordem_id', value), keys: [{ kind: 'ordem', value }] }),
   },
-  source: ofList(
-    'Origem',
-    "`desk`: only the desk's orders, as in the portal. The filters that follow imply it.",
-  ),
+  source: ofList('Origem', "`desk`: only the desk's orders, as in the portal."),
   q: ofList('Busca', 'A search text, as in `GET /v1/orders`.'),
   state: ofList('Situação', "The order's `state`, such as `on_hold`."),
   signingState: ofList('Situação', "The order's `signingState`, such as `awaiting_signatures`."),

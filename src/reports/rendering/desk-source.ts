@@ -7,7 +7,7 @@ import {
   stateFilterShape,
 } from '../../orders/orders.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
-import { listParameterNames } from '../view-schema.ts';
+import { hasListFilter } from '../kinds/list-filter.ts';
 import { orderConditions } from './conditions.ts';
 
 /** Fields that are always read, because DuckDB applies the report's filters to them again. */
@@ -18,10 +18,6 @@ const filterFields = [
   'cliente_participante_id',
   'data_criacao',
 ];
-
-/** Whether a request has a filter of the order list, which only the desk's orders can match. */
-export const isOfDeskOnly = ({ parameters }: ReportRequest): boolean =>
-  listParameterNames.some((name) => parameters[name] !== undefined);
 
 const listFilterOf = ({ parameters, from, to }: ReportRequest, { areas }: ReportViewer): ListFilter => ({
   ...z.object(stateFilterShape).parse(parameters),
@@ -47,7 +43,7 @@ export async function* readDeskRows(
 ): AsyncGenerator<object> {
   const { predicate, clients } = orderConditions(request, viewer);
   const options = { fields: [...filterFields, ...fields].filter(isRowField), signal };
-  if (!isOfDeskOnly(request)) return yield* readOrderRows(deps, { predicate, clients }, options);
+  if (!hasListFilter(request)) return yield* readOrderRows(deps, { predicate, clients }, options);
 
   for await (const values of listedKeys(deps.db, listFilterOf(request, viewer))) {
     const listed = { column: 'ordem_id', op: 'in', values } as const;

@@ -6,6 +6,7 @@ import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts'
 import type { OutputColumn } from '../../platform/files/writers/report-file.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import type { Each, KindColumn, ReportKind } from '../kinds/kind.ts';
+import { listFilterSql } from '../kinds/list-filter.ts';
 import { derivedFields, statusFields } from '../kinds/outcome.ts';
 import { clientSql } from '../kinds/parameters.ts';
 import type { OrderConditions } from './conditions.ts';
@@ -52,7 +53,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   await read(named);
   const { chosen, expectedRows } = await chooseOrders(connection, {
     rowsWhere: rowsWhere(kind, each),
-    status: conditions.status,
+    wanted: wantedSql(conditions.status, request),
     addVersions: () => read(neededFields(kind, request)),
   });
 
@@ -82,6 +83,15 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   };
 };
 
+/** The filters that apply to an order's latest version, as a condition on `o`. */
+const wantedSql = (status: string | undefined, { parameters }: ReportRequest): string =>
+  [
+    status === undefined
+      ? 'true'
+      : `${quoteText(status)} IN (${statusFields.map((name) => `o.${name}`).join(', ')})`,
+    listFilterSql(parameters) ?? 'true',
+  ].join(' AND ');
+
 const eachOf = (kind: ReportKind, { parameters }: ReportRequest): Each | undefined =>
   kind.each?.({ participantId: parameters.participantId });
 
@@ -92,10 +102,10 @@ const namedFields = (
   always: readonly string[] = ['ordem_id', 'status_ordem'],
 ): string[] => {
   const each = eachOf(kind, request);
-  const sql = [each?.list, each?.count, ...kind.columns.map((column) => column.sql)].join(' ');
-  const filtered = request.status === undefined ? [] : statusFields;
+  const wanted = wantedSql(request.status, request);
+  const sql = [each?.list, each?.count, wanted, ...kind.columns.map((column) => column.sql)].join(' ');
   return [...orderSchema.fields.map(({ name }) => name), ...Object.keys(derivedFields)].filter(
-    (name) => always.includes(name) || filtered.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql),
+    (name) => always.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql),
   );
 };
 
@@ -125,7 +135,7 @@ const rowsWhere =
 const isJson = (name: string): boolean => /^(regras|metadados|notificacoes|logs_eventos)_/.test(name);
 
 /**
- * Returns a relation with the latest version of each order, filtered by status, and the report's expected row
+ * Returns a relation with the latest version of each order, filtered by `wanted`, and the report's expected row
  * count.
  *
  * An order may appear more than once: archived, restored and archived again, or archived but not yet removed
@@ -136,26 +146,25 @@ const chooseOrders = async (
   connection: DuckDBConnection,
   {
     rowsWhere,
-    status,
+    wanted,
     addVersions,
   }: {
     rowsWhere: (condition: string) => string;
-    status: string | undefined;
+    wanted: string;
     addVersions: () => Promise<void>;
   },
 ): Promise<{ chosen: string; expectedRows: number }> => {
-  const wanted = status === undefined ? 'true' : `${quoteText(status)} IN (${statusFields.join(', ')})`;
   const [counted] = await allRows(
     connection,
     `SELECT count(*) AS versions, count(DISTINCT hash(ordem_id)) AS orders, ${rowsWhere(wanted)} AS rows FROM orders o`,
   );
   if (counted?.versions === counted?.orders)
-    return { chosen: `(SELECT * FROM orders WHERE ${wanted})`, expectedRows: Number(counted?.rows) };
+    return { chosen: `(SELECT * FROM orders o WHERE ${wanted})`, expectedRows: Number(counted?.rows) };
   await addVersions();
   await connection.run(
     'CREATE TEMP TABLE repeated AS SELECT ordem_id FROM orders GROUP BY ordem_id HAVING count(*) > 1',
   );
-  const chosen = `(SELECT * FROM (${latestVersions}) WHERE ${wanted})`;
+  const chosen = `(SELECT * FROM (${latestVersions}) o WHERE ${wanted})`;
   const [again] = await allRows(connection, `SELECT ${rowsWhere('true')} AS rows FROM ${chosen} o`);
   return { chosen, expectedRows: Number(again?.rows) };
 };

@@ -27,11 +27,11 @@ import { withTitles } from '../formats/titled.ts';
 import { requester } from '../kinds/columns.ts';
 import type { ReportKind } from '../kinds/kind.ts';
 import { findKind } from '../kinds/kinds.ts';
+import { isOfDeskOnly } from '../kinds/list-filter.ts';
 import { parameterRules } from '../kinds/parameters.ts';
 import { statusWords } from '../kinds/words.ts';
 import { authorize } from '../requests/rights.ts';
 import { orderConditions } from './conditions.ts';
-import { isOfDeskOnly } from './desk-source.ts';
 import { makeRows, neededFields } from './query.ts';
 import { openOrderSource } from './source.ts';
 

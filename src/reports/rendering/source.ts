@@ -14,9 +14,10 @@ import {
 } from '../../lake/lake.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { Coverage, ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';
+import { isOfDeskOnly } from '../kinds/list-filter.ts';
 import { derivedFields, derivedFromArchive } from '../kinds/outcome.ts';
 import type { OrderConditions } from './conditions.ts';
-import { isOfDeskOnly, readDeskRows } from './desk-source.ts';
+import { readDeskRows } from './desk-source.ts';
 import { stageEngineOrders } from './engine-orders.ts';
 
 let lastId = 0;
