@@ -35,7 +35,7 @@ export const status = ofOrder('status_ordem', 'Situação', 'text', {
   isKey: true,
   // In PDFs, distinguish failed orders that timed out or were abandoned from those without a quorum.
   onPaper: `CASE WHEN o.contradita_em IS NOT NULL THEN 'contradicted' WHEN o.estado IN ('on_hold', 'outdated') THEN o.estado
-    WHEN o.status_ordem <> 'falha' THEN coalesce(CASE WHEN o.estado IS NOT NULL THEN o.situacao_assinatura END, o.status_ordem)
+    WHEN o.status_ordem <> 'falha' THEN coalesce(o.situacao_assinatura, o.status_ordem)
     ELSE CASE json_extract_string(o.metadados_ordem, '$._atributos.motivo_falha')
       WHEN 'undetermined' THEN 'prazo_encerrado' WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END`,
 });

@@ -17,7 +17,16 @@ import {
 } from './columns.ts';
 import { eachElement, eachParticipant, eachParticipantEvent, participantEntry } from './elements.ts';
 import type { ParameterNeed, ReportKind } from './kind.ts';
-import { amount, outcome, reason, signedBy, signers, stateColumns } from './outcome.ts';
+import {
+  amount,
+  anySigningState,
+  outcome,
+  reason,
+  signedBy,
+  signers,
+  signingState,
+  stateColumns,
+} from './outcome.ts';
 import { ordersOverview } from './overview.ts';
 import { parameterRules } from './parameters.ts';
 
@@ -77,7 +86,10 @@ const kinds: readonly ReportKind[] = [
     about: 'Orders that a client takes part in.',
     audience: 'area',
     parameters: { participantId: 'required', areaId: 'optional' },
-    columns: [...orderColumns, signedBy],
+    columns: [
+      ...orderColumns.map((column) => (column === signingState ? anySigningState : column)),
+      signedBy,
+    ],
   },
   {
     name: 'order-participants',

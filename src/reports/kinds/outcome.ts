@@ -49,16 +49,7 @@ const isAwaited = `status_ordem IN (${awaitedStatuses.map(quoteText).join(', ')}
  */
 export const derivedFields: Readonly<Record<string, DerivedField>> = {
   status_comum: { type: 'VARCHAR', archive: storedStatus },
-  situacao_assinatura: {
-    type: 'VARCHAR',
-    archive: {
-      // A text search, because parsing the participants would slow down every report of an area.
-      sql: `CASE WHEN contains(metadados_participante, '"assinou":') THEN CASE WHEN ${isAwaited} THEN 'aguardando_assinaturas'
-        ELSE CASE status_ordem WHEN 'concluida' THEN 'assinada' WHEN 'cancelada' THEN 'retirada'
-          WHEN 'expirada' THEN 'expirada' WHEN 'recusada' THEN 'recusada' END END END`,
-      needs: ['metadados_participante', 'status_ordem'],
-    },
-  },
+  situacao_assinatura: { type: 'VARCHAR' },
   estado: { type: 'VARCHAR' },
   contradita_em: { type: 'TIMESTAMPTZ' },
   causa_encerramento: { type: 'VARCHAR' },
@@ -115,6 +106,18 @@ export const signingState: KindColumn = {
   sql: 'o.situacao_assinatura',
   isKey: true,
   onPaper: null,
+};
+
+/**
+ * The signing state, also of an order from DynamoDB whose mapping says who signed. That takes the participants'
+ * metadata, which is too much to read for a report of a whole area.
+ */
+export const anySigningState: KindColumn = {
+  ...signingState,
+  sql: `CASE WHEN o.estado IS NOT NULL THEN o.situacao_assinatura WHEN o.assinaram IS NULL THEN NULL
+    WHEN o.${isAwaited} THEN 'aguardando_assinaturas'
+    ELSE CASE o.status_ordem WHEN 'concluida' THEN 'assinada' WHEN 'cancelada' THEN 'retirada'
+      WHEN 'expirada' THEN 'expirada' WHEN 'recusada' THEN 'recusada' END END`,
 };
 
 export const amount: KindColumn = {
