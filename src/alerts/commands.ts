@@ -14,7 +14,7 @@ import { findingOf } from './findings.ts';
 import { acknowledgeAlert, type HandlingDeps, silenceAlerts, unsilenceAlerts } from './handling.ts';
 import { listAlertViews } from './reading.ts';
 import { onCall, type Routes } from './routing/routes-file.ts';
-import { silencesAt } from './store.ts';
+import { failedDeliveries, silencesAt } from './store.ts';
 import { type AlertView, actionView } from './view.ts';
 
 export type Json = { readonly json?: boolean | undefined };
@@ -54,13 +54,21 @@ const handled = async <T>(context: CliContext, act: (deps: HandlingDeps) => Prom
   }
 };
 
+/** Names the receivers of an alert, and marks those that no message has reached. */
+const receiversOf = (told: AlertView['told']): string[] =>
+  [...Map.groupBy(told, ({ name }) => name)].map(([name, messages]) => {
+    const states = messages.map(({ state }) => state);
+    if (states.includes('sent')) return name;
+    return `${name} (${states.includes('pending') ? 'not delivered yet' : 'not delivered'})`;
+  });
+
 const rowOf = ({ id, severity, state, summary, since, acknowledged, silenced, told }: AlertView) => ({
   alert: id,
   severity,
   state: silenced ? `${state}, silenced` : state,
   since: minute(since),
   summary,
-  notified: [...new Set(told.map(({ name }) => name))].join(', '),
+  notified: receiversOf(told).join(', '),
   'acknowledged by': acknowledged?.by ?? '',
 });
 
@@ -72,6 +80,12 @@ export const listCommand = async (context: CliContext, { json, ...filter }: List
   for (const alert of items.filter(({ state }) => state !== 'resolved')) {
     const finding = await findingOf(db, alert);
     if (finding !== undefined) paragraphs.push(`${alert.summary}\n${finding}`);
+  }
+
+  const ids = items.map(({ id }) => id);
+  for (const { receiver, channel, state, error } of await failedDeliveries(db, ids)) {
+    const next = state === 'dead' ? 'see `lastro jobs dead`' : 'it will be retried';
+    paragraphs.push(`Delivery to ${receiver} by ${channel} failed (${next}): ${error}`);
   }
 
   await writeOutput(context, json, items, paragraphs.join('\n\n'));

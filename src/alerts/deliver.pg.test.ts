@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runCommand } from '../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
 import { silentLog } from '../platform/log.ts';
 import type { Mail } from '../platform/messaging/mail.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import { register } from './cli.ts';
 import { alertMessageQueue, type DeliverDeps, deliverMessage } from './deliver.ts';
 import { messagesForAlerts, saveAlerts, saveMessages } from './store.ts';
 
@@ -113,4 +115,23 @@ it("adds a failed check's values, row count and query to its message", async () 
 
   expect(texts[0]).toContain('Valores: taxa = 50\nLinhas reprovadas: 2.');
   expect(texts[0]).toContain("verificacao = 'teto d''água' ORDER BY verificado_em DESC LIMIT 2");
+});
+
+it('`lastro alerts` names a receiver as notified only once a message has reached it', async () => {
+  await add('alm_4');
+  const alert = { id: 'alm_4', name: 'TokensTried', labels: {}, annotations: {}, since: now };
+  const kind = { type: 'security', severity: 'warning', source: 'rules', state: 'firing' } as const;
+  await transaction(database.pool, (tx) =>
+    saveAlerts(tx, [{ ...alert, ...kind, resolvedAt: null, acknowledged: null, settled: false }]),
+  );
+  const listAfter = async (attempt: number, send: () => Promise<void>): Promise<string> => {
+    await deliverMessage(deps(send), { messageId: 'alm_4' }, { attempt }).catch(() => {});
+    const args = ['alerts', 'list', '--type', 'security'];
+    return (await runCommand(register, args, { pool: database.pool, env: {} })).stdout;
+  };
+  const refuse = () => Promise.reject(new Error('answered 503'));
+
+  expect(await listAfter(0, refuse)).toMatch(/ana \(not delivered yet\).*will be retried\): answered 503/s);
+  expect(await listAfter(alertMessageQueue.retryLimit, refuse)).toMatch(/ana \(not delivered\).*jobs dead/s);
+  expect(await listAfter(0, async () => {})).toMatch(/TokensTried +ana\s*$/);
 });

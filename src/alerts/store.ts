@@ -137,6 +137,19 @@ const readMessages = async (db: Db, which: string, value: unknown): Promise<Stor
 export const messagesForAlerts = (db: Db, alertIds: readonly string[]): Promise<StoredMessage[]> =>
   readMessages(db, 'WHERE (begun || ended) && $1 ORDER BY message_id', alertIds);
 
+type FailedDelivery = Pick<StoredMessage, 'receiver' | 'channel' | 'state'> & { readonly error: string };
+
+/** The latest error of each receiver and channel that has not accepted a message about these alerts. */
+export const failedDeliveries = async (db: Db, alertIds: readonly string[]): Promise<FailedDelivery[]> => {
+  const { rows } = await db.query<FailedDelivery>(
+    `SELECT DISTINCT ON (receiver, channel) receiver, channel, state, last_error AS error FROM alert_messages
+     WHERE (begun || ended) && $1 AND state <> 'sent' AND last_error IS NOT NULL
+     ORDER BY receiver, channel, message_id DESC`,
+    [alertIds],
+  );
+  return rows;
+};
+
 /** Returns a message, or undefined if it was already sent or has been deleted. */
 export const unsentMessage = async (db: Db, id: string): Promise<StoredMessage | undefined> =>
   (await readMessages(db, `WHERE message_id = $1 AND state <> 'sent'`, id))[0];
