@@ -87,6 +87,7 @@ export const slowFiles: readonly string[] = [
   'src/pipelines/gold/derived.pg.test.ts',
   'src/pipelines/gold/gold.pg.test.ts',
   'src/pipelines/jobs.pg.test.ts',
+  'src/pipelines/monitoring/removed-pipelines.pg.test.ts',
   'src/pipelines/pipelines-crash.pg.test.ts',
   'src/pipelines/plan-scratch.pg.test.ts',
   'src/pipelines/refused-commands.pg.test.ts',

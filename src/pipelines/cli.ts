@@ -68,7 +68,7 @@ const addRun = (pipeline: Command, context: CliContext): void => {
     .argument('[names...]', 'pipeline names, unless --all is given')
     .option('--all', 'run all pipelines')
     .option('--cadence <name>', 'only minutely, hourly, daily or full windows')
-    .option('--refill', 'also load windows that were skipped or rolled back')
+    .option('--refill', 'also load windows that were skipped or rolled back, or fetch a full list again')
     .option('--rebuild', 'rebuild silver from bronze, and the gold tables from silver')
     .option('--layer <name>', 'silver: only bronze and silver; gold: only stale gold tables')
     .option('--limit <count>', 'max number of windows per pipeline', integerOption())
@@ -81,6 +81,7 @@ const addRun = (pipeline: Command, context: CliContext): void => {
 Examples:
   lastro pipeline run bcb_sgs
   lastro pipeline run bcb_sgs bcb_ptax --json
+  lastro pipeline run brasilapi_bancos --refill
   lastro pipeline run --all --cadence hourly`,
     )
     .action(async (names: string[], options: RunCommandOptions & { dryRun?: boolean }) =>
@@ -110,7 +111,7 @@ const addPlan = (pipeline: Command, context: CliContext): void => {
     )
     .argument('[names...]', 'pipeline names (default: all)')
     .option('--cadence <name>', 'only minutely, hourly, daily or full windows')
-    .option('--refill', 'also load windows that were skipped or rolled back')
+    .option('--refill', 'also load windows that were skipped or rolled back, or fetch a full list again')
     .option(...jsonOption)
     .action(async (names: string[], options: { cadence?: string; refill?: boolean; json?: boolean }) =>
       (await loadChanges()).planCommand(context, names, options),

@@ -41,6 +41,7 @@ export const openCommandDeps = async (context: CliContext): Promise<CommandDeps>
     engine: openOnDemand,
     queryEngine: config.SQL_ENGINE === 'duckdb' ? undefined : openOnDemand,
     pipelines: catalogue.listed.map(({ pipeline }) => pipeline),
+    fileOf: (name) => catalogue.listed.find(({ pipeline }) => pipeline.name === name)?.file,
     assistance: commandAssistance(context, pipelineAssist),
     stagingFolder: join(folder, 'pipelines'),
     close: async () => {

@@ -1,5 +1,5 @@
 import type { Interval, Window } from '../platform/ledger/ledger.ts';
-import { allIntervals, findGaps, newestEnd } from '../platform/ledger/queries.ts';
+import { allIntervals, findGaps, listIntervals, newestEnd } from '../platform/ledger/queries.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { Cadence, Pipeline } from './definition/declaration.ts';
 import {
@@ -30,7 +30,10 @@ export type DueOptions = {
   readonly now: Date;
   /** Returns only the windows of this cadence: minutely, hourly, daily or full snapshots. */
   readonly cadence?: CadenceName | undefined;
-  /** Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. */
+  /**
+   * Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. A full
+   * list with nothing else due is fetched again.
+   */
   readonly refill?: boolean | undefined;
   /** Includes the windows that have used up their attempts, without the usual delay. */
   readonly retryNow?: boolean | undefined;
@@ -53,8 +56,16 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
     });
     const missing = await missingWindows(db, pipeline, name, options.now);
     due.push(...[...known, ...missing].sort(byStart));
+    if (name === 'full' && options.refill && due.length === 0)
+      due.push(...(await currentList(db, pipeline, options.now)));
   }
   return due;
+};
+
+/** Returns the completed window that holds the current snapshot of a full list, as a reload. */
+const currentList = async (db: Db, { name }: Pipeline, now: Date): Promise<DueWindow[]> => {
+  const done = await listIntervals(db, { pipeline: name, source: 'full', states: ['done'], from: now });
+  return done.slice(0, 1).map(({ from, to }) => ({ cadence: 'full', from, to, reason: 'again' }));
 };
 
 const byStart = (a: Window, b: Window): number => a.from.getTime() - b.from.getTime();

@@ -26,7 +26,8 @@ import { completeEarlierTables } from './earlier-tables.ts';
 import { goldTable } from './gold/gold.ts';
 import { type AlertDeps, alertOn } from './monitoring/alerts.ts';
 import { watchPipelines } from './monitoring/metrics.ts';
-import { goldKind, pipelineAssist, pipelineKind } from './runs.ts';
+import { retireRemoved } from './monitoring/removed-pipelines.ts';
+import { goldKind, goldRefreshKind, pipelineAssist, pipelineKind } from './runs.ts';
 
 const often = { retryLimit: 3, retryDelaySeconds: 30, retryDelayMaxSeconds: 300, expireInSeconds: 600 };
 const docs = 'docs/data/pipelines.md';
@@ -67,7 +68,7 @@ export const pipelineRun: RunKind<z.output<typeof pipelineInput>> = {
 
 /** Refreshes the gold tables that depend on a pipeline. Each table has its own lease and run record. */
 export const goldRun: RunKind<{ pipeline: string }> = {
-  name: 'pipeline_gold',
+  name: goldRefreshKind,
   input: z.strictObject({ pipeline: z.string() }),
   subject: ({ pipeline }) => pipeline,
   command: ({ pipeline }) => ['pipeline', 'run', pipeline, '--layer', 'gold', '--json'],
@@ -124,6 +125,7 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   await jobs.work(dueQueue, 1, async () => {
     await startDue(deps, checkedAt, loaded);
     await startStale(deps, queued);
+    await retireRemoved(deps);
   });
   await jobs.work(alertQueue, 1, () => alertOnAll(deps));
   await workOnRuns(deps, pipelineRun, deps.concurrency);

@@ -5,7 +5,6 @@ import * as ledger from '../platform/ledger/ledger.ts';
 import { frontier, listIntervals } from '../platform/ledger/queries.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { abandonOutdatedSets, dueOrChanged } from './changed-source.ts';
-import { silverHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { CadenceName } from './definition/windows.ts';
 import type { DueWindow } from './due-windows.ts';
@@ -16,7 +15,7 @@ import { type GoldOutcome, goldModel } from './gold/gold.ts';
 import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
 import { measureFreshness } from './monitoring/freshness.ts';
 import { runDueChecks } from './quality/due-checks.ts';
-import { isModelChanged, newRun, pipelineKind, type RunReport } from './runs.ts';
+import { isModelChanged, newRun, pipelineKind, type RunReport, runDetails } from './runs.ts';
 import { captureEvents } from './streams/captured-events.ts';
 import { type Body, bodiesOf } from './transform/bodies.ts';
 import { type LazySession, withLazySession } from './transform/session.ts';
@@ -26,7 +25,7 @@ import type { PipelineDeps } from './types.ts';
 
 export type RunOptions = {
   readonly cadence?: CadenceName | undefined;
-  /** Also loads the time windows that an operator skipped or rolled back. */
+  /** Also loads the time windows that an operator skipped or rolled back, or else a full list again. */
   readonly refill?: boolean | undefined;
   /** Also loads the windows that have used up their attempts: a person may just have fixed the cause. */
   readonly retryNow?: boolean | undefined;
@@ -250,7 +249,7 @@ export const rebuildSilver = (held: LeasedPipeline, rebuild: boolean): Promise<W
   const { deps, pipeline, session } = held;
   const { name } = pipeline;
   const input = { pipeline: name, rebuild };
-  const record = newRun(name, 'silver', { codeHash: silverHash(pipeline) }, input);
+  const record = newRun(name, 'silver', runDetails(deps, pipeline), input);
   return trackRun({ ...deps, ...held }, record, async (run) => {
     const { state, report } = await mergeSilver(deps, { pipeline, session, run, report: {}, rebuild });
     return {
@@ -282,7 +281,7 @@ const loadWindow = async (
     const { state, report } = await trackRun(
       { ...deps, ...held },
       {
-        ...newRun(name, cadence, { window, codeHash: silverHash(pipeline) }, input),
+        ...newRun(name, cadence, { window, ...runDetails(deps, pipeline) }, input),
         onStart: async (tx, run) => {
           runId = run.runId;
           interval = await beginWindow(tx, name, due, run);

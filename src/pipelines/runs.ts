@@ -5,10 +5,13 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { silverHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { CadenceName } from './definition/windows.ts';
+import type { PipelineDeps } from './types.ts';
 
 /** Run kinds in the `runs` table: a pipeline run up to silver, and the refresh of a gold table. */
 export const pipelineKind = 'pipeline';
 export const goldKind = 'gold';
+/** A worker's refresh of all gold tables that depend on a pipeline. */
+export const goldRefreshKind = 'pipeline_gold';
 
 /** The job in which another worker helps to parse a run's responses. */
 export const pipelineAssist = assistKind(pipelineKind, 'docs/data/pipelines.md');
@@ -43,6 +46,8 @@ export type RunSnapshots = {
 export type RunDetails = {
   readonly window?: Window;
   readonly codeHash?: string;
+  /** The file that declared the pipeline. */
+  readonly file?: string | undefined;
   readonly inputHash?: string;
   readonly snapshots?: RunSnapshots;
 };
@@ -65,6 +70,12 @@ export const runView = (run: Run) => {
     snapshots,
   };
 };
+
+/** The details that say which definition a run used. */
+export const runDetails = ({ fileOf }: Pick<PipelineDeps, 'fileOf'>, pipeline: Pipeline): RunDetails => ({
+  codeHash: silverHash(pipeline),
+  file: fileOf?.(pipeline.name),
+});
 
 /** Builds the initial record of a pipeline run. */
 export const newRun = (

@@ -19,6 +19,8 @@ export type PipelineDeps = {
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Every declared pipeline: gold tables may read the silver of several. */
   readonly pipelines: readonly Pipeline[];
+  /** Returns the file that declares a pipeline. */
+  readonly fileOf?: (pipeline: string) => string | undefined;
   /** Parent folder of DuckDB's temporary folders. */
   readonly stagingFolder: string;
   /** Lets other workers help to convert a large run's responses to typed rows. */

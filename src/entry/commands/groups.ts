@@ -18,7 +18,7 @@ const lakeCommand = (name: string) => async () => (await import('../../lake/cli.
 export const commandSections: Record<string, Record<string, CommandGroup>> = {
   'Getting started': {
     demo: {
-      about: 'run every system on sample data, and show the results',
+      about: 'run the main systems on sample data, and show the results',
       load: () => loadSandboxCommands(new URL('../../../sandbox/demo/tour-cli.ts', import.meta.url)),
     },
     up: {

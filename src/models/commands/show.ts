@@ -1,5 +1,5 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
+import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { findDecision } from '../decisions/decisions.ts';
 import { loadModels } from '../definition/registry.ts';
@@ -103,7 +103,7 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
       `${name.padEnd(22)} ${champion === undefined ? 'no champion' : `champion ${champion}`}${challenger === undefined ? '' : `, challenger ${challenger}`}${alerts > 0 ? `, ${alerts} alerts` : ''}  ${about}`,
   );
   const text =
-    [...lines, ...broken.map(formatBrokenFile)].join('\n') || 'no models: set LASTRO_MODELS to their folder';
+    [...lines, ...broken.map(explainBrokenFile)].join('\n') || 'no models: set LASTRO_MODELS to their folder';
   await writeOutput(context, json, [...rows, ...broken], text);
 };
 

@@ -21,6 +21,7 @@ import {
   chosen,
   layerOption,
   type RunCommandOptions,
+  reloadCommand,
   requireDone,
   showRun,
   withDeps,
@@ -136,7 +137,7 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
     const { windows: declared, source, zone } = pipeline;
     if ('full' in declared && !declared.asOf && source.kind === 'http') {
       throw new ExpectedError(
-        `${name}: cannot backfill a source that returns only current data; set windows.asOf if its API supports historical queries`,
+        `${name}: cannot backfill a source that returns only current data; set windows.asOf if its API supports historical queries. To fetch the current list again: ${reloadCommand(pipeline)}`,
       );
     }
     const from = dateOption('--from', options.from, zone);

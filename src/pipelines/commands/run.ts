@@ -1,5 +1,5 @@
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
-import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
+import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
@@ -46,7 +46,7 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
     ({ name, about, windows, gold }) =>
       `${name.padEnd(22)} ${windows.padEnd(14)} ${about}${gold.length > 0 ? `\n${' '.repeat(38)}gold: ${gold.join(', ')}` : ''}`,
   );
-  const text = [...lines, ...broken.map(formatBrokenFile)].join('\n');
+  const text = [...lines, ...broken.map(explainBrokenFile)].join('\n');
   await writeOutput(context, json, [...rows, ...broken], text);
 };
 
@@ -116,7 +116,10 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
     for (const lost of await sendLineage(deps, context.config(), results)) {
       await write(context.stderr, `${lost}\n`);
     }
-    await writeOutput(context, options.json, results, results.map(showRun).join('\n'));
+    // Only a person who names a pipeline is told how to load it again.
+    const named = options.all || layer === 'gold' ? [] : pipelines;
+    const text = results.map((result, at) => showRun(result, named[at])).join('\n');
+    await writeOutput(context, options.json, results, text);
     requireDone(results);
     // With `--all`, a pipeline file that could not be loaded makes the command fail.
     if (options.all && deps.catalogue.broken.length > 0) process.exitCode = 1;
@@ -148,7 +151,14 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
   return `  ${place}: ${asked}${records} records → ${added} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
 };
 
-export const showRun = (run: PipelineRun & { error?: string }): string => {
+/** The command that fetches again what a pipeline has already loaded. */
+export const reloadCommand = ({ name, windows }: Pipeline): string =>
+  'full' in windows
+    ? `lastro pipeline run ${name} --refill`
+    : `lastro pipeline backfill ${name} --from DATE --to DATE`;
+
+/** Formats a run. If nothing was due and `pipeline` is given, it says how to load that pipeline again. */
+export const showRun = (run: PipelineRun & { error?: string }, pipeline?: Pipeline): string => {
   const gold = run.gold
     .filter(({ state }) => state !== 'current')
     .map(
@@ -166,7 +176,10 @@ export const showRun = (run: PipelineRun & { error?: string }): string => {
     ...(run.checkFailures ?? []).map((failure) => `  ${failure}`),
     ...(run.error === undefined ? [] : [`  failed: ${run.error}`]),
   ];
-  return [`${run.pipeline}${lines.length === 0 ? ': nothing is due' : ''}`, ...lines].join('\n');
+  if (lines.length > 0) return [run.pipeline, ...lines].join('\n');
+
+  const hint = pipeline ? `\n  to fetch again: ${reloadCommand(pipeline)}` : '';
+  return `${run.pipeline}: nothing is due${hint}`;
 };
 
 /** `lastro pipeline status` */

@@ -20,7 +20,7 @@ import { goldKind } from '../runs.ts';
 import type { PipelineDeps } from '../types.ts';
 import { isLeftToUser } from './refusals.ts';
 
-export type GoldDeps = ModelDeps & Pick<PipelineDeps, 'clock' | 'failpoint'>;
+export type GoldDeps = ModelDeps & Pick<PipelineDeps, 'clock' | 'failpoint' | 'fileOf'>;
 
 export const goldTable = (name: string): string => `gold.${name}`;
 
@@ -120,7 +120,7 @@ export const refreshGold = async (
       subject: name,
       source: model.reads.join(', '),
       input: { pipeline: follows },
-      details: { codeHash: model.hash },
+      details: { codeHash: model.hash, file: deps.fileOf?.(owner) },
     };
     return trackRun({ ...deps, ...held }, record, async ({ runId, fence, signal: stop, finish, note }) => {
       const begun = performance.now();

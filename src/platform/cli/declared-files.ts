@@ -85,6 +85,12 @@ const loadFile = async <Kit, Declaration>(
   return { file, error: `expected the default export to be ${expected}, found ${typeof given}; see ${docs}` };
 };
 
-/** One line for the terminal: the file and the start of its error. */
+/** One line for the terminal: the file and the start of its error, with the first item if that is a list. */
 export const formatBrokenFile = ({ file, error }: BrokenFile): string =>
-  `${file} was skipped: ${error.split('\n')[0]}`;
+  `${file} was skipped: ${error.replace(/^(.*:)\n\s*/, '$1 ').split('\n')[0]}`;
+
+/** The file and its whole error, without stack frames. */
+export const explainBrokenFile = ({ file, error }: BrokenFile): string => {
+  const lines = error.split('\n').filter((line) => !/^\s*$|^\s+at /.test(line));
+  return `${file} was skipped: ${lines.join('\n  ')}`;
+};

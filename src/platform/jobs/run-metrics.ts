@@ -2,7 +2,7 @@ import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
 /**
  * Registers gauges for the latest run of each kind on each resource (subject), and for the time windows that
- * failed to load from each data source.
+ * failed to load from each data source. A failed run has `isRetired` in its details once its subject is removed.
  */
 export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
@@ -27,7 +27,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
       help: '1 if the latest finished run failed, otherwise 0. Failures at a terminal do not count.',
       labelNames,
     },
-    newestRuns("(state = 'failed')::int"),
+    newestRuns("(state = 'failed' AND NOT details ? 'isRetired')::int"),
   );
   // Failures of a source that has only ever been tried at a terminal are left out.
   queriedGauge(
@@ -39,6 +39,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
     },
     `SELECT pipeline AS kind, source, state, count(*)::int AS value
      FROM intervals WHERE state IN ('failed', 'hole') AND state <> 'done'
+       AND NOT EXISTS (SELECT FROM runs r WHERE r.run_id = intervals.run_id AND r.details ? 'isRetired')
        AND NOT EXISTS (SELECT FROM runs r WHERE r.run_id = intervals.run_id AND r.interactive AND r.state = 'failed'
          AND NOT EXISTS (SELECT FROM runs s WHERE (s.kind, s.subject) = (r.kind, r.subject) AND NOT s.interactive))
      GROUP BY 1, 2, 3`,
