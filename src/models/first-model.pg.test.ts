@@ -47,6 +47,28 @@ test('the proposal names statuses, prefixed protected attributes and probable co
   expect(proposal).toContain("'category': vinculo");
 });
 
+test('the proposal recognises sex and marital status by a common name, or by the values', async () => {
+  const columns = {
+    personal_status: ['A91', 'A92', 'A93'],
+    perfil: ['single male', 'female', 'married male'],
+    situacao: ['Solteiro(a)', 'VIÚVA', 'União estável'],
+    grupo: ['M', 'F'],
+    imovel: ['single family', 'apartment'],
+    faixa: ['F', 'M', 'G'],
+  };
+  const rows = Array.from({ length: 60 }, (_, at) => ({
+    ...Object.fromEntries(
+      Object.entries(columns).map(([name, values]) => [name, values[at % values.length]]),
+    ),
+    mau: Number(at % 5 === 0),
+  }));
+  await desk.load('c.perfis', csvOf(rows));
+
+  expect(await desk.text('new', 'perfis', '--from', 'c.perfis', '--target', 'mau')).toContain(
+    'not trained on: personal_status, perfil, situacao, grupo\n',
+  );
+});
+
 test('at most one of ten random columns enters the card, which reproduces to the byte', async () => {
   const { artefact } = await desk.model('show', 'p', '1');
   expect(Object.keys(artefact.variables).filter((name) => name.startsWith('sorteio')).length).toBeLessThan(2);

@@ -43,7 +43,8 @@ const rules = [
     'protected',
     false,
     `sex sexo gender genero feminino masculino female male mulher homem gestante gravidez gravida pregnan[a-z]+
-     marriage married marital est(?:ado)?_?civil casad[oa] race raca_?cor ethni[a-z]+ etni[a-z]+ indigena quilombola
+     marriage married marital est(?:ado)?_?civil casad[oa] conjugal (?:personal|family|civil)_?status
+     race raca_?cor ethni[a-z]+ etni[a-z]+ indigena quilombola
      religi[a-z]+ sindica[a-z]+ health disab[a-z]+ deficien[a-z]+ pcd nationality nacionalidade estrangeir[oa] foreign(?:er|_worker)`,
   ),
   rule(
@@ -63,6 +64,18 @@ export const attributeOf = (name: string): Attribute | undefined => {
     })),
   );
   return matches.find(({ isBarred }) => isBarred) ?? matches[0];
+};
+
+const sexOrMaritalStatus =
+  /\b((fe)?male|(wo)?m[ae]n|masculino|feminino|homem|mulher|(un)?married|single|divorced|separated|widow(ed|er)?|(solteir|casad|divorciad|separad|viuv)[oa])\b/;
+
+/** Whether a column's distinct values state a person's sex or marital status, whatever the column is called. */
+export const hasProtectedValues = (values: readonly string[]): boolean => {
+  const words = values.map((value) =>
+    value.normalize('NFD').replace(/\p{M}/gu, '').replaceAll('_', ' ').trim().toLowerCase(),
+  );
+  const stating = words.filter((word) => sexOrMaritalStatus.test(word)).length;
+  return words.toSorted().join() === 'f,m' || (stating >= 2 && stating >= words.length / 2);
 };
 
 /**

@@ -3,7 +3,13 @@ import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import type { VariableKind } from '../scorecard/scorecard.ts';
 import type { QueryResult } from '../training/queries.ts';
-import { attributeOf, isIdentifier, type NumberProfile, numberProfileSql } from './attributes.ts';
+import {
+  attributeOf,
+  hasProtectedValues,
+  isIdentifier,
+  type NumberProfile,
+  numberProfileSql,
+} from './attributes.ts';
 import { readTarget, type Target, type TargetOptions } from './target.ts';
 
 export type ProposalOptions = TargetOptions & {
@@ -86,7 +92,26 @@ const profileSql = (name: string, type = ''): string =>
     ? numberProfileSql(`${quoteName(name)}::DOUBLE`)
     : `{'count': 0::DOUBLE, 'distinct': count(DISTINCT ${quoteName(name)})::DOUBLE, 'span': NULL::DOUBLE}`;
 
-/** Proposes a model for a labelled table from its columns' names, types and numbers of distinct values. */
+/** Max number of distinct values of a column that codes a protected attribute. */
+const maxCategories = 12;
+
+const isProtectedColumn = async (
+  { connection }: DuckSession,
+  relation: string,
+  { name, type, distinct }: Profile,
+): Promise<boolean> => {
+  if (attributeOf(name)?.kind === 'protected') return true;
+  if (type !== 'VARCHAR' || distinct > maxCategories) return false;
+
+  const column = quoteName(name);
+  const rows = await allRows(
+    connection,
+    `SELECT DISTINCT ${column} AS value FROM ${relation} WHERE ${column} <> ''`,
+  );
+  return hasProtectedValues(rows.map(({ value }) => String(value)));
+};
+
+/** Proposes a model for a labelled table from its columns' names, types and distinct values. */
 export const proposeModel = async (
   session: DuckSession,
   { relation, columns }: QueryResult,
@@ -121,8 +146,8 @@ export const proposeModel = async (
   )) {
     const { name, type, distinct } = profile;
     const reason = skipReason(profile, rows);
-    const isProtected = attributeOf(name)?.kind === 'protected';
-    const isCoded = isProtected && isInteger(type) && distinct <= 12;
+    const isProtected = await isProtectedColumn(session, relation, profile);
+    const isCoded = isProtected && isInteger(type) && distinct <= maxCategories;
     if (reason) skipped[name] = reason;
     else variables.push({ name, isProtected, kind: isNumber(type) && !isCoded ? 'number' : 'category' });
   }
