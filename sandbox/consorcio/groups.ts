@@ -57,7 +57,8 @@ const changeBefore = (indice: string, day: string): bigint => {
     yearlyChange(
       indexMonths.filter(({ mes }) => mes < day.slice(0, 7)),
       indice,
-    );
+    ) ??
+    0n;
   changes.set(key, known);
   return known;
 };

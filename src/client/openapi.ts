@@ -1957,6 +1957,7 @@ export type ConsorcioSimulation = {
   reajuste: {
     indice: string;
     anual: string;
+    semHistorico?: boolean;
     parcelas: { mes: number; credito: string; parcela: string }[];
     totalPago: string;
     lance?: {

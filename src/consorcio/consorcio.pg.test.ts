@@ -234,3 +234,17 @@ describe('a missing consórcio database', () => {
     await empty.drop();
   });
 });
+
+it('an index with fewer than twelve months is reported, not shown as a rate of zero', async () => {
+  await database.pool.query(
+    'DELETE FROM consorcio.indice WHERE competencia < (SELECT max(competencia) FROM consorcio.indice)',
+  );
+
+  const said = await atTerminal('simulate', '--credito', '30000');
+  expect(said).toContain('fewer than twelve months of data. Give a rate with --reajuste-anual.');
+  expect(said).not.toContain('% a year');
+  expect((await simulate({ credito: '30000' })).body.reajuste).toMatchObject({ semHistorico: true });
+  expect(await atTerminal('simulate', '--credito', '30000', '--reajuste-anual', '0')).toContain(
+    '0.0000 % a year',
+  );
+});

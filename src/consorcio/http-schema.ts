@@ -180,6 +180,12 @@ export const simulationSchema = z
       .object({
         indice: z.string(),
         anual: percent,
+        semHistorico: z
+          .boolean()
+          .optional()
+          .describe(
+            'True if the index has fewer than twelve months. No change is then assumed: send `reajusteAnual`.',
+          ),
         parcelas: z.array(z.object({ mes: z.int(), credito: reais, parcela: reais })),
         totalPago: reais,
         lance: bidResult.optional().describe('The bid at the projected prices.'),

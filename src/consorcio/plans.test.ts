@@ -49,10 +49,10 @@ describe('the yearly change of an index', () => {
       mes: `20${20 + Math.floor(at / 12)}-${String((at % 12) + 1).padStart(2, '0')}`,
       variacao: at < count - 12 ? 900_000n : 10_000n,
     }));
-  it("a price index's yearly change compounds its last twelve monthly changes, and is zero if fewer than twelve are known", () => {
+  it("a price index's yearly change compounds its last twelve monthly changes, and is unknown if fewer than twelve are known", () => {
     expect(yearlyChange(months(30), 'IPCA')).toBe(126_825n); // Twelve monthly changes of 1 % compound to 12.6825 %: 1.01 ^ 12 = 1.126825…
-    expect(yearlyChange(months(11), 'IPCA')).toBe(0n);
-    expect(yearlyChange(months(30), 'INCC')).toBe(0n);
+    expect(yearlyChange(months(11), 'IPCA')).toBeUndefined();
+    expect(yearlyChange(months(30), 'INCC')).toBeUndefined();
   });
 });
 

@@ -77,14 +77,14 @@ export type IndexMonth = { readonly indice: string; readonly mes: string; readon
 
 /**
  * Returns a price index's compounded change over its last twelve known months, in ten-thousandths of a
- * percent, or 0 if fewer are known.
+ * percent, or undefined if fewer are known.
  */
-export const yearlyChange = (months: readonly IndexMonth[], indice: string): bigint => {
+export const yearlyChange = (months: readonly IndexMonth[], indice: string): bigint | undefined => {
   const last = months
     .filter((month) => month.indice === indice)
     .sort((one, other) => (one.mes < other.mes ? 1 : -1))
     .slice(0, 12);
-  if (last.length < 12) return 0n;
+  if (last.length < 12) return undefined;
   const factor = last.reduce((product, { variacao }) => product * (1_000_000n + variacao), 1n);
   return dividedRound(factor, 1_000_000n ** 11n) - 1_000_000n;
 };

@@ -92,7 +92,8 @@ const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...b
 /**
  * The asset's price is adjusted by the inflation index once a year, counted from the group's first assembly.
  */
-const adjustmentView = (plan: Plan, debt: Debt, anual: bigint, lance: Bid | undefined) => {
+const adjustmentView = (plan: Plan, debt: Debt, rate: bigint | undefined, lance: Bid | undefined) => {
+  const anual = rate ?? 0n;
   const first = 13 - (plan.realizadas % 12);
   const prices = [plan.credito];
   for (let month = first; month <= plan.prazo; month += 12) {
@@ -104,6 +105,7 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint, lance: Bid | unde
   return {
     indice: plan.indice,
     anual: percent(anual),
+    ...(rate === undefined ? { semHistorico: true } : {}),
     parcelas: all
       .filter(({ number }) => number >= first && (number - first) % 12 === 0)
       .map(({ number, price, total }) => ({ mes: number, credito: reais(price), parcela: reais(total) })),
@@ -115,11 +117,15 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint, lance: Bid | unde
 /**
  * Simulates a plan's cost for a new member. Amounts are at the asset's current price, except in the result's
  * `reajuste` (price adjustment), which projects them with the yearly price change `anual` (in ten-thousandths
- * of a percent).
+ * of a percent; undefined if it is not known).
  */
 export const simulate = (
   plan: Plan,
-  { anual, lance, reduction }: { anual: bigint; lance?: Bid | undefined; reduction?: Reduction | undefined },
+  {
+    anual,
+    lance,
+    reduction,
+  }: { anual: bigint | undefined; lance?: Bid | undefined; reduction?: Reduction | undefined },
 ) => {
   const debt = { ...newDebt(plan), reduction };
   const all = [...instalmentsOf(debt, plan, () => plan.credito)];

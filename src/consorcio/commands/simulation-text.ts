@@ -27,6 +27,16 @@ const reductionLines = ({
   lines([[`parcela from month ${mes + 1}`, depois.total]]),
 ];
 
+const adjustmentLines = ({ indice, anual, semHistorico, parcelas }: Simulation['reajuste']): string[] =>
+  semHistorico
+    ? [
+        `No yearly adjustment is projected: ${indice} has fewer than twelve months of data. Give a rate with --reajuste-anual.`,
+      ]
+    : [
+        `With ${indice} at ${anual} % a year:`,
+        lines(parcelas.map(({ mes, parcela }) => [`parcela from month ${mes}`, parcela])),
+      ];
+
 /** Formats a simulation, followed by the next best plans. */
 export const simulationText = (
   { parcela, parcelaReduzida, reajuste, lance, ...plan }: Simulation,
@@ -44,12 +54,7 @@ export const simulationText = (
       ['total pago', plan.totalPago],
     ]),
     ...(parcelaReduzida ? reductionLines(parcelaReduzida) : []),
-    ...(reajuste.parcelas.length > 0
-      ? [
-          `With ${reajuste.indice} at ${reajuste.anual} % a year:`,
-          lines(reajuste.parcelas.map(({ mes, parcela }) => [`parcela from month ${mes}`, parcela])),
-        ]
-      : []),
+    ...(reajuste.parcelas.length > 0 ? adjustmentLines(reajuste) : []),
     ...(lance ? bidLines('With a bid', lance) : []),
     ...(reajuste.lance && reajuste.lance.valor !== lance?.valor
       ? bidLines('At the projected price, a bid', reajuste.lance)

@@ -60,7 +60,13 @@ export const ResultPanel = ({
       )}
       <Parts found={found} />
       {found.lance && <Bid bid={found.lance} projected={found.reajuste.lance} />}
-      <Changes change={found.reajuste} />
+      {found.reajuste.semHistorico && found.reajuste.parcelas.length > 0 ? (
+        <Section title="Com o reajuste">
+          <p className="soft">Sem projeção: o {found.reajuste.indice} tem menos de doze meses de dados.</p>
+        </Section>
+      ) : (
+        <Changes change={found.reajuste} />
+      )}
     </Panel>
   );
 };
