@@ -268,6 +268,7 @@ CREATE TABLE assinaturas (
 );
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF assinada_no_dia ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.assinada_no_dia IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_signature();
+CREATE TRIGGER journal_removed AFTER DELETE ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_removed_signature();
 
 CREATE TABLE chaves_idempotencia (
   cliente_id text NOT NULL,
@@ -2324,6 +2325,18 @@ CREATE OR REPLACE FUNCTION public.journal_rejected_change()
 AS $function$
 BEGIN
   INSERT INTO journal_entries (kind, body) VALUES ('desk.change-rejected', jsonb_build_object('id', NEW.alteracao_id));
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.journal_removed_signature()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body)
+  SELECT 'desk.signature-removed', jsonb_build_object(
+    'order', envelope_id, 'person', OLD.pessoa_id, 'signedAt', OLD.assinada_em, 'reportedAt', OLD.informada_em)
+  FROM envelopes WHERE envelope_id = OLD.envelope_id AND desfecho_em IS NULL;
   RETURN NULL;
 END $function$;
 

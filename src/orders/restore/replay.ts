@@ -4,6 +4,7 @@ import type { Undone } from '../../platform/journal/undone.ts';
 import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './endings.ts';
 import { restoreUses, usesEntry } from './limit-uses.ts';
 import { listLostEvidence } from './lost-evidence.ts';
+import { removeSignaturesAgain } from './removed-signatures.ts';
 
 /** The recovery journal entry for newly placed orders: the area id of each, by order key. */
 const placedEntry = z.object({ orders: z.record(z.string(), z.string()) });
@@ -17,11 +18,12 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
 };
 
 /**
- * Reapplies order endings and limit usage from the journal. Returns the reapplied endings, and the orders,
- * files and signatures that were lost. Idempotent. Erasures must be reapplied afterwards.
+ * Reapplies removals of signatures, order endings and limit usage from the journal. Returns what was reapplied, and
+ * the orders, files and signatures that were lost. Idempotent. Erasures must be reapplied afterwards.
  */
 export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
-  const undone: Undone[] = [];
+  // Removals come first, since an order that has ended keeps its signatures.
+  const undone = await removeSignaturesAgain(deps.db, backlog);
   // If the journal records several endings for an order, keep the first. Any later ending was written during
   // or before a previous reconciliation.
   const endings = new Map(

@@ -6,7 +6,7 @@ import type { PdfVerdict } from '../authority/check-schema.ts';
 import type { Actor } from '../model.ts';
 import { recordEvent } from '../signing/close.ts';
 import type { PaperDeps } from '../signing/papers.ts';
-import { scheduleSignatureCheck } from '../signing/signatures.ts';
+import { recheckAfterRemoval } from '../signing/signatures.ts';
 import type { SigningRow } from '../signing/state.ts';
 import { isSound, recordedTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
@@ -103,10 +103,7 @@ export const dropRevoked = async (
     await recordEvent(tx, order, { ...event, ...by, detail: { sha256, count: revoked.length } });
     isChanged = true;
   }
-  if (!isChanged) return false;
-  // Clear the stored result of the signature check here, because that check writes nothing for an order with
-  // no signatures left.
-  await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
-  await scheduleSignatureCheck(tx, orderKey);
-  return true;
+
+  if (isChanged) await recheckAfterRemoval(tx, orderKey);
+  return isChanged;
 };

@@ -8,19 +8,29 @@ const recordSql = prepared(
    ), evento AS (
      INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor, detalhe) VALUES ($1, $2, $3, $4, $5)
    )
-   INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao) VALUES ($3, $4, $6, $1, $7, $8)`,
+   INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao, detalhe)
+   VALUES ($3, $4, $6, $1, $7, $8, $9)`,
 );
 
-type Entry = Actor & { type: string; action: string; at: Date; detail: object };
+type Entry = Actor & {
+  type: string;
+  action: string;
+  at: Date;
+  /** It is sealed in the audit trail and cannot be erased, so it must have no personal data or free text. */
+  detail: object;
+  /** The opaque id of the person concerned, for the timeline only. */
+  person?: string;
+};
 
 /**
  * Records something that leaves an order's state as it is, such as a reminder: in its timeline, its `updatedAt` and
- * the audit trail. `detail` goes to the timeline only.
+ * the audit trail.
  */
 export const recordEvent = async (
   tx: Tx,
   { orderKey, areaId }: { orderKey: string; areaId: string },
-  { type, action, at, detail, author, requestId }: Entry,
+  { type, action, at, detail, person, author, requestId }: Entry,
 ): Promise<void> => {
-  await tx.query(recordSql([orderKey, type, at, author, detail, action, areaId, requestId]));
+  const [inTimeline, audited] = [{ ...detail, person }, JSON.stringify(detail)];
+  await tx.query(recordSql([orderKey, type, at, author, inTimeline, action, areaId, requestId, audited]));
 };

@@ -25,10 +25,13 @@ export const problemOfDay = (day: string, now: Date): string | undefined => {
     : `expected a day within the last ${maxYears} years, found ${day}`;
 };
 
+type Correction = { from: string; to: string; person: string; document: string; paper: string | null };
+
 /**
  * Removes from a locked order the signatures on paper that are now reported with another day, and audits each as a
  * correction. The day of a digital signature comes from its file, and stays.
  * @param days the new day of each signer, by CPF
+ * @returns the scans that the removed signatures cited, by CPF
  * @throws Problem `conflict` if there is one to correct and the order is signed
  */
 export const dropMistypedDays = async (
@@ -36,13 +39,14 @@ export const dropMistypedDays = async (
   order: SigningRow,
   days: ReadonlyMap<string, string>,
   by: Actor & { at: Date },
-): Promise<void> => {
-  const { rows } = await tx.query<{ from: string; to: string }>(
+): Promise<Map<string, string>> => {
+  const { rows } = await tx.query<Correction>(
     `DELETE FROM assinaturas a USING unnest($2::text[], $3::date[]) AS s (document, day)
      WHERE a.envelope_id = $1 AND a.documento = s.document AND a.assinada_no_dia <> s.day
        AND NOT EXISTS (SELECT FROM documentos_assinados d WHERE (d.envelope_id, d.hash_sha256) = ($1, a.papel_sha256)
          AND d.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', a.documento)))
-     RETURNING a.assinada_no_dia::text AS "from", s.day::text AS "to"`,
+     RETURNING a.assinada_no_dia::text AS "from", s.day::text AS "to", a.pessoa_id AS person, s.document,
+       a.papel_sha256 AS paper`,
     [order.orderKey, [...days.keys()], [...days.values()]],
   );
   if (rows[0] && order.state === 'signed')
@@ -52,7 +56,10 @@ export const dropMistypedDays = async (
     );
 
   const event = { type: 'signature_corrected', action: 'order.signature_correct' };
-  for (const detail of rows) await recordEvent(tx, order, { ...event, ...by, detail });
+  for (const { from, to, person } of rows)
+    await recordEvent(tx, order, { ...event, ...by, person, detail: { from, to } });
+
+  return new Map(rows.flatMap(({ document, paper }) => (paper ? [[document, paper]] : [])));
 };
 
 export type Moment = { at: Date; facts: Sources<OrderFacts> };

@@ -100,8 +100,10 @@ const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Pr
   if (violations.length > 0) throw invalid(violations);
 };
 
-/** Notes that the signatures of a locked order have changed, so that a check in progress starts again. */
-export const scheduleSignatureCheck = async (tx: Tx, orderKey: string): Promise<void> => {
+/** Has a locked order checked again after a signature was removed from it. A check in progress starts again. */
+export const recheckAfterRemoval = async (tx: Tx, orderKey: string): Promise<void> => {
+  // The stored result is cleared here, because the check writes nothing for an order with no signatures left.
+  await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
   await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
   await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
 };
@@ -172,7 +174,8 @@ function assertAcceptsSignatures(order: SigningRow | undefined): asserts order i
 /**
  * Records who signed and when, and checks whether they had the signing power at that time. A signature that
  * was reported before is ignored, so a report can be repeated. A signed order still accepts further
- * signatures. Another `signedOn` for the same signer corrects the earlier one.
+ * signatures. Another `signedOn` for the same signer corrects the earlier one, and keeps its scan
+ * unless it cites another.
  * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or
  * has expired, or if a signed order's day would be corrected
  */
@@ -193,8 +196,11 @@ export const reportSignatures = async (
     (await transaction(deps.db, async (tx) => {
       const locked = await readSigning(tx, orderKey, { lock: true });
       assertAcceptsSignatures(locked);
-      await dropMistypedDays(tx, locked, days, { ...actor, at: deps.clock() });
-      return recordSignatures(deps, tx, locked, report, actor);
+      const scans = await dropMistypedDays(tx, locked, days, { ...actor, at: deps.clock() });
+      const signatures = report.signatures.map((one) =>
+        one.signedOn ? { ...one, paper: one.paper ?? scans.get(one.document) } : one,
+      );
+      return recordSignatures(deps, tx, locked, { signatures }, actor);
     }));
 
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });

@@ -7,6 +7,7 @@ import { type AreaClient, applyMandates, areaClient } from '../../../test/recove
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { newSecrets } from '../../platform/security/installation-secrets.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
 const party = (number: number) => ({ cnpj: cnpjNumber(number), cpf: cpfNumber(number) });
@@ -33,6 +34,9 @@ const prohibition = {
   text: 'Vedados os atos estranhos ao objeto social.',
 };
 
+const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));
+const [mistypedDay, rightDay] = [daysAgo(5), daysAgo(9)];
+
 const subscription = '/v1/mandates/worklist/subscription';
 
 describe('two successive restores that undo the same later operations', () => {
@@ -43,7 +47,7 @@ describe('two successive restores that undo the same later operations', () => {
   let staff: string;
   let reconciliation: Reconciliation;
   let early: Record<'statement' | 'unconfirmed', Outcome>;
-  const ids = { change: '', silence: '', signed: '', open: '' };
+  const ids = { change: '', silence: '', signed: '', open: '', corrected: '', completed: '' };
 
   const tokenOf = async (scope: string): Promise<string> =>
     (await mintToken({ issuer: desk.sandbox.issuer, area: 'JUR01', isStored: true, scope })).token;
@@ -84,6 +88,9 @@ describe('two successive restores that undo the same later operations', () => {
     await desk.until(orderKey, ({ waiting }) => waiting === null, { as: staff });
   };
 
+  const signOnPaper = (orderKey: string, signedOn: string, document = joint.cpf) =>
+    call('POST', `/v1/orders/${orderKey}/signatures`, { signatures: [{ document, signedOn }] });
+
   const prepare = async (): Promise<void> => {
     const ended = { name: 'Caio Antigo', role: 'diretor', until: '2020-01-01' };
     await applyMandates(site, {
@@ -106,6 +113,10 @@ describe('two successive restores that undo the same later operations', () => {
     await review(100, 'does_not_apply');
     ids.signed = (await area.order(signing)).orderKey;
     ids.open = (await area.order(joint)).orderKey;
+    for (const name of ['corrected', 'completed'] as const) {
+      ids[name] = (await area.order(joint)).orderKey;
+      await signOnPaper(ids[name], mistypedDay);
+    }
     await site.pool().query(
       `INSERT INTO acessos_dados (acesso_id, cliente_id, solicitante, tabela, finalidade, motivo, ate, pedido_em)
        VALUES ('acs_1', 'portal', 'ana', 'gold.envelopes', 'auditoria', 'Conferência', now() + interval '1 day', now())`,
@@ -137,6 +148,8 @@ describe('two successive restores that undo the same later operations', () => {
     expect(upload.status, await upload.text()).toBe(201);
     await area.sign(ids.signed, signing);
     await area.sign(ids.open, joint);
+    for (const orderKey of [ids.corrected, ids.completed]) await signOnPaper(orderKey, rightDay);
+    await signOnPaper(ids.completed, rightDay, cpfNumber(11));
     await site.pool().query(`UPDATE acessos_dados SET situacao = 'recusado', decidido_por = 'rui'`);
     await desk.close();
     await applyMandates(site, { companies: [{ ...companyOf(headOffice), active: false }] });
@@ -223,6 +236,24 @@ describe('two successive restores that undo the same later operations', () => {
     expect(reconciliation.undone.filter(({ id }) => id === ids.open)).toMatchObject([
       { area: 'JUR01', reapplied: false, text: 'received signatures; report them again' },
     ]);
+  });
+
+  it('a day on paper that was corrected does not come back, so it cannot complete the order', async () => {
+    expect(reconciliation.undone.filter(({ id }) => id === ids.corrected)).toMatchObject([
+      { reapplied: true, text: expect.stringContaining('day was corrected') },
+      { reapplied: false, text: 'received signatures; report them again' },
+    ]);
+
+    expect(await signOnPaper(ids.corrected, rightDay, cpfNumber(11))).toMatchObject({
+      signing: { state: 'awaiting_signatures', signatures: [{ document: cpfNumber(11) }] },
+    });
+  });
+
+  it('an order that was signed after a correction has only the corrected day', async () => {
+    expect((await area.read(ids.completed)).body.signing).toMatchObject({
+      state: 'signed',
+      signatures: [{ signedOn: rightDay }, { signedOn: rightDay }],
+    });
   });
 
   it('a denied request for personal columns stays denied after a restore', async () => {

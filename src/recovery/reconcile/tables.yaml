@@ -11,6 +11,7 @@ reapplied:
   archive_erasures: [archive.erasure]
   archive_receipts: [archive.batch-committed, archive.receipts-erased]
   archive_restores: [archive.restore, archive.restore-removed]
+  assinaturas: [desk.signature-removed, desk.signature]
   direitos_retirados: [access.withdrawal]
   envelopes: [desk.ended, desk.placed, person.erasure]
   eventos_envelope: [desk.ended]
@@ -26,7 +27,6 @@ reapplied:
 
 # Lost changes are listed for a person to repeat. A mandate blocks its orders until then.
 reported:
-  assinaturas: [desk.signature]
   papeis_assinados: [desk.paper]
   versoes_mandato: [desk.mandates, desk.confirmed]
 

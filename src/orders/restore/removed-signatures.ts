@@ -1,0 +1,40 @@
+import type { Pool } from 'pg';
+import { z } from 'zod';
+import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
+import type { Undone } from '../../platform/journal/undone.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
+import { recheckAfterRemoval } from '../signing/signatures.ts';
+import { readSigning } from '../signing/state.ts';
+
+/** `reportedAt` tells the removed signature from the same one if it is reported again after the restore. */
+const removalEntry = z.object({
+  order: z.string(),
+  person: z.string(),
+  signedAt: z.string(),
+  reportedAt: z.string(),
+});
+
+const removeSql = `
+  DELETE FROM assinaturas a
+  USING json_to_recordset($2) AS r (person text, "signedAt" timestamptz, "reportedAt" timestamptz)
+  WHERE (a.envelope_id, a.pessoa_id, a.assinada_em, a.informada_em) = ($1, person, "signedAt", "reportedAt")`;
+
+const text = 'dropped a signature whose day was corrected or whose certificate was revoked';
+
+/** After a restore, takes from open orders the signatures that were removed after the restored time. Idempotent. */
+export const removeSignaturesAgain = async (db: Pool, backlog: Backlog): Promise<Undone[]> => {
+  const removals = entriesOf(backlog, 'desk.signature-removed', removalEntry);
+  const undone: Undone[] = [];
+
+  for (const [id, entries] of Map.groupBy(removals, ({ order }) => order))
+    await transaction(db, async (tx) => {
+      const order = await readSigning(tx, id, { lock: true });
+      if (order?.state !== 'awaiting_signatures') return;
+
+      const { rowCount } = await tx.query(removeSql, [id, JSON.stringify(entries)]);
+      if (rowCount) await recheckAfterRemoval(tx, id);
+      undone.push({ area: order.areaId, kind: 'order', id, at: entries[0]?.at ?? '', reapplied: true, text });
+    });
+
+  return undone;
+};
