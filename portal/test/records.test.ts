@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { sections } from '../../src/mandates/model/schema.ts';
 import { cpfNumber } from '../../test/services/document-numbers.ts';
-import { checkSignatureForm } from '../src/pages/order/signature-form.ts';
+import { checkSignatureForm, isCorrection } from '../src/pages/order/signature-form.ts';
 import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
 import { recordOf, type StoredRecord, valuesOf } from '../src/pages/records/record-values.ts';
 import { fieldPaths, missingPaths } from './schema-fields.ts';
@@ -110,4 +110,17 @@ describe('the paper signature form', () => {
         pointers,
       ),
   );
+
+  it('needs no file if it only corrects recorded days', () => {
+    const days = new Map([[cpfNumber(1), '2026-10-20']]);
+    const pointersOf = (change: object) => {
+      const filled = { ...form, file: null, ...change };
+      return checkSignatureForm(filled, { ...order, isFileOptional: isCorrection(filled, days) }).map(
+        ({ pointer }) => pointer,
+      );
+    };
+
+    expect(pointersOf({})).toEqual([]);
+    expect(pointersOf({ other: cpfNumber(2) })).toEqual(['/file']);
+  });
 });

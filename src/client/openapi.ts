@@ -98,6 +98,7 @@ export type Signing = {
     signedAt: string;
     name: string | null;
     signedOn?: string | null;
+    reportedAt?: string;
     onPaper?: boolean;
     reference: string | null;
     counts: boolean;
@@ -3457,6 +3458,7 @@ export type PdfSignature = {
     | 'encrypted'
     | 'limit_exceeded'
     | 'unsupported'
+    | 'detached'
     | 'weak_algorithm'
     | 'no_trust_store'
     | 'untrusted'
@@ -3485,7 +3487,7 @@ export type PdfSignature = {
   covers?: { page: number; text: string }[];
   ignored?: true;
   field: string;
-  certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
+  certificate: { sha256: string; issuer: string | null; expiresAt: string; root?: string } | null;
 };
 
 export type SignedDocument = {
@@ -3520,6 +3522,7 @@ export type SignedDocument = {
       | 'encrypted'
       | 'limit_exceeded'
       | 'unsupported'
+      | 'detached'
       | 'weak_algorithm'
       | 'no_trust_store'
       | 'untrusted'
@@ -3730,6 +3733,7 @@ export type SignatureCheck = {
     | 'encrypted'
     | 'limit_exceeded'
     | 'unsupported'
+    | 'detached'
     | 'weak_algorithm'
     | 'no_trust_store'
     | 'untrusted'

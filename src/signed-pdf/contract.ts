@@ -18,6 +18,7 @@ export const statusOfCode = {
   encrypted: 'indeterminate',
   limit_exceeded: 'indeterminate',
   unsupported: 'indeterminate',
+  detached: 'indeterminate',
   weak_algorithm: 'indeterminate',
   no_trust_store: 'indeterminate',
   untrusted: 'indeterminate',
@@ -55,6 +56,9 @@ export type Holder = {
   name: string | null;
 };
 
+/** Starts the caveat about a missing CRL. */
+export const revocationCaveat = 'Revocation was not checked';
+
 /** The causes of `indeterminate` that a person may be able to accept. */
 export const doubtCodes = ['weak_algorithm', 'expired', 'untrusted', 'covered'] as const;
 
@@ -83,7 +87,13 @@ export type CheckedSignature = Outcome &
     digest?: string | undefined;
     /** The name of the signature's form field. */
     field: string;
-    certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
+    certificate: {
+      sha256: string;
+      issuer: string | null;
+      expiresAt: string;
+      /** The name of the trust anchor. Set if the certificate has an acceptable chain to one. */
+      root?: string | undefined;
+    } | null;
     caveats: string[];
     /** Set if a reviewer can accept the signature: it is intact, and nothing but these doubts was found. */
     doubts?: Doubt[] | undefined;

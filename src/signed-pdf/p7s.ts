@@ -16,7 +16,7 @@ export const openP7s = (file: Buffer): { pdf: Buffer; signers: Cms[]; caveats: s
   const pdf = signers[0].content;
   if (!pdf)
     throw new Refusal(
-      'unsupported',
+      'detached',
       'The file is a detached .p7s: it has no document inside. Ask for a signed PDF, or a .p7s with the document attached.',
     );
   if (pdf.toString('latin1', 0, 5) !== '%PDF-')

@@ -202,6 +202,8 @@ export const checkSignature = (
     if (proven && claimed && +claimed < +proven - clockSkewMs) facts.claimedAt = instant(claimed);
 
     const chain = validateCertificate(signer, { proven, claimed }, validation);
+    const root = chain.anchor && commonName(chain.anchor.fields.subject);
+    if (root) facts.certificate.root = root;
     if (time instanceof Refusal) throw time;
     checkUsage(signer);
     const later = laterChanges?.() ?? { caveats: [], doubts: [] };

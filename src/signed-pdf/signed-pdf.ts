@@ -10,9 +10,11 @@ export {
   doubtCodes,
   type PdfCheck,
   pdfLimits,
+  revocationCaveat,
   statusOfCode,
 } from './contract.ts';
 export { isP7s } from './file-type.ts';
+export { hierarchyOf } from './hierarchy.ts';
 export { overall } from './overall.ts';
 export { outcome } from './refusal.ts';
 export { certificateHash } from './signing/certificate-hash.ts';

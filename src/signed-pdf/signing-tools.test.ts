@@ -196,7 +196,10 @@ it('checks a .p7s with its PDF inside, and says what a detached one lacks', asyn
       signatures: [{ name: 'LIA PRADO' }],
     });
   expect(await check(altered(attached))).toMatchObject({ code: 'altered', original: 'differs' });
-  expect((await check(cmsOf(contract, lia))).reason).toContain('detached .p7s');
+  expect(await check(cmsOf(contract, lia))).toMatchObject({
+    code: 'detached',
+    reason: expect.stringContaining('detached .p7s'),
+  });
 });
 
 it('lists the words that differ between two PDFs, whatever their line breaks', async () => {

@@ -13,8 +13,13 @@ import { partner, upperFirst } from './words.ts';
 export type Line = { readonly at: string; readonly text: string; readonly reason?: string };
 
 /** Reported signatures have lines of their own. */
-const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): Line | null => {
-  const text = type === 'signatures_reported' ? undefined : eventWords({ type, who: name ?? by, detail });
+const eventLine = (
+  { signing }: Order,
+  { type, at, by, name, detail }: Order['timeline'][number],
+): Line | null => {
+  const signer = signing?.signatures.find(({ person }) => person === detail['person'])?.name;
+  const text =
+    type === 'signatures_reported' ? undefined : eventWords({ type, who: name ?? by, signer, detail });
   const reason = reasonGiven({ type, detail });
 
   return text === undefined ? null : { at, text, ...(reason && { reason }) };
@@ -61,12 +66,10 @@ const notificationLines = ({ notifications, parties }: Order): Line[] => {
   });
 };
 
-const signatureLines = ({ signing, timeline }: Order): Line[] =>
-  (signing?.signatures ?? []).map(({ name, signedAt, signedOn, onPaper, reason }) => ({
-    // A signature without an hour is listed with the first report since its day.
-    at:
-      (signedOn && timeline.find(({ type, at }) => type === 'signatures_reported' && at >= signedAt)?.at) ||
-      signedAt,
+const signatureLines = ({ signing }: Order): Line[] =>
+  (signing?.signatures ?? []).map(({ name, signedAt, signedOn, reportedAt, onPaper, reason }) => ({
+    // A signature without an hour is listed at the time when it was recorded.
+    at: (signedOn && reportedAt) || signedAt,
     text: `${name ?? 'Uma pessoa'} assinou${onPaper ? ' em papel' : ''}${signedOn ? `, em ${date(signedOn)}` : ''}`,
     ...(reason ? { reason: `Não conta: ${rejectionWords[reason]}` } : {}),
   }));
@@ -75,7 +78,7 @@ const signatureLines = ({ signing, timeline }: Order): Line[] =>
 export const historyOf = (order: Order): Line[] =>
   [
     ...signatureLines(order),
-    ...order.timeline.flatMap((event) => eventLine(event) ?? []),
+    ...order.timeline.flatMap((event) => eventLine(order, event) ?? []),
     ...answerLines(order),
     ...notificationLines(order),
   ].toSorted((one, other) => one.at.localeCompare(other.at));

@@ -21,7 +21,8 @@ const reasons: Record<PdfSignature['code'], string> = {
   unreadable: 'não foi possível ler o arquivo',
   encrypted: 'o PDF está protegido por senha',
   limit_exceeded: 'o arquivo passa dos limites da conferência',
-  unsupported: 'o formato da assinatura não é aceito; um .p7s precisa trazer o documento dentro',
+  unsupported: 'o formato da assinatura não é aceito',
+  detached: 'o .p7s traz só a assinatura, sem o documento dentro',
   weak_algorithm: 'a assinatura usa um algoritmo que não é mais seguro',
   no_trust_store: 'as cadeias de certificação não foram configuradas; avise quem administra o Lastro',
   untrusted: 'o certificado não vem de uma autoridade reconhecida',
@@ -113,6 +114,22 @@ export const standingWords = (
     tone: status === 'invalid' ? 'bad' : 'warn',
     label: 'Não conta',
     text: `Não conta: ${reasons[code]}.`,
+  };
+};
+
+/** Says whether a file is the order's contract. `isClosed`: it was rejected, or its order has ended. */
+export const matchWords = (
+  { match, confirmedBy, rewritten }: Pick<SignedDocument, 'match' | 'confirmedBy' | 'rewritten'>,
+  isClosed: boolean,
+): { label?: string; warning?: string } => {
+  if (match === 'matches') return { label: 'confere com o contrato' };
+  if (match === 'confirmed') return { label: `conferido por ${confirmedBy}` };
+  if (!isClosed) return rewritten ? { label: 'difere do contrato' } : {};
+
+  return {
+    warning: rewritten
+      ? 'Este arquivo difere do contrato desta ordem, e não foi aceito'
+      : 'Este arquivo não foi confirmado como o contrato desta ordem',
   };
 };
 

@@ -7,7 +7,7 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { orderOf } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import { cmsOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
 import { as, button, desk, heading, inaccessible, link, page, trustFile, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 
@@ -90,6 +90,13 @@ export const signedPdfTests = (): void => {
       await page.getByText('Este PDF não é o contrato desta ordem').waitFor();
       expect(await stateOf(orderKey)).toBe('awaiting_signatures');
       expect(await inaccessible()).toEqual([]);
+
+      await drop(
+        'PDF assinado',
+        'contrato.pdf.p7s',
+        cmsOf(contract, authority.person('MARTA', cpfNumber(441))),
+      );
+      await page.getByText('Este .p7s traz só a assinatura, sem o documento').waitFor();
 
       await drop('PDF assinado', 'assinado.pdf', sign(contract));
       await page.getByText('As assinaturas completam o quórum').first().waitFor();
@@ -205,6 +212,9 @@ export const signedPdfTests = (): void => {
       await drop('PDF assinado', 'assinado.pdf', sign(original));
       await link('assinado.pdf').waitFor();
       await button('Revisar o documento').waitFor({ state: 'detached' });
+      expect(
+        await page.getByText('Este arquivo difere do contrato desta ordem, e não foi aceito').count(),
+      ).toBe(2);
       expect(await stateOf(orderKey)).toBe('signed');
     });
 
@@ -250,6 +260,12 @@ export const signedPdfTests = (): void => {
       await page.getByRole('dialog').locator('input[type=file]').setInputFiles(scan);
       await button('Registrar').click();
       await page.getByRole('dialog').waitFor({ state: 'detached' });
+
+      await button('Registrar assinaturas').click();
+      await page.getByRole('checkbox', { name: /^Marta.*corrigir a data/ }).check();
+      await page.getByLabel('Assinado em').fill(dayInBrazil(inDays(-10)));
+      await button('Registrar').click();
+      await page.getByText('corrigiu a data da assinatura de Marta Queiroz').waitFor();
 
       await as('Bruno Tavares', `/revisao/${orderKey}`);
       await page.getByText(/^Olga Prado assinou em [\d/]+, quando tinha poderes para este ato\?$/).waitFor();

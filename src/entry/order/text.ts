@@ -32,13 +32,27 @@ const partyLines = (
   ];
 };
 
+type Signature = NonNullable<Order['signing']>['signatures'][number];
+
+const signatureLine = ({
+  name,
+  document,
+  signedAt,
+  signedOn,
+  onPaper,
+  counts,
+  reason,
+}: Signature): string => {
+  const when = signedOn ? signedOn.split('-').reverse().join('/') : timeText(signedAt);
+  const parts = [when, name ?? document, onPaper && 'on paper', !counts && `does not count: ${reason}`];
+
+  return `  ${parts.filter(Boolean).join('  ')}`;
+};
+
 /** An order for a terminal: its state, who may sign, who is missing and who has signed. */
 export const orderText = (order: Order): string => {
   const { orderKey, state, contractId, areaId, power, amountCents, presentation, parties, signing } = order;
-  const signatures = (signing?.signatures ?? []).map(
-    ({ name, document, signedAt, counts, reason }) =>
-      `  ${timeText(signedAt)}  ${name ?? document}${counts ? '' : `  does not count: ${reason}`}`,
-  );
+  const signatures = (signing?.signatures ?? []).map(signatureLine);
 
   return [
     `${orderKey}  ${state}`,

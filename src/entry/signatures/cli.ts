@@ -1,7 +1,12 @@
 import type { Authority } from '../../orders/orders.ts';
 import { type CliContext, type RegisterCommands, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { type CheckedSignature, openPdfChecker, type PdfCheck } from '../../signed-pdf/signed-pdf.ts';
+import {
+  type CheckedSignature,
+  hierarchyOf,
+  openPdfChecker,
+  type PdfCheck,
+} from '../../signed-pdf/signed-pdf.ts';
 import { filesAt, isFolder, readPdf } from './files.ts';
 
 type Options = { company?: string; power?: string; amount?: string; json?: boolean };
@@ -48,6 +53,15 @@ const holderText = ({ holder, cpf, cnpj }: CheckedSignature): string =>
     unknown: 'no CPF, so it counts for nobody',
   })[holder];
 
+const issuerText = (signature: CheckedSignature): string => {
+  const { issuer, root } = signature.certificate ?? {};
+  const by = `issued by "${issuer ?? 'an unnamed authority'}"`;
+  if (!root) return `unverified certificate, ${by}`;
+
+  const hierarchy = hierarchyOf(signature);
+  return hierarchy ? `${hierarchy} certificate, ${by}` : `certificate ${by}, under "${root}"`;
+};
+
 /**
  * Replaces control characters with spaces. Names come from the PDF, so they must not move the cursor or start
  * a new line.
@@ -75,6 +89,7 @@ const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
     ...check.signatures.flatMap((one, index) => [
       `${index + 1}. ${one.name ?? 'unknown signer'} (${holderText(one)})`,
       `   ${one.ignored ? 'ignored' : one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})${one.claimedAt ? `, but dated ${one.claimedAt} by the signer` : ''}`,
+      ...(one.certificate ? [`   ${issuerText(one)}`] : []),
       ...(one.status === 'valid' || one.ignored ? [] : [`   ${one.reason}`]),
       ...(one.covers ?? []).map(({ page, text }) => `   its stamp covers "${text}" on page ${page}`),
       ...(authority ? [`   ${authority.signers[index]?.text}`] : []),

@@ -59,7 +59,15 @@ export const pdfCheckSchema = z.object({
           ),
         field: z.string(),
         certificate: z
-          .object({ sha256: z.string(), issuer: z.string().nullable(), expiresAt: z.string() })
+          .object({
+            sha256: z.string(),
+            issuer: z.string().nullable(),
+            expiresAt: z.string(),
+            root: z
+              .string()
+              .optional()
+              .describe('The name of the trusted root, if the certificate has an acceptable chain to one.'),
+          })
           .nullable(),
       })
       .meta({ title: 'PdfSignature' }),

@@ -74,6 +74,7 @@ const reissued = async (
     area: '',
     bank: '',
     verification: { url: 'x', code: 'x' },
+    verified: [],
     attachments,
     at,
   });

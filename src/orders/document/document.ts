@@ -9,6 +9,7 @@ import type { DocumentSigner } from '../../signed-pdf/signed-pdf.ts';
 import { type Reader, readerOf } from '../callers.ts';
 import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import { readVerifiedSignatures } from '../signed-document/verified.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { attachmentsOf } from './attachments.ts';
 import { codeOf, confirm, confirmationFacts, confirmationSchema } from './confirmation.ts';
@@ -54,6 +55,7 @@ const decisionDocument = async (deps: DocumentDeps, reader: Reader, orderKey: st
     domains: domains?.value ?? { platforms: [], signatureMethods: [], powers: [] },
     area: areas[0]?.name ?? order.areaId,
     verification: { url: deps.publicUrl + verificationPath(orderKey, code), code },
+    verified: await readVerifiedSignatures(deps.db, order),
     attachments: await attachmentsOf(deps, order, { at, signer: signer.certificateHash }),
   });
   const { principal, requestId } = reader;

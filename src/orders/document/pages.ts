@@ -12,6 +12,7 @@ import { maskCpf } from '../../shared/mask.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import type { VerifiedSignature } from '../signed-document/verified.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
@@ -25,6 +26,7 @@ export type DecisionDocument = {
   readonly bank: string;
   /** The URL of the public verification page, and the document's verification code. */
   readonly verification: { readonly url: string; readonly code: string };
+  readonly verified: readonly VerifiedSignature[];
   readonly attachments: readonly Attachment[];
   readonly at: Date;
 };
@@ -57,6 +59,13 @@ const inAnnex = (sheet: Sheet, count: number, one: string, many: string): void =
     });
 };
 
+/** Says that the order was signed on paper, whatever method it asked for. Null if it was not. */
+const paperFormOf = ({ signing }: OrderView): string | null => {
+  const counted = signing?.signatures.filter(({ counts }) => counts) ?? [];
+  if (!counted.some(({ onPaper }) => onPaper)) return null;
+  return counted.every(({ onPaper }) => onPaper) ? 'Assinatura em papel' : 'Parte das assinaturas em papel';
+};
+
 const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): void => {
   const nameIn = (names: readonly { key: string; name: string }[], key: string): string =>
     names.find((one) => one.key === key)?.name ?? key;
@@ -74,8 +83,9 @@ const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): v
       'Signatários',
       order.presentation.signersDeclared ? 'Declarados na ordem, sem conferência de poderes' : null,
     ],
+    ['Forma', paperFormOf(order)],
     [
-      'Forma',
+      'Forma pedida',
       `${nameIn(domains.signatureMethods, order.signatureMethod)}, por ${nameIn(domains.platforms, order.platform)}`,
     ],
     [
@@ -234,7 +244,7 @@ const writeFirstPage = (document: PDFKit.PDFDocument, sheet: Sheet, content: Dec
   sheet.text('P', details.join(' '), { gap: 7 });
   sheet.line();
   for (const party of order.parties) writeParty(sheet, order, party);
-  writeSignatures(sheet, order);
+  writeSignatures(sheet, order, content.verified);
   sheet.heading('Como conferir');
   sheet.text(
     'P',

@@ -1,10 +1,15 @@
 import { colours, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import type { Doubt } from '../../signed-pdf/contract.ts';
+import { hierarchyOf, revocationCaveat } from '../../signed-pdf/signed-pdf.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import type { VerifiedSignature } from '../signed-document/verified.ts';
+import type { Signing } from '../signing/schema.ts';
 import type { OrderView } from '../view/view.ts';
 
 const words = orderWordings['pt-BR'];
+const hashStyle = { font: 'small', size: 7.5, colour: colours.faint } as const;
+const noteStyle = { size: 8.5, colour: colours.faint };
 
 const doubtWords: Record<Doubt['code'] | 'rewritten' | 'before_order', string> = {
   rewritten: 'arquivo diferente do contrato original',
@@ -24,31 +29,66 @@ const writeAcceptances = (sheet: Sheet, { timeline }: OrderView): void => {
     const despite =
       doubts.length > 0 ? `, apesar de: ${doubts.map((code) => doubtWords[code]).join('; ')}` : '';
     sheet.text('P', `${name ?? by} aceitou o documento em ${words.moment(at)}${despite}.`, { gap: 1 });
-    sheet.text('P', `SHA-256 ${sha256}`, { font: 'small', size: 7.5, colour: colours.faint });
+    sheet.text('P', `SHA-256 ${sha256}`, hashStyle);
   }
 };
 
-/** Lists the signatures that count or await confirmation, and the documents that a reviewer accepted. */
-export const writeSignatures = (sheet: Sheet, order: OrderView): void => {
-  const { signatures = [], otherDecisions = [] } = order.signing ?? {};
-  const shown = signatures.filter(({ counts, reason }) => counts || reason === 'unconfirmed');
+type Shown = Signing['signatures'][number] & { verified: VerifiedSignature | undefined };
 
-  for (const [onPaper, group] of Map.groupBy(shown, (one) => one.onPaper)) {
-    sheet.heading(onPaper ? 'Assinaturas em papel' : 'Assinaturas informadas pela plataforma');
-    for (const { name, document, signedAt, signedOn, counts } of group) {
-      const when = `${onPaper ? 'em papel, ' : ''}em ${signedOn ? words.day(signedAt) : words.moment(signedAt)}`;
-      sheet.text(
-        'P',
-        `${name ?? words.unnamed}, CPF ${maskCpf(document)}, ${when}${counts ? '' : ' (a confirmar)'}.`,
-        { gap: 1 },
-      );
-    }
+const headingOf = ({ verified, onPaper }: Shown): string => {
+  if (verified) return 'Assinaturas digitais verificadas pelo Lastro';
+  return onPaper ? 'Assinaturas em papel' : 'Assinaturas informadas pela plataforma';
+};
+
+const lineOf = ({ name, document, signedAt, signedOn, onPaper, counts, verified }: Shown): string => {
+  const hierarchy = verified && hierarchyOf(verified.check);
+  const parts = [
+    name ?? words.unnamed,
+    `CPF ${maskCpf(document)}`,
+    onPaper && !verified && 'em papel',
+    hierarchy && `com certificado ${hierarchy}`,
+    `em ${signedOn ? words.day(signedAt) : words.moment(signedAt)}`,
+    verified?.check.doubts && 'aceita em revisão',
+  ];
+  return `${parts.filter(Boolean).join(', ')}${counts ? '' : ' (a confirmar)'}.`;
+};
+
+/** Writes signatures of one origin. Verified ones are followed by their file's hash. */
+const writeGroup = (sheet: Sheet, heading: string, group: readonly Shown[]): void => {
+  sheet.heading(heading);
+  for (const [sha256, ofFile] of Map.groupBy(group, ({ verified }) => verified?.sha256)) {
+    for (const one of ofFile) sheet.text('P', lineOf(one), { gap: 1 });
+    if (sha256) sheet.text('P', `Arquivo assinado: SHA-256 ${sha256}`, hashStyle);
   }
+
+  const caveats = group.flatMap(({ verified }) => verified?.check.caveats ?? []);
+  if (caveats.some((caveat) => caveat.startsWith(revocationCaveat)))
+    sheet.text('P', 'Faltaram listas de revogação: um certificado pode ter sido revogado.', noteStyle);
+};
+
+/** Lists the signatures that count or await confirmation, and the documents that a reviewer accepted. */
+export const writeSignatures = (
+  sheet: Sheet,
+  order: OrderView,
+  verified: readonly VerifiedSignature[],
+): void => {
+  const { signatures = [], otherDecisions = [] } = order.signing ?? {};
+  const shown = signatures
+    .filter(({ counts, reason }) => counts || reason === 'unconfirmed')
+    .map((one) => ({
+      ...one,
+      // A later file repeats the earlier signatures, so the last one is the most complete.
+      verified: verified.findLast(
+        ({ document, signedAt }) => document === one.document && signedAt === one.signedAt,
+      ),
+    }));
+
+  for (const [heading, group] of Map.groupBy(shown, headingOf)) writeGroup(sheet, heading, group);
   if (shown.length > 0 && (otherDecisions.length > 0 || shown.some(({ signedOn }) => signedOn)))
     sheet.text(
       'P',
       'Cada assinatura foi conferida com os poderes do momento em que foi feita. Os quadros acima mostram a última decisão.',
-      { size: 8.5, colour: colours.faint },
+      noteStyle,
     );
 
   writeAcceptances(sheet, order);

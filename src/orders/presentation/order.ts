@@ -23,6 +23,7 @@ export type PresentedOrder = {
   parties: readonly Party[];
   decidedAt?: string | null;
   signing?: Signing | null;
+  timeline?: readonly { type: string; at: string }[];
 };
 
 type State = Omit<OrderPresentation, 'signable' | 'signersDeclared' | 'lastValidDay'>;
@@ -126,9 +127,30 @@ const heldState = (
   };
 };
 
+/**
+ * Says when an order was signed. If a signature has only a day, nobody signed at `endedAt`: it may be the start of
+ * that day, or the time of the decision.
+ */
+const completion = (
+  { signatures, endedAt }: Signing,
+  timeline: PresentedOrder['timeline'],
+  words: OrderWording,
+): string[] => {
+  const counted = signatures.filter(({ counts }) => counts);
+  const last = counted.at(-1);
+  if (!last || !counted.some(({ signedOn }) => signedOn))
+    return endedAt ? [words.signedDetail(words.moment(endedAt))] : [];
+
+  const recordedAt = timeline?.find(({ type }) => type === 'signed')?.at;
+  return [
+    words.signedByDay(words.day(last.signedAt)),
+    ...(recordedAt ? [words.recordedAt(words.moment(recordedAt))] : []),
+  ];
+};
+
 const signingState = (
   signing: Signing,
-  parties: readonly Party[],
+  { parties, timeline }: PresentedOrder,
   first: Party,
   words: OrderWording,
 ): State => {
@@ -141,7 +163,7 @@ const signingState = (
       label: contradictedAt ? words.label.contradicted : label,
       headline: words.signed(words.all(signerNames(signing, words))),
       details: [
-        words.signedDetail(when),
+        ...completion(signing, timeline, words),
         ...(contradictedAt ? [words.contradicted(words.moment(contradictedAt))] : []),
       ],
     };
@@ -220,7 +242,7 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
       details: reasoning(party),
     };
   return signing
-    ? signingState(signing, parties, party, words)
+    ? signingState(signing, order, party, words)
     : { tone: 'good', label: words.label.quorum, ...withQuorum(parties, party, words) };
 };
 

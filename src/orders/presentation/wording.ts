@@ -83,6 +83,8 @@ const ptBr = {
   unsignable: 'Ninguém mais pode assiná-la.',
   signed: (names: string) => `Assinada por ${names}`,
   signedDetail: (when: string) => `As assinaturas completaram o quórum em ${when}.`,
+  signedByDay: (day: string) => `A última assinatura é de ${day}.`,
+  recordedAt: (when: string) => `Em ${when}, ficou registrado que as assinaturas bastam.`,
   withdrawn: (when: string) => `Retirada em ${when}`,
   withdrawalCause: {
     requested: 'A área retirou a ordem.',
@@ -182,6 +184,8 @@ const english: OrderWording = {
   unsignable: 'It can no longer be signed.',
   signed: (names) => `Signed by ${names}`,
   signedDetail: (when) => `The signatures formed a quorum on ${when}.`,
+  signedByDay: (day) => `The last signature is dated ${day}.`,
+  recordedAt: (when) => `The signatures were recorded as sufficient on ${when}.`,
   withdrawn: (when) => `Withdrawn on ${when}`,
   withdrawalCause: {
     requested: 'The area withdrew the order.',

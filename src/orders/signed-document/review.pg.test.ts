@@ -60,6 +60,14 @@ const newOrder = async (lines = [`CONTRATO ${++contracts}`, 'Valor: R$ 40.000,00
 };
 const stepOf = (file: Buffer, step: string): string => `signed-documents/${hash('sha256', file)}/${step}`;
 
+const auditOf = async (orderKey: string, action: string): Promise<unknown[]> => {
+  const { rows } = await desk.db.query(
+    'SELECT detalhe::json AS detail FROM trilha_auditoria WHERE (recurso, acao) = ($1, $2) ORDER BY sequencia',
+    [orderKey, action],
+  );
+  return rows.map(({ detail }) => detail);
+};
+
 it('a signature with SHA-1 counts once a reviewer accepts it, which the order, its PDF and the audit trail record once', async () => {
   const { orderKey, contract, send, post, get, accept } = await newOrder();
   const pdf = signPdf(signPdf(contract, ana, sha1), bia);
@@ -80,13 +88,53 @@ it('a signature with SHA-1 counts once a reviewer accepts it, which the order, i
   expect(timeline.filter(({ type }) => type === 'document_accepted')).toMatchObject([
     { detail: { doubts: ['weak_algorithm'] } },
   ]);
-  const audit = await desk.db.query(
-    `SELECT FROM trilha_auditoria WHERE acao = 'order.document_accept' AND recurso = $1`,
-    [orderKey],
-  );
-  expect(audit.rowCount).toBe(1);
-  if (hasPoppler) expect(pagesOf(await get('document')).join(' ')).toMatch(/aceitos por uma pessoa.*SHA-1/is);
+  const sha256 = hash('sha256', pdf);
+  expect(await auditOf(orderKey, 'order.document')).toEqual([{ sha256, status: 'indeterminate' }]);
+  expect(await auditOf(orderKey, 'order.document_accept')).toEqual([{ sha256, doubts: ['weak_algorithm'] }]);
+  expect(await auditOf(orderKey, 'order.signatures')).toContainEqual({ count: 1, files: [sha256] });
+  if (hasPoppler)
+    expect(pagesOf(await get('document')).join(' ')).toMatch(
+      /Pessoa 1, CPF [^P]*aceita em revisão.*aceitos por uma pessoa.*SHA-1/is,
+    );
 });
+
+it.skipIf(!hasPoppler)(
+  "the order's PDF says that Lastro verified the signatures, and names the last file that has them",
+  async () => {
+    const { contract, send, get } = await newOrder();
+    const first = signPdf(contract, ana);
+    const last = signPdf(first, bia);
+    for (const file of [first, last]) await send(file);
+
+    const text = pagesOf(await get('document')).join(' ');
+
+    expect(text).toMatch(
+      new RegExp(`verificadas pelo Lastro Pessoa 1.*Pessoa 2.*SHA-256 ${hash('sha256', last)}`, 'i'),
+    );
+    expect(text).not.toMatch(/informadas pela plataforma|em papel/i);
+  },
+);
+
+it.skipIf(!hasPoppler)(
+  "the order's PDF does not call a reported signature verified, although it cites a signed file",
+  async () => {
+    const { orderKey, contract, send, get } = await newOrder();
+    const pdf = signPdf(contract, ana, sha1);
+    await send(pdf);
+    const signatures = [
+      { document: cpfNumber(1), signedAt: new Date().toISOString(), paper: hash('sha256', pdf) },
+    ];
+    await desk.call('POST', `/v1/orders/${orderKey}/signatures`, {
+      as: await desk.own(),
+      body: { signatures },
+    });
+
+    const text = pagesOf(await get('document')).join(' ');
+
+    expect(text).toMatch(/informadas pela plataforma Pessoa 1/i);
+    expect(text).not.toMatch(/verificadas/i);
+  },
+);
 
 it('an unknown authority needs outside evidence, and its acceptance holds for a later file of the same order only', async () => {
   const { orderKey, lines, contract, send, accept } = await newOrder();
@@ -176,6 +224,18 @@ it('a .p7s with the contract inside counts, and its PDF can be downloaded', asyn
   expect(await get(stepOf(file, 'pdf'))).toEqual(contract);
 });
 
+it('a detached .p7s is refused as such, whether or not the order names a contract', async () => {
+  const { orderKey, contract } = await newOrder();
+
+  for (const key of [orderKey, (await desk.orderFor(cnpjNumber(0))).orderKey])
+    expect(
+      await desk.upload(`/v1/orders/${key}/signed-document`, await desk.own(), cmsOf(contract, ana)),
+    ).toMatchObject({
+      status: 422,
+      body: { reason: 'detached_signature', detail: expect.stringContaining('no document inside') },
+    });
+});
+
 const awaitedFor = async (orderKey: string, token = desk.own('orders:review')): Promise<string[]> => {
   const { body } = await desk.call<WaitingDocuments>('GET', '/v1/reviews/documents', { as: await token });
   return body.items.filter((item) => item.orderKey === orderKey).map(({ awaits }) => awaits);
@@ -214,6 +274,7 @@ it('a rejected file leaves the list and can no longer be accepted, while the ord
     rejection: { reason: 'O valor difere.' },
   });
   expect(timeline.filter(({ type }) => type === 'document_rejected')).toHaveLength(1);
+  expect(await auditOf(orderKey, 'order.document_reject')).toEqual([{ sha256: hash('sha256', rewritten) }]);
   expect((await send(rewritten)).signedDocument.awaits).toBeNull();
   expect(await awaitedFor(orderKey)).toEqual([]);
   expect((await accept(rewritten)).reason).toBe('not_acceptable');

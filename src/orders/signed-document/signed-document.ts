@@ -109,16 +109,8 @@ const refusalOfMixUp = async (
   };
 };
 
-/** Audits the refusal of another document. @throws Problem `validation-failed` */
-const refuse = async (
-  deps: SignedDocumentDeps,
-  { orderKey, areaId, contract }: OrderView,
-  { sha256, advice, otherOrder, author, requestId }: Actor & Refusal & { sha256: string },
-): Promise<never> => {
-  const entry = { by: author, resource: orderKey, areaId, requestId, at: deps.clock() };
-  await recordAudit(deps.db, { ...entry, action: 'order.document_refused', detail: { sha256 } });
-
-  throw new Problem(
+const otherContract = ({ contract }: OrderView, { advice, otherOrder }: Refusal): Problem =>
+  new Problem(
     'validation-failed',
     `The PDF is not this order's contract plus signatures, so nothing was stored. ${advice}`,
     {
@@ -128,6 +120,26 @@ const refuse = async (
       members: { reason: 'other_contract', ...(otherOrder !== undefined && { otherOrder }) },
     },
   );
+
+/** Returns the error for a file that an order does not store: another document, or a signature without one. */
+const refusalOf = async (
+  deps: SignedDocumentDeps,
+  order: OrderView,
+  file: { bytes: Buffer; check: PdfVerdict; isRewritten: boolean; caller: string },
+): Promise<Problem | undefined> => {
+  const { check, isRewritten } = file;
+  if (check.code === 'detached')
+    return new Problem('validation-failed', `Nothing was stored. ${check.reason}`, {
+      violations: [{ pointer: '', message: 'expected a signed PDF, or a .p7s with the PDF inside' }],
+      members: { reason: 'detached_signature' },
+    });
+  if (!isRewritten) return undefined;
+
+  const mixUp = await refusalOfMixUp(deps.db, order, check);
+  if (mixUp) return otherContract(order, mixUp);
+
+  const advice = await refusalOfRewrite(deps, order, file);
+  return advice ? otherContract(order, { advice }) : undefined;
 };
 
 /**
@@ -144,7 +156,7 @@ export const receiveSignedDocument = async (
   view: OrderView,
   upload: { name: string; body: unknown },
 ): Promise<string> => {
-  const { orderKey, contract, timeline } = view;
+  const { orderKey, areaId, contract, timeline } = view;
   const { bytes, ...file } = checkSignedUpload(upload.name, upload.body);
   const { sha256 } = file;
   const actor = actorOf(reader);
@@ -153,10 +165,18 @@ export const receiveSignedDocument = async (
   const { original, ...found } = await deps.checkPdf(bytes, { caller, original: contract });
 
   const isRewritten = original === 'differs';
-  const mixUp = isRewritten && (await refusalOfMixUp(deps.db, view, found));
-  if (mixUp) await refuse(deps, view, { sha256, ...mixUp, ...actor });
-  const advice = isRewritten && (await refusalOfRewrite(deps, view, { bytes, check: found, caller }));
-  if (advice) await refuse(deps, view, { sha256, advice, ...actor });
+  const refusal = await refusalOf(deps, view, { bytes, check: found, isRewritten, caller });
+  if (refusal) {
+    const entry = {
+      by: actor.author,
+      requestId: actor.requestId,
+      resource: orderKey,
+      areaId,
+      at: deps.clock(),
+    };
+    await recordAudit(deps.db, { ...entry, action: 'order.document_refused', detail: { sha256 } });
+    throw refusal;
+  }
 
   const check = await withKnownRevocations(deps.db, found);
   const isContract = original === 'matches' && !predatesNaming(check, timeline);

@@ -6,6 +6,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
 import { inDays } from '../../../test/services/signing-authority.ts';
+import { orderText } from '../../entry/order/text.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
 import type { OrderView } from '../view/view.ts';
@@ -84,17 +85,30 @@ it.for([0, 9])(
     const signedOn = daysAgo(days);
 
     await sign(signedOn);
-    const { signing, createdAt } = await sign(signedOn);
+    const order = await sign(signedOn);
+    const { signing, createdAt, presentation } = order;
+    const day = signedOn.split('-').reverse().join('/');
 
     const signature = { signedOn, onPaper: true, counts: true };
     expect(signing).toMatchObject({ state: 'signed', signatures: [signature, signature] });
     expect(Date.parse(signing?.endedAt ?? '')).toBeGreaterThanOrEqual(Date.parse(createdAt));
+    expect(presentation.details).toEqual([
+      `A última assinatura é de ${day}.`,
+      expect.stringContaining('ficou registrado que as assinaturas bastam'),
+    ]);
+    expect(orderText(order)).toContain(`  ${day}  Pessoa 1  on paper`);
     if (!hasPoppler) return;
     const response = await fetch(`${bank.desk.url}${path}/document`, {
       headers: { authorization: `Bearer ${bank.system}` },
     });
     const [page] = pagesOf(Buffer.from(await response.arrayBuffer()));
-    expect(page).toContain(`em papel, em ${signedOn.split('-').reverse().join('/')}.`);
+    for (const text of [
+      `em papel, em ${day}.`,
+      `A última assinatura é de ${day}.`,
+      'Forma Assinatura em papel',
+    ])
+      expect(page).toContain(text);
+    expect(page).not.toContain('completaram o quórum');
   },
 );
 
@@ -150,6 +164,33 @@ it('another day for the same signer corrects the first, and the powers of the ne
   expect(signing?.signatures).toMatchObject([{ signedOn: daysAgo(9), reason: 'no_power' }]);
   expect(timeline.filter(({ type }) => type === 'signature_corrected')).toMatchObject([
     { by: 'ana', detail: { from: daysAgo(5), to: daysAgo(9) } },
+  ]);
+});
+
+it('a corrected day keeps its scan, and the audit trail has both days but not the signer', async () => {
+  const { path, sign } = await newOrder();
+  const scan = contractPdf(['PAPEL']);
+  const [paper, from, to] = [hash('sha256', scan), daysAgo(5), daysAgo(6)];
+  await bank.desk.upload(`${path}/papers?name=papel.pdf`, bank.author, scan);
+  await bank.post(`${path}/signatures`, bank.author, {
+    signatures: [{ document: cpfNumber(1), signedOn: from, paper }],
+  });
+
+  const { orderKey, signing, timeline } = await sign(to, [1]);
+
+  const person = signing?.signatures[0]?.person;
+  expect((await bank.call('GET', `${path}/papers`, bank.author)).body).toMatchObject({
+    items: [{ signers: [person] }],
+  });
+  expect(timeline.find(({ type }) => type === 'signature_corrected')?.detail).toEqual({ from, to, person });
+  const { rows } = await bank.desk.db.query(
+    `SELECT detalhe::json FROM trilha_auditoria WHERE recurso = $1 AND acao LIKE 'order.signature%' ORDER BY sequencia`,
+    [orderKey],
+  );
+  expect(rows.map(({ detalhe }) => detalhe)).toEqual([
+    { count: 1, files: [paper], days: [from] },
+    { from, to },
+    { count: 1, files: [paper], days: [to] },
   ]);
 });
 

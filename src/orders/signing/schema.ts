@@ -40,7 +40,9 @@ export const signingSchema = z
       ),
     endedAt: instant
       .nullable()
-      .describe('When the signatures became sufficient, or the order was withdrawn or expired.'),
+      .describe(
+        'When the signatures became sufficient, but not before the decision; or when the order was withdrawn or expired.',
+      ),
     withdrawal: z.object(withdrawal).nullable(),
     outdated: z
       .boolean()
@@ -77,6 +79,7 @@ export const signingSchema = z
           .nullable()
           .optional()
           .describe('Set if only the day is known. `signedAt` is then its start in São Paulo.'),
+        reportedAt: instant.optional().describe('When the order received the signature.'),
         onPaper: z.boolean().optional(),
         reference: z.string().nullable(),
         counts: z.boolean(),

@@ -22,9 +22,11 @@ const storeSql = prepared(
        (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
      FROM envelope, json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text,
        "receivedAt" timestamptz, "signedOn" date, author text)
-     ON CONFLICT DO NOTHING RETURNING 1
+     ON CONFLICT DO NOTHING RETURNING papel_sha256 AS file, assinada_no_dia AS day
    ), added AS (
-     SELECT count(*)::int AS n FROM inserted
+     SELECT count(*)::int AS n, array_agg(DISTINCT file) FILTER (WHERE file IS NOT NULL) AS files,
+       array_agg(DISTINCT day) FILTER (WHERE day IS NOT NULL) AS days
+     FROM inserted
    ), updated AS (
      UPDATE envelopes SET conferencias = conferencias + 1, data_atualizacao = $3, atualizado_por = $4
      FROM added WHERE envelope_id = $1 AND n > 0
@@ -32,8 +34,10 @@ const storeSql = prepared(
      INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor, detalhe)
      SELECT $1, 'signatures_reported', $3, $4, jsonb_build_object('count', n) FROM added WHERE n > 0
    ), audit AS (
-     INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao)
-     SELECT $3, $4, 'order.signatures', $1, area_id, $5 FROM envelope, added WHERE n > 0
+     INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao, detalhe)
+     SELECT $3, $4, 'order.signatures', $1, area_id, $5,
+       json_strip_nulls(json_build_object('count', n, 'files', files, 'days', days))::text
+     FROM envelope, added WHERE n > 0
    ), recheck AS (
      INSERT INTO reconferencias (envelope_id, tentar_em) SELECT $1, $6 FROM added WHERE n > 0
      ON CONFLICT (envelope_id) DO UPDATE SET tentar_em = least(reconferencias.tentar_em, excluded.tentar_em)

@@ -12,7 +12,7 @@ const onPaperSql = `CASE WHEN a.papel_sha256 IS NULL THEN a.assinada_no_dia IS N
 export const signingColumns = `e.prazo_assinatura, e.desfecho_em,
   to_json(ARRAY(SELECT json_build_object('person', a.pessoa_id, 'document', a.documento, 'name', a.nome,
       'signedAt', a.assinada_em, 'reference', a.referencia, 'counts', a.motivo_recusa IS NULL, 'reason', a.motivo_recusa,
-      'signedOn', a.assinada_no_dia, 'onPaper', ${onPaperSql})
+      'signedOn', a.assinada_no_dia, 'reportedAt', a.informada_em, 'onPaper', ${onPaperSql})
     FROM assinaturas a WHERE a.envelope_id = e.envelope_id ORDER BY a.assinada_em, a.pessoa_id)) AS assinaturas,
   to_json(ARRAY(SELECT json_build_object('party', d.parte, 'verdict', d.veredito, 'superseded', d.substituida,
       'certificate', d.certificado, 'input', d.entrada::json)
@@ -28,7 +28,7 @@ export type SigningColumns = {
   is_outdated: boolean;
   hold: StoredHold | null;
   contradicted_at: Date | null;
-  assinaturas: Signing['signatures'];
+  assinaturas: (Signing['signatures'][number] & { reportedAt: string })[];
   outras_decisoes: (Omit<Signing['otherDecisions'][number], 'decidedAt' | 'input'> & {
     input: QuorumInput;
   })[];
@@ -70,7 +70,11 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
     },
     contradictedAt: row.contradicted_at?.toISOString() ?? null,
     sufficient: state === 'signed',
-    signatures: row.assinaturas.map((one) => ({ ...one, signedAt: new Date(one.signedAt).toISOString() })),
+    signatures: row.assinaturas.map((one) => ({
+      ...one,
+      signedAt: new Date(one.signedAt).toISOString(),
+      reportedAt: new Date(one.reportedAt).toISOString(),
+    })),
     missing: (isAwaiting && !outdated && !hold ? parties : []).flatMap(({ checked, combinations }, party) =>
       checked?.sufficient
         ? []

@@ -111,10 +111,11 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
   }));
   const signing = state && signingOf(row, { state, parties: checked, timeline: row.eventos });
   const order = { ...summaryOf(row), waiting: waitingOf(row), signing, parties };
+  const timeline = row.eventos.map((event) => ({ ...event, at: inUtc(event.at) }));
   const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
   return {
     ...order,
-    presentation: presentOrder(order, row.parametros, orderWordings[voice.language]),
+    presentation: presentOrder({ ...order, timeline }, row.parametros, orderWordings[voice.language]),
     remindable: row.parametros.notifyParticipants && remindedPeople(order).length > 0,
     metadata: row.pedido.metadata,
     ...(signingUrl && { signingUrl }),
@@ -126,7 +127,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
       sentAt: inUtc(sent.sentAt),
       statusAt: sent.statusAt && inUtc(sent.statusAt),
     })),
-    timeline: row.eventos.map((event) => ({ ...event, at: inUtc(event.at) })),
+    timeline,
   };
 };
 

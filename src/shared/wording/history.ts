@@ -47,7 +47,13 @@ const holds: Readonly<Record<string, string>> = {
   source_unavailable: 'Suspensa: a fonte dos poderes não respondeu',
 };
 
-type Event = { type: string; who: string; detail: Readonly<Record<string, unknown>> };
+type Event = {
+  type: string;
+  who: string;
+  /** The name of the person in `detail.person`, if known. */
+  signer?: string | null | undefined;
+  detail: Readonly<Record<string, unknown>>;
+};
 
 /** The reason that a person gave for an event, if any. */
 export const reasonGiven = ({ type, detail: { reason, cause } }: Omit<Event, 'who'>): string | undefined =>
@@ -56,7 +62,7 @@ export const reasonGiven = ({ type, detail: { reason, cause } }: Omit<Event, 'wh
     : undefined;
 
 /** Describes an event of an order's timeline, without its reason. Undefined if the type is unknown. */
-export const eventWords = ({ type, who, detail }: Event): string | undefined => {
+export const eventWords = ({ type, who, signer, detail }: Event): string | undefined => {
   const text = (name: string): string => (typeof detail[name] === 'string' ? detail[name] : '');
   const reason = text('reason');
 
@@ -70,7 +76,7 @@ export const eventWords = ({ type, who, detail }: Event): string | undefined => 
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
   if (type === 'signature_corrected') {
     const [from, to] = ['from', 'to'].map((name) => text(name).split('-').reverse().join('/'));
-    return `${who} corrigiu a data de uma assinatura, de ${from} para ${to}`;
+    return `${who} corrigiu a data ${signer ? `da assinatura de ${signer}` : 'de uma assinatura'}, de ${from} para ${to}`;
   }
   if (type === 'withdrawn' && text('cause') === 'quorum_lost')
     return 'Decidida de novo: sem quórum. A ordem foi retirada';

@@ -1,4 +1,4 @@
-import { type Doubt, pdfLimits } from '../contract.ts';
+import { type Doubt, pdfLimits, revocationCaveat } from '../contract.ts';
 import { attempt, Refusal } from '../refusal.ts';
 import { doubtsOfWeakness } from './algorithms.ts';
 import {
@@ -100,7 +100,12 @@ const checkConstraints = (chain: readonly Certificate[]): Doubt[] => {
 export type SigningTime = { readonly proven: Date | undefined; readonly claimed?: Date | undefined };
 
 /** What was found about a signature that is not refused. It is valid if there are no doubts. */
-export type Findings = { readonly caveats: string[]; readonly doubts: Doubt[] };
+export type Findings = {
+  readonly caveats: string[];
+  readonly doubts: Doubt[];
+  /** The trust anchor, if a chain to one was validated. */
+  readonly anchor?: Certificate | undefined;
+};
 
 const unproven = 'and no trusted timestamp shows that the signature came first';
 
@@ -142,7 +147,7 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
       for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
     if (evidence) continue;
     caveats.push(
-      `Revocation was not checked: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`,
+      `${revocationCaveat}: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`,
     );
   }
   if (validation.requireRevocation && caveats.length > 0)
@@ -224,7 +229,10 @@ export const validateCertificate = (
       'No authority is trusted. Set SIGNATURE_TRUST to the certificate chains to accept, with their roots.',
     );
   const results = chainsOf(leaf, validation).map((chain) =>
-    attempt('A certificate of the chain', () => checkChain(chain, time, validation)),
+    attempt(
+      'A certificate of the chain',
+      (): Findings => ({ ...checkChain(chain, time, validation), anchor: chain.at(-1) }),
+    ),
   );
   if (results.length === 0) return checkUnchained(leaf, time, validation);
 

@@ -18,7 +18,7 @@ export const OrderPanel = ({ order }: { order: Order }) => {
         rows={[
           ['Área', areaName(order.areaId)],
           ['Plataforma', nameOf(order.platform)],
-          ['Assinatura', nameOf(order.signatureMethod)],
+          ['Forma pedida', nameOf(order.signatureMethod)],
           ['Contrato', order.contractId],
           ['Criada por', order.createdBy.name ?? order.createdBy.id],
           ['Decisão até', isOpen ? instantInWords(order.decideBy) : null],

@@ -13,7 +13,14 @@ import { FormErrors } from '../../parts/form-errors.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { useIsClient } from '../companies/links.tsx';
-import { checkSignatureForm, type SignatureForm, signersOf, signersToAsk } from './signature-form.ts';
+import {
+  checkSignatureForm,
+  isCorrection,
+  paperDaysOf,
+  type SignatureForm,
+  signersOf,
+  signersToAsk,
+} from './signature-form.ts';
 
 /**
  * Lists the scans of an order's hand-signed documents, with a button that records the signatures on a scan.
@@ -64,21 +71,25 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
     setForm({ ...form, ...part });
     setRefused([]);
   };
-  const send = useChange(async (file: File) => {
+  const isFileOptional = isCorrection(form, paperDaysOf(order));
+  const send = useChange(async (file: File | null) => {
     const path = { orderKey: order.orderKey };
-    const { sha256: paper } = await call('POST /v1/orders/{orderKey}/papers', {
-      path,
-      query: { name: file.name },
-      body: file,
-    });
-    const signatures = signersOf(form).map((document) => ({ document, signedOn: form.signedOn, paper }));
+    const scan =
+      file &&
+      (await call('POST /v1/orders/{orderKey}/papers', { path, query: { name: file.name }, body: file }));
+    const paper = scan && { paper: scan.sha256 };
+    const signatures = signersOf(form).map((document) => ({ document, signedOn: form.signedOn, ...paper }));
     await call('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
     close();
   });
   const submit = (): void => {
-    const violations = checkSignatureForm(form, { today: isoDay(new Date()), maxBytes: maxDocumentBytes });
+    const violations = checkSignatureForm(form, {
+      today: isoDay(new Date()),
+      maxBytes: maxDocumentBytes,
+      isFileOptional,
+    });
     setRefused(violations);
-    if (violations.length === 0 && form.file) void send.run(form.file);
+    if (violations.length === 0) void send.run(form.file);
   };
   return (
     <Dialog
@@ -123,14 +134,14 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
             value={form.other}
             onChange={(other) => change({ other })}
           />
-          <WhenAndPaper form={form} change={change} />
+          <WhenAndPaper form={form} change={change} isFileOptional={isFileOptional} />
         </Form>
       </Violations>
     </Dialog>
   );
 };
 
-const WhenAndPaper = ({ form, change }: Fields) => (
+const WhenAndPaper = ({ form, change, isFileOptional }: Fields & { isFileOptional: boolean }) => (
   <>
     <TextField
       label="Assinado em"
@@ -154,7 +165,7 @@ const WhenAndPaper = ({ form, change }: Fields) => (
           </Button>
         )}
       </FileButton>
-      <span role="status">{form.file?.name}</span>
+      <span role="status">{form.file?.name ?? (isFileOptional && 'Opcional ao corrigir uma data.')}</span>
     </div>
   </>
 );

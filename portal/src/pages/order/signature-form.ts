@@ -14,17 +14,21 @@ export type SignatureForm = {
 /** Checks only the format of a CPF. The API validates the check digits. */
 const isCpf = (document: string): boolean => /^\d{11}$/.test(document);
 
+/** The recorded day of each signature on paper, by CPF. */
+export const paperDaysOf = ({ signing }: Pick<Order, 'signing'>): Map<string, string> =>
+  new Map(
+    signing?.signatures.flatMap(({ document, signedOn, onPaper }) =>
+      signedOn && onPaper ? [[document, signedOn]] : [],
+    ),
+  );
+
 /**
  * Returns the order's people who have no accepted signature yet, or one on paper whose day can be corrected, without
  * duplicates. Those who were asked to sign come first.
  */
 export const signersToAsk = ({ parties, signing }: Order): { document: string; name: string }[] => {
   const signed = new Set(signing?.signatures.filter(({ counts }) => counts).map(({ person }) => person));
-  const days = new Map(
-    signing?.signatures.flatMap(({ document, signedOn, onPaper }) =>
-      signedOn && onPaper ? [[document, signedOn]] : [],
-    ),
-  );
+  const days = paperDaysOf({ signing });
   const correction = (day?: string): string => (day ? `: corrigir a data de ${date(day)}` : '');
 
   const people = parties
@@ -41,13 +45,17 @@ export const signersOf = ({ chosen, other }: SignatureForm): string[] => [
   ...new Set([...chosen, plainDocument(other)].filter(Boolean)),
 ];
 
+/** Whether the form only corrects recorded days. Those signatures keep their scan. */
+export const isCorrection = (form: SignatureForm, days: ReadonlyMap<string, string>): boolean =>
+  signersOf(form).length > 0 && signersOf(form).every((document) => days.has(document));
+
 /** How far back the API accepts a day. */
 const maxYears = 5;
 
 /** Validates the form before its file is uploaded, because an uploaded scan stays attached to the order. */
 export const checkSignatureForm = (
   form: SignatureForm,
-  { today, maxBytes }: { today: string; maxBytes: number },
+  { today, maxBytes, isFileOptional }: { today: string; maxBytes: number; isFileOptional?: boolean },
 ): Violation[] => {
   const earliest = `${Number(today.slice(0, 4)) - maxYears}${today.slice(4)}`;
   const isInTime = form.signedOn >= earliest && form.signedOn <= today;
@@ -56,7 +64,7 @@ export const checkSignatureForm = (
     [signersOf(form).length === 0, '/chosen', 'expected a signer'],
     [form.other.trim() !== '' && !isCpf(plainDocument(form.other)), '/other', 'expected a CPF'],
     [!isInTime, '/signedOn', `expected a day within the last ${maxYears} years`],
-    [!form.file || form.file.size > maxBytes, '/file', 'expected the signed paper'],
+    [form.file ? form.file.size > maxBytes : !isFileOptional, '/file', 'expected the signed paper'],
   ];
   return checks.flatMap(([isWrong, pointer, message]) => (isWrong ? [{ pointer, message }] : []));
 };

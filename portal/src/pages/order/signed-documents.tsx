@@ -13,7 +13,7 @@ import { Section } from '../../parts/section.tsx';
 import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
 import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { doubtWords, hasOnlySeals, onlySealsWords } from '../../words/signed-pdf.ts';
+import { doubtWords, hasOnlySeals, matchWords, onlySealsWords } from '../../words/signed-pdf.ts';
 import { DocumentReview, ReviewWarnings } from './document-review.tsx';
 import { RejectDocument } from './reject-document.tsx';
 
@@ -86,8 +86,18 @@ export const SignedDocuments = ({ order }: { order: Order }) => {
   );
 };
 
-const Refusal = ({ problem, lacksContract }: { problem: ApiProblem; lacksContract?: boolean }) =>
-  problem.reason === 'other_contract' ? (
+const Refusal = ({ problem, lacksContract }: { problem: ApiProblem; lacksContract?: boolean }) => {
+  if (problem.reason === 'detached_signature')
+    return (
+      <Notice tone="bad" title="Este .p7s traz só a assinatura, sem o documento">
+        <p>
+          Nada foi guardado: o Lastro não confere assinaturas destacadas. Peça que assinem o próprio PDF, ou
+          que gerem o .p7s com o documento anexado.
+        </p>
+      </Notice>
+    );
+
+  return problem.reason === 'other_contract' ? (
     <Notice tone="bad" title="Este PDF não é o contrato desta ordem">
       {problem.otherOrder === null && <p>É o contrato assinado de uma ordem de outra área.</p>}
       {problem.otherOrder && (
@@ -109,6 +119,7 @@ const Refusal = ({ problem, lacksContract }: { problem: ApiProblem; lacksContrac
   ) : (
     <ProblemNotice problem={problem} />
   );
+};
 
 /**
  * The drop zone for the unsigned contract. It is collapsed, so that a signed PDF is not dropped here by
@@ -153,11 +164,8 @@ const Received = ({
   hasContract: boolean;
 }) => {
   const isOpen = order.signingState === 'awaiting_signatures';
-  const match = {
-    matches: 'confere com o contrato',
-    confirmed: `conferido por ${item.confirmedBy}`,
-    unconfirmed: null,
-  }[item.match];
+  const isClosed = !isOpen || item.rejection !== null;
+  const { label, warning } = matchWords(item, isClosed);
   return (
     <div className="pdf-stack">
       <div>
@@ -173,12 +181,17 @@ const Received = ({
             ){' '}
           </>
         )}
-        <small>{[item.uploadedBy, shortInstant(item.receivedAt), match].filter(Boolean).join(' · ')}</small>
+        <small>{[item.uploadedBy, shortInstant(item.receivedAt), label].filter(Boolean).join(' · ')}</small>
+        {warning && (
+          <p>
+            <strong>{warning}.</strong> Fica guardado só como registro.
+          </p>
+        )}
         <PdfSigners
           check={item.check}
           standings={item.standings}
           reviewable={item.reviewable}
-          isClosed={!isOpen || item.rejection !== null}
+          isClosed={isClosed}
         />
       </div>
       {item.acceptances.map(({ by, at, reason, evidence }) => (
