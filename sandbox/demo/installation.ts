@@ -1,25 +1,16 @@
-import { randomInt } from 'node:crypto';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { openCliContext } from '../../src/entry/commands/context.ts';
-import { listenError } from '../../src/entry/ports.ts';
 import { up } from '../../src/entry/up.ts';
 import { readPolicies } from '../../src/lake/policies/policies.ts';
 import { homeMode } from '../../src/platform/cli/home-dir.ts';
+import type { DemoPorts } from './ports.ts';
 import { copyExamples, type Demo } from './run-command.ts';
 
 /** The variables that the demo inherits. Any other could lead it to a real database, store or mail server. */
 const inherited = /^(PATH|HOME|USER|TMPDIR|TZ|LANG|LC_\w+|(DY)?LD_\w+|NODE_(OPTIONS|COMPILE_CACHE))$/;
-
-/** Picks a port below the ephemeral range, so that no outgoing connection takes it before its server has started. */
-const freePort = async (from: number): Promise<string> => {
-  for (;;) {
-    const port = from + randomInt(5_000);
-    if ((await listenError('127.0.0.1', port))?.code !== 'EADDRINUSE') return String(port);
-  }
-};
 
 /** Opens the consolidated payments to analysts, as an administrator would. Returns the policy file. */
 const writePolicies = async (folder: string): Promise<string> => {
@@ -35,10 +26,14 @@ const writePolicies = async (folder: string): Promise<string> => {
 };
 
 /**
- * Starts a whole Lastro in a new temporary folder, on free ports. It replaces this process's environment and working
+ * Starts a whole Lastro in a new temporary folder. It replaces this process's environment and working
  * directory, which the worker's child processes inherit. Disposing of `stack` stops Lastro and deletes the folder.
  */
-export const startInstallation = async (stack: AsyncDisposableStack, signal: AbortSignal): Promise<Demo> => {
+export const startInstallation = async (
+  stack: AsyncDisposableStack,
+  ports: DemoPorts,
+  signal: AbortSignal,
+): Promise<Demo> => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-demo-'));
   stack.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
   await chmod(folder, homeMode());
@@ -49,8 +44,7 @@ export const startInstallation = async (stack: AsyncDisposableStack, signal: Abo
   for (const name of Object.keys(process.env)) if (!inherited.test(name)) delete process.env[name];
   Object.assign(process.env, {
     LASTRO_HOME: join(folder, '.lastro'),
-    LASTRO_PORT: await freePort(20_000),
-    LASTRO_SANDBOX_PORT: await freePort(25_000),
+    ...ports,
     LASTRO_LOG_LEVEL: 'error',
     LAKE_POLICIES: await writePolicies(folder),
   });

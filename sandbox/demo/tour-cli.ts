@@ -4,8 +4,9 @@ import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import type { TourOptions } from './tour-command.ts';
 
 const help = `
-Runs in a temporary folder, which it deletes afterwards. It needs no network, ignores your settings, and can run
-beside "lastro up". To add sample data to a running Lastro instead, use "lastro sandbox demo".
+Runs in a temporary folder, which it deletes afterwards. It needs no network, and can run beside "lastro up".
+It ignores your settings, except that --serve listens on LASTRO_PORT and LASTRO_SANDBOX_PORT if they are set and free.
+To add sample data to a running Lastro instead, use "lastro sandbox demo".
 
 Examples:
   $ npx lastro demo

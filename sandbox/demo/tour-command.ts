@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type CliContext, write, writeOutput } from '../../src/platform/cli/context.ts';
 import { openProgressLine } from '../../src/platform/cli/progress-line.ts';
 import { startInstallation } from './installation.ts';
+import { choosePorts } from './ports.ts';
 import type { Demo } from './run-command.ts';
 import { monitorCreditModel, steps } from './steps.ts';
 import { type System, systems } from './systems.ts';
@@ -51,11 +52,14 @@ const fillPortal = async (demo: Demo): Promise<void> => {
 export const runTour = async (context: CliContext, { serve, json }: TourOptions): Promise<void> => {
   const stopping = new AbortController();
   const signal = AbortSignal.any([context.signal, stopping.signal]);
+  const ports = await choosePorts(serve ? process.env : {}, (notice) =>
+    context.stderr.write(`${notice}\n\n`),
+  );
   await using stack = new AsyncDisposableStack();
   const demo = await withProgress(
     context,
     'Starting PostgreSQL and Lastro',
-    startInstallation(stack, signal),
+    startInstallation(stack, ports, signal),
   );
 
   // Other commands exit at once if their output is closed (`| head`). Here that would leave a database running.
