@@ -40,6 +40,24 @@ it.each([
   },
 );
 
+it("an order names the attorney who may sign alone, if the role's other holders may not", async () => {
+  const company = {
+    cnpj: cnpjNumber(30),
+    name: 'Aurora',
+    instruments: ['a', 'b'].map((id) => ({ id, kind: 'procuracao' })),
+    people: [
+      { cpf: cpfNumber(1), name: 'Marcos', role: 'procurador', instrument: 'a' },
+      { cpf: cpfNumber(2), name: 'Rita', role: 'procurador', instrument: 'b' },
+    ],
+    rules: [{ power: '*', signers: [{ procurador: 1 }], instrument: 'a' }],
+  };
+  await desk.apply({ companies: [company] });
+
+  const { parties } = await desk.orderFor(company.cnpj);
+
+  expect(parties[0]?.presentation.rule).toContain('procurador (Marcos), isoladamente');
+});
+
 it("a preview lists the companies affected by a person's death or incapacity, including through a holding", async () => {
   const person = { cpf: cpfNumber(3), name: 'Otávio' };
   const holding = { cnpj: cnpjNumber(3), name: 'Holding' };

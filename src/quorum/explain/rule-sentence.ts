@@ -1,5 +1,5 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { Alternative, Requirement, Rule } from '../contract.ts';
+import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
@@ -45,6 +45,22 @@ const signerTexts = ({ say, names, group }: Naming, alternative: Alternative): s
   return [...names(mandatory), ...new Set(texts)];
 };
 
+/** Names who signs alone under a rule, if that is only a part of the role, such as the holders of one procuração. */
+const soleSignersText = ({ input, group, names }: Naming, rule: Rule, alternative: Alternative): string => {
+  const [required] = alternative.requires ?? [];
+  if (!required || !isSingle(alternative)) return '';
+
+  const peopleOf = (groups: readonly Group[]): string[] => [
+    ...new Set(groups.flatMap(({ members }) => members.map(({ person }) => person))),
+  ];
+  const role = input.groups.filter(({ id }) => group(id) === group(required.group));
+  const alone = rule.alternatives?.filter(isSingle).map(({ requires }) => requires?.[0]?.group);
+  const admitted = peopleOf(role.filter(({ id }) => alone?.includes(id)));
+
+  const isPart = admitted.length > 0 && admitted.length < peopleOf(role).length;
+  return isPart ? ` (${names(admitted).join(', ')})` : '';
+};
+
 const alternativeText = (
   scene: Naming,
   rule: Rule,
@@ -54,7 +70,7 @@ const alternativeText = (
   const { say, fact } = scene;
   const { needs = [], excludesRequester } = alternative;
   return [
-    say.all(signers),
+    say.all(signers) + soleSignersText(scene, rule, alternative),
     ...(isSingle(alternative) ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
