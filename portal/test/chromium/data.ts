@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import giro from '../../../examples/models/giro-pj.ts';
+import { dropTable } from '../../../src/lake/lake.ts';
 import { modelKit } from '../../../src/models/definition/define.ts';
 import { trainModel } from '../../../src/models/training/train.ts';
 import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
-import { creditLake } from '../../../test/models/credit-lake.ts';
+import { creditLake, creditTables } from '../../../test/models/credit-lake.ts';
 import { longTest } from '../../../test/services/long-test.ts';
 import { openMigrationFixture } from '../../../test/services/sqlserver.ts';
 import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
@@ -20,6 +21,9 @@ const trainTwo = async (): Promise<void> => {
   const given = { by: 'ana', reason: 'primeira', at: new Date() };
   await transaction(desk.db, (tx) => promote(deps, tx, version, given));
   await trainModel(deps, model, { asOf: '2025-12-01', reason: 'teste' });
+
+  // Closing deletes the tables' files, so the server's catalog must not list them any more.
+  for (const table of creditTables) await dropTable(lake.lake, table);
   await lake.close();
 };
 

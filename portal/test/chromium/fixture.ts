@@ -251,11 +251,15 @@ const violations = async (): Promise<string[]> => {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
   return page.evaluate(async () => {
     const { axe } = window as unknown as { axe: typeof import('axe-core') };
+    // axe takes a field that is scrolled halfway under the top bar for a small target.
+    const { scrollX, scrollY } = window;
+    window.scrollTo(0, 0);
     const { violations } = await axe.run(window.document, {
       runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
       resultTypes: ['violations'],
       preload: false,
     });
+    window.scrollTo(scrollX, scrollY);
     return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));
   });
 };

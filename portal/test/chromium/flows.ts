@@ -71,6 +71,17 @@ export const flowTests = (): void => {
     }
   });
 
+  it("tells the data team if it cannot find out who may read a load's table", async () => {
+    await writeFile(join(desk.home, 'juros.csv'), 'id,valor\n1,10\n');
+    await load('juros.csv', 'cobranca.juros');
+    await page.route('**/v1/tables', (route) => route.fulfill({ status: 500 }));
+
+    await as('Iara Campos', '/dados?tipo=load&nome=cobranca.juros');
+    await page.reload();
+
+    await page.getByText('O Lastro está indisponível').waitFor();
+  });
+
   it('lets the data team see why a load failed, and retry it', async () => {
     // The worker's child process finds the database in its environment, as in a deployment.
     vi.stubEnv('DATABASE_URL', desk.databaseUrl);

@@ -7,6 +7,7 @@ import { count, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
@@ -65,6 +66,7 @@ export const FlowPage = ({ flow }: { flow: DataFlow }) => {
       }
     >
       <Standing flow={flow} />
+      {tables.error && <ProblemNotice problem={tables.error} retry={tables.refetch} />}
       {hasTable && !isReadable && tables.isSuccess && <ClosedTable table={flow.table} />}
       {flow.failingChecks.length > 0 && (
         <Section title="Verificações reprovadas">
