@@ -11,6 +11,14 @@ describe('dashboard indicators', () => {
     expect(periodOf('8', now)).toEqual(periodOf('30', now));
   });
 
+  it('a calendar month covers its own days, up to today', () => {
+    const now = new Date('2028-03-18T01:30:00Z');
+    expect(periodOf('2028-02', now)).toEqual({ from: '2028-02-01', to: '2028-02-29' });
+    expect(periodOf('2027-12', now)).toEqual({ from: '2027-12-01', to: '2027-12-31' });
+    expect(periodOf('2028-03', now)).toEqual({ from: '2028-03-01', to: '2028-03-17' });
+    expect(periodOf('2028-04', now)).toEqual(periodOf('30', now));
+  });
+
   it("the dashboard's daily counts include every day of the period, even days without orders", () => {
     const found = [{ key: '2026-12-30', quorum: 4, noQuorum: 1 }];
     expect(everyDay({ from: '2026-12-30', to: '2027-01-01' }, found)).toEqual([

@@ -315,7 +315,7 @@ describe('report form', () => {
       to: '2026-02-01T00:00:00-03:00',
     });
     expect(asked('kind=area-orders&areaId=CRD01', { period: 'month' }).from).toBe(
-      '2026-11-17T00:00:00-03:00',
+      '2026-11-18T00:00:00-03:00',
     );
     expect(asked('kind=area-orders&areaId=CRD01', { period: 'year' })).toMatchObject({
       from: '2026-01-01T00:00:00-03:00',

@@ -137,6 +137,12 @@ describe('orders-overview', () => {
     ]);
     expect(refused?.slice(5, 9)).toEqual(['Sem quórum', null, null, 'Os signatários indicados não bastam']);
     expect(done?.slice(5, 8)).toEqual(['Assinada', '2 de 2', null]);
+
+    const signedOn = titles?.indexOf('Assinada em') ?? -1;
+    expect([open?.[signedOn], done?.[signedOn]]).toEqual([
+      null,
+      expect.stringMatching(/^\d\d\/\d\d\/\d{4}$/),
+    ]);
   });
 
   it('has a Portuguese file name', async () => {

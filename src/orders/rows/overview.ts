@@ -13,6 +13,8 @@ export type OrderOverview = {
   /** How many have signed, such as "1 de 3". */
   readonly assinaturas: string | null;
   readonly falta_assinar: string | null;
+  /** Only the day, because a signature on paper has no time. */
+  readonly dia_assinatura: string | null;
 };
 
 type Standing = {
@@ -66,4 +68,7 @@ export const overviewColumns: { readonly [Name in keyof OrderOverview]: Column<O
     needed === null ? null : `${signed.length} de ${needed}`,
   ),
   falta_assinar: fromProgress(({ missingText }) => missingText),
+  dia_assinatura: selected(
+    `CASE WHEN e.is_signed THEN to_char(e.desfecho_em AT TIME ZONE 'America/Sao_Paulo', 'DD/MM/YYYY') END`,
+  ),
 };

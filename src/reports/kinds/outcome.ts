@@ -85,6 +85,7 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
       `CASE WHEN ${isAwaited} THEN nullif(array_to_string(${namesWhere('NOT q.assinou')}, ', '), '') END`,
     ),
   },
+  dia_assinatura: { type: 'VARCHAR' },
 } satisfies Record<keyof OrderOutcome, DerivedField>;
 
 /** The fields that the `status` filter is compared with. An order matches if any of them has that value. */

@@ -38,6 +38,7 @@ export const ordersOverview: ReportKind = {
     reason,
     area,
     created,
+    text('dia_assinatura', 'Assinada em'),
     orderId,
   ],
 };

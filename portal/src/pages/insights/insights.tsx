@@ -14,8 +14,9 @@ import { StateWord } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { failureWords } from '../../words/order-state.ts';
 import { partnerName } from '../../words/words.ts';
+import { exportSearch } from '../orders/order-query.ts';
 import { DayChart } from './day-chart.tsx';
-import { duration, growth, movement, percent, periodOf, periods } from './period.ts';
+import { chosenPeriod, duration, growth, movement, percent, periodOf, periodsOf } from './period.ts';
 import { ReasonPanel } from './reason-panel.tsx';
 import { Backlog, Figure, SigningFigures } from './signing.tsx';
 import './insights.css';
@@ -52,11 +53,14 @@ export const InsightsPage = () => {
           />
           <SelectField
             label="Período"
-            value={search.dias ?? '30'}
+            value={chosenPeriod(search.dias)}
             onChange={(dias) => set({ dias })}
-            options={periods}
+            options={periodsOf()}
           />
-          <ExportLink report="order-trends" filters={{ areaId: search.area }} />
+          <ExportLink
+            report="orders-overview"
+            filters={exportSearch({ area: search.area, de: period.from, ate: period.to })}
+          />
         </>
       }
       panel={
@@ -115,7 +119,7 @@ export const InsightsPage = () => {
             </div>
             <Groups orders={found} signing={signing.data} />
             <Section title="Decisão de quórum">
-              <Figures orders={found} query={query} />
+              <Figures orders={found} counts={signing.data ?? found} query={query} />
             </Section>
             <Partners query={query} />
           </>
@@ -127,7 +131,16 @@ export const InsightsPage = () => {
 
 type PeriodQuery = { from: string; to: string; areaId?: string };
 
-const Figures = ({ orders: { total, previous }, query }: { orders: OrdersInsight; query: PeriodQuery }) => {
+/** `counts` are those of the headline, which reads the orders themselves. The other figures follow within a minute. */
+const Figures = ({
+  orders: { total, previous },
+  counts,
+  query,
+}: {
+  orders: OrdersInsight;
+  counts: OrdersInsight | SigningInsight;
+  query: PeriodQuery;
+}) => {
   const stages = useApiQuery('GET /v1/insights/stages', { query, keep: true });
   const partners = useApiQuery('GET /v1/insights/partners', { query, keep: true });
   const moved = movement(total.quorumShare, previous.quorumShare);
@@ -135,7 +148,11 @@ const Figures = ({ orders: { total, previous }, query }: { orders: OrdersInsight
   const each = partners.data?.costPerOrderCents ?? null;
   return (
     <dl className="figures">
-      <Figure name="Ordens" value={count(total.orders)} about={growth(total.orders, previous.orders)} />
+      <Figure
+        name="Ordens"
+        value={count(counts.total.orders)}
+        about={growth(counts.total.orders, counts.previous.orders)}
+      />
       <Figure
         name="Com quórum"
         value={percent(total.quorumShare)}
@@ -238,8 +255,9 @@ const groupings = { byArea: 'Área', byPlatform: 'Plataforma', byMethod: 'Meio' 
 
 const Groups = ({ orders, signing }: { orders: OrdersInsight; signing: SigningInsight | undefined }) => {
   const [by, setBy] = useState<keyof typeof groupings>('byArea');
+  const groupOf = (key: string) => signing?.[by].find((one) => one.key === key);
   const sumOf = (key: string, of: 'amountCents' | 'signedCents'): string => {
-    const group = signing?.[by].find((one) => one.key === key);
+    const group = groupOf(key);
     return group ? money(group[of]) : '–';
   };
 
@@ -261,7 +279,11 @@ const Groups = ({ orders, signing }: { orders: OrdersInsight; signing: SigningIn
         keyOf={({ key }) => key}
         columns={[
           { name: groupings[by], of: ({ name }) => name },
-          { name: 'Ordens', className: 'number tally', of: ({ orders: many }) => count(many) },
+          {
+            name: 'Ordens',
+            className: 'number tally',
+            of: (group) => count((groupOf(group.key) ?? group).orders),
+          },
           {
             name: 'Valor das ordens',
             className: 'number sum wide-only',

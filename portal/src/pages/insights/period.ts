@@ -1,16 +1,40 @@
 import { isoDay } from '../../format.ts';
+import { upperFirst } from '../../words/words.ts';
 
-export const periods = [
+const recentPeriods = [
   { value: '7', name: 'Últimos 7 dias' },
   { value: '30', name: 'Últimos 30 dias' },
   { value: '90', name: 'Últimos 90 dias' },
   { value: '365', name: 'Últimos 12 meses' },
-] as const;
+];
 
-/** Returns the first and last day, inclusive, of a period that ends today. */
-export const periodOf = (days: string | undefined, now = new Date()): { from: string; to: string } => {
-  const known = periods.find(({ value }) => value === days)?.value ?? '30';
-  return { from: isoDay(new Date(now.getTime() - (Number(known) - 1) * 86_400_000)), to: isoDay(now) };
+const monthName = new Intl.DateTimeFormat('pt-BR', { month: 'long', year: 'numeric', timeZone: 'UTC' });
+
+/** Returns a day of the month that is `offset` months after `month` (`2026-11`). Day 0 is the last of the month before. */
+const dayIn = (month: string, offset: number, day: number): Date =>
+  new Date(Date.UTC(Number(month.slice(0, 4)), Number(month.slice(5, 7)) - 1 + offset, day));
+
+/** The periods on offer: numbers of days that end today, then this calendar month and the twelve before it. */
+export const periodsOf = (now = new Date()): { value: string; name: string }[] => [
+  ...recentPeriods,
+  ...Array.from({ length: 13 }, (_, back) => {
+    const first = dayIn(isoDay(now), -back, 1);
+    return { value: first.toISOString().slice(0, 7), name: upperFirst(monthName.format(first)) };
+  }),
+];
+
+/** Returns the period on offer with this value, or else the last 30 days. */
+export const chosenPeriod = (value: string | undefined, now = new Date()): string =>
+  periodsOf(now).find((one) => one.value === value)?.value ?? '30';
+
+/** Returns the first and last day, inclusive, of a period. It ends today at the latest. */
+export const periodOf = (value: string | undefined, now = new Date()): { from: string; to: string } => {
+  const [chosen, today] = [chosenPeriod(value, now), isoDay(now)];
+  if (!chosen.includes('-'))
+    return { from: isoDay(new Date(now.getTime() - (Number(chosen) - 1) * 86_400_000)), to: today };
+
+  const last = today.startsWith(chosen) ? today : dayIn(chosen, 1, 0).toISOString().slice(0, 10);
+  return { from: `${chosen}-01`, to: last };
 };
 
 const share = new Intl.NumberFormat('pt-BR', {

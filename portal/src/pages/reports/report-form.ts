@@ -62,12 +62,10 @@ const parameterOf = (name: ParameterName, text: string): string => {
   return isClient && /^(\d{11}|[0-9A-Z]{12}\d{2})$/.test(plain) ? plain : text.trim();
 };
 
-const thirtyDays = 30 * 86_400_000;
-
 /** Returns the period's start (inclusive) and end (exclusive). */
 const periodOf = ({ period, from, to }: ReportState, now: Date): { from?: string; to?: string } => {
   const first = {
-    month: startOfDay(isoDay(new Date(now.getTime() - thirtyDays))),
+    month: startOfDay(isoDay(now), -29),
     year: startOfDay(`${isoDay(now).slice(0, 4)}-01-01`),
     all: undefined,
     dates: startOfDay(from),
