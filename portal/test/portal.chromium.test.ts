@@ -23,6 +23,7 @@ import { reportTests } from './chromium/reports.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
 import { signedPdfTests } from './chromium/signed-pdf.ts';
+import { todayTests } from './chromium/today.ts';
 import { workListTests } from './chromium/worklist.ts';
 
 const missing = chromiumMissing();
@@ -61,6 +62,7 @@ describe.skipIf(missing !== undefined)(
     grantTests();
     groundTests();
     instrumentTests();
+    todayTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
     // Late, because it starts alert evaluation, which adds load.

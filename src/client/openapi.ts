@@ -5,6 +5,7 @@ export type SigningProgress = {
   needed: number | null;
   missing: { id: string; name: string | null }[][];
   missingText: string | null;
+  remindedAt?: string;
 };
 
 export type OrderSummary = {
@@ -86,6 +87,7 @@ export type Signing = {
   outdated: boolean;
   hold: {
     reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
+    cause?: 'unconfirmed_mandate';
     since: string;
     questions: { party: number; fact: string; text: string }[];
     conditionalSigners?: { party: number; people: string[] }[];
@@ -317,6 +319,7 @@ export type Order = {
   waiting: {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
+    cause?: 'unconfirmed_mandate';
     since: string;
     attempts: number;
     nextAttemptAt: string | null;
@@ -491,7 +494,11 @@ export type Simulation = {
     | null;
   presentation: OrderPresentation;
   parties: OrderParty[];
-  waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
+  waiting: {
+    reason: 'waiting_partner' | 'needs_review';
+    partner: string | null;
+    cause?: 'unconfirmed_mandate';
+  } | null;
 };
 
 export type ReviewQuestion =
@@ -1140,7 +1147,11 @@ export type CheckedOrders = {
         | 'cancelada'
         | null;
       presentation: OrderPresentation;
-      waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
+      waiting: {
+        reason: 'waiting_partner' | 'needs_review';
+        partner: string | null;
+        cause?: 'unconfirmed_mandate';
+      } | null;
       combinations: number | null;
       requester:
         | { type: 'company'; document: string; name: string | null }
@@ -2520,6 +2531,7 @@ export type CompanyMandate = {
     kind: 'term' | 'rule' | 'approval';
     name: string;
     role: string | null;
+    what?: string;
     losesQuorum: boolean;
   }[];
   facts: { id: string; text: string; isOnRecord: boolean }[];
@@ -2700,6 +2712,7 @@ export type MandateChange = {
       signatures: number;
     }[];
   };
+  correction: { version: number; content: Record<string, unknown>; skipped: number } | null;
 };
 
 export type MandateRecords = {
@@ -3659,6 +3672,7 @@ export type OrderWithSignedDocument = {
   waiting: {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
+    cause?: 'unconfirmed_mandate';
     since: string;
     attempts: number;
     nextAttemptAt: string | null;
@@ -4047,6 +4061,18 @@ export type Api = {
       items: MandateChangeSummary[];
       next: string | null;
       received: { cnpj: string; company: string | null; name: string; sha256: string; uploadedAt: string }[];
+      returned: {
+        id: string;
+        status: 'pending' | 'approved' | 'rejected';
+        subjects: string[];
+        reason: string;
+        author: { id: string; name: string | null };
+        proposedAt: string;
+        decidedBy: { id: string; name: string | null } | null;
+        decidedAt: string | null;
+        note: string | null;
+        companies: string[];
+      }[];
     };
   };
   'POST /v1/mandates/changes': {

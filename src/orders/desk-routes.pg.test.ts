@@ -288,6 +288,8 @@ describe('a reminder', () => {
     );
     const both = await Promise.all([remind(joint.orderKey), remind(joint.orderKey)]);
     expect(both.map(({ status }) => status).toSorted()).toEqual([200, 409]);
+    const { progress, timeline } = await desk.order(joint.orderKey);
+    expect(progress).toHaveProperty('remindedAt', timeline.find(({ type }) => type === 'reminded')?.at ?? '');
     await eventually('three more notifications', async () => {
       const { notifications } = await desk.order(joint.orderKey);
       return notifications.length === 6 ? true : undefined;

@@ -6,6 +6,10 @@ import type { OrderRequest, Party } from './request/request.ts';
 export const waitReasons = ['waiting_partner', 'needs_review'] as const;
 export type WaitReason = (typeof waitReasons)[number];
 
+/** Why a source counts as unavailable although it responds: a restore undid a change to a record that the order needs. */
+export const waitCauses = ['unconfirmed_mandate'] as const;
+export type WaitCause = (typeof waitCauses)[number];
+
 /** Why an order failed. */
 export const failureReasons = [
   // These failure reasons are derived from the quorum engine's output (`failureReasonOf`).
@@ -119,7 +123,7 @@ export type OrderDecision = {
   failureReason: FailureReason | null;
   parties: PartyDecision[];
   /** Why the order must wait. Null unless the verdict is undetermined. */
-  wait: { reason: WaitReason; partner: PartnerName | null } | null;
+  wait: { reason: WaitReason; partner: PartnerName | null; cause?: WaitCause } | null;
 };
 
 /** An order as loaded for the assembly job. */

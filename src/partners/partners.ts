@@ -34,7 +34,12 @@ import { fetchReferenceData, type ReferenceData } from './reference-data.ts';
 import { fetchCompanyNames, fetchOperators } from './registry.ts';
 import { defaultConcurrency, type ResilienceOptions } from './resilience.ts';
 import { type CacheRule, keyOf, openResponseCache } from './response-cache.ts';
-import { nullIfUnavailable, PartnerUnavailable, PartnerUnconfigured } from './unavailable.ts';
+import {
+  nullIfUnavailable,
+  PartnerUnavailable,
+  PartnerUnconfigured,
+  RecordUnconfirmed,
+} from './unavailable.ts';
 
 export { loadAdapters } from './adapters/load.ts';
 export { healthCheckOf, openProbe, partnerConnections } from './connection.ts';
@@ -66,6 +71,7 @@ export {
   PartnerUnavailable,
   PartnerUnconfigured,
   partnerNames,
+  RecordUnconfirmed,
   recordChanges,
   withPersonIds,
 };

@@ -70,3 +70,6 @@ export const nullIfUnavailable = <T>(answer: Promise<T>): Promise<T | null> =>
 
 /** The installation has no connection to this partner, so waiting for it would never end. */
 export class PartnerUnconfigured extends PartnerUnavailable {}
+
+/** The source responded, but a restore undid a change to a record in the response. Only a person can end the wait. */
+export class RecordUnconfirmed extends PartnerUnavailable {}

@@ -28,7 +28,9 @@ const pipelines: Record<CreditTable, ReturnType<typeof applications>> = {
 };
 
 /** The tables that `creditLake` adds to the database's catalog. */
-export const creditTables = Object.values(pipelines).flatMap(({ gold = [] }) => gold.map(({ name }) => `gold.${name}`));
+export const creditTables = Object.values(pipelines).flatMap(({ gold = [] }) =>
+  gold.map(({ name }) => `gold.${name}`),
+);
 
 /**
  * The date range of the portfolio to load. There are no applications after `lastApplication` (default: `to`).

@@ -29,7 +29,15 @@ const briefly: Partial<Record<Failure, string>> = {
 /** Returns a reason for no quorum as a capitalised label. */
 export const failureWords = (reason: string): string => upperFirst(briefly[reason as Failure] ?? reason);
 
-const signingWords: Record<NonNullable<OrderSummary['signingState']>, State> = {
+/** An order's `state` in words, for where nothing else is known of the order. */
+export const stateWords: Record<OrderSummary['state'], State> = {
+  deciding: { tone: 'run', word: 'Em análise' },
+  needs_review: { tone: 'warn', word: 'Em revisão' },
+  outdated: { tone: 'warn', word: 'Decisão vencida', detail: 'decidir de novo' },
+  on_hold: { tone: 'warn', word: 'Suspensa' },
+  refused: { tone: 'bad', word: 'Sem quórum' },
+  cancelled: { tone: 'off', word: 'Cancelada' },
+  timed_out: { tone: 'off', word: 'Prazo encerrado', detail: 'sem decisão' },
   awaiting_signatures: { tone: 'good', word: 'Com quórum', detail: 'aguarda assinaturas' },
   signed: { tone: 'good', word: 'Assinada' },
   withdrawn: { tone: 'off', word: 'Retirada' },
@@ -57,13 +65,12 @@ export const orderState = ({
   Partial<Pick<OrderSummary, 'signingState' | 'outdated' | 'hold' | 'contradicted'>>): State => {
   if (hold) return holdWords[hold];
   if (contradicted) return { tone: 'warn', word: 'Assinada', detail: 'com divergência' };
-  if (outdated) return { tone: 'warn', word: 'Decisão vencida', detail: 'decidir de novo' };
-  if (signingState) return signingWords[signingState];
-  if (failureReason === 'cancelada') return { tone: 'off', word: 'Cancelada' };
+  if (outdated) return stateWords.outdated;
+  if (signingState) return stateWords[signingState];
+  if (failureReason === 'cancelada') return stateWords.cancelled;
   if (failureReason === 'abandoned') return { tone: 'off', word: 'Abandonada' };
-  if (failureReason === 'undetermined')
-    return { tone: 'off', word: 'Prazo encerrado', detail: 'sem decisão' };
-  if (waiting?.reason === 'needs_review') return { tone: 'warn', word: 'Em revisão' };
+  if (failureReason === 'undetermined') return stateWords.timed_out;
+  if (waiting?.reason === 'needs_review') return stateWords.needs_review;
   if (waiting)
     return {
       tone: 'warn',
@@ -77,8 +84,8 @@ export const orderState = ({
       detail: combinations ? counted(combinations, 'combinação', 'combinações') : undefined,
     };
   if (status === 'failed')
-    return { tone: 'bad', word: 'Sem quórum', detail: failureReason ? briefly[failureReason] : undefined };
-  return { tone: 'run', word: 'Em análise' };
+    return { ...stateWords.refused, detail: failureReason ? briefly[failureReason] : undefined };
+  return stateWords.deciding;
 };
 
 /** Says how far an order that may be signed has got: `1 de 3, falta Ana e Rui`. */

@@ -75,6 +75,11 @@ const byReason: Record<string, Words> = {
   needs_review: { title: 'A nova decisão precisa de revisão: retire a ordem e refaça-a' },
   nobody_to_notify: { title: 'Não há quem avisar na empresa' },
   notifications_disabled: { title: 'Esta área avisa os signatários por conta própria' },
+  unconfirmed_mandate: {
+    title: 'Um cadastro precisa ser confirmado após uma restauração',
+    advice:
+      'Nada foi gravado. Peça a quem administra o Lastro que lance de novo a alteração perdida ou confirme o cadastro.',
+  },
   notified_recently: { title: 'Já houve um aviso há menos de 10 minutos' },
 };
 

@@ -15,8 +15,9 @@ import { keyOf } from '../model/schema.ts';
 import { lockMandates, readRecords, rowOf } from '../store/records.ts';
 import { activateKeepingPowers } from '../store/usual-powers.ts';
 import { actorSql, readKeyNames } from '../view/company.ts';
-import type { ChangeSummary, ChangeView, OpenOrders } from '../view/schema.ts';
+import type { ChangeSummary, ChangeView, OpenOrders, Preview } from '../view/schema.ts';
 import { mayApproveFromOutside, mayChange, requireOutsider } from './access.ts';
+import { reapply } from './correction.ts';
 import type { InForceDeps } from './in-force.ts';
 import { loosenedAreas, type Proposed, previewRecords } from './preview.ts';
 import { checkProposal, invalid, type Proposal, recordName } from './proposal.ts';
@@ -118,6 +119,20 @@ export const affectedOrders = (
     records.filter(({ kind }) => kind === 'companies' || kind === 'people').map(keyOf),
   );
 
+const correctionOf = async (
+  db: Db,
+  [record, another]: readonly Proposed[],
+  [preview]: readonly Preview[],
+): Promise<ChangeView['correction']> => {
+  if (!record || !preview || another) return null;
+
+  const [current] = await readRecords(db, [{ kind: record.kind, key: keyOf(record) }]);
+  const version = current?.version ?? 0;
+  return current && version !== record.basedOn
+    ? { version, ...reapply(current.content, preview.differences) }
+    : { version, content: record.content, skipped: 0 };
+};
+
 /**
  * Returns a change with its impact, evaluated now if it is pending and at its decision time otherwise.
  * @throws Problem `not-found`
@@ -125,18 +140,21 @@ export const affectedOrders = (
 export const readChange = async (deps: ChangeDeps, principal: Principal, id: string): Promise<ChangeView> => {
   const { db, clock } = deps;
   const { summary, records, document, digest } = await loadChange(db, principal, id);
+  const previews = await previewRecords(
+    { ...deps, caller: callerKey(principal) },
+    records,
+    summary.decidedAt ? new Date(summary.decidedAt) : clock(),
+    summary.status !== 'pending',
+  );
+
   return {
     ...summary,
     digest,
     document: await findDocument(db, records, document),
     isOutdated: summary.status === 'pending' && (await isOutdated(db, records)),
     names: await readKeyNames(db),
-    records: await previewRecords(
-      { ...deps, caller: callerKey(principal) },
-      records,
-      summary.decidedAt ? new Date(summary.decidedAt) : clock(),
-      summary.status !== 'pending',
-    ),
+    records: previews,
+    correction: summary.status === 'rejected' ? await correctionOf(db, records, previews) : null,
     openOrders: await affectedOrders(deps, principal, summary.status === 'pending' ? records : []),
   };
 };
@@ -162,6 +180,37 @@ export const listChanges = async (
   );
   const items = rows.slice(0, pageSize).map(summaryOf);
   return { items, next: rows.length > pageSize ? (items.at(-1)?.id ?? null) : null };
+};
+
+export const returnedDays = 14;
+
+/**
+ * Lists the caller's changes that somebody else rejected recently, newest first, except those for whose records the
+ * caller has proposed again since.
+ */
+export const listReturned = async (
+  { db, clock }: ChangeDeps,
+  principal: Principal,
+): Promise<(ChangeSummary & { companies: string[] })[]> => {
+  const { rows } = await db.query<Row>(
+    `SELECT ${summaryColumns} FROM alteracoes_mandato a
+     WHERE situacao = 'rejected' AND autor = $1 AND decidida_por <> $1 AND decidida_em > $2
+       AND ${visibleChangeSql('$3', 'false')}
+       AND NOT EXISTS (SELECT FROM alteracoes_mandato later
+         WHERE later.alteracao_id > a.alteracao_id AND later.proposta_em >= a.decidida_em
+           AND later.autor = $1 AND later.chaves && a.chaves)
+     ORDER BY decidida_em DESC LIMIT ${pageSize}`,
+    [
+      principal.subject,
+      new Date(clock().getTime() - returnedDays * 86_400_000),
+      visibleAreas(principal)?.map((area) => `areas ${area}`) ?? null,
+    ],
+  );
+
+  return rows.map((row) => ({
+    ...summaryOf(row),
+    companies: row.chaves.flatMap((name) => /^companies (.+)/.exec(name)?.[1] ?? []),
+  }));
 };
 
 /**

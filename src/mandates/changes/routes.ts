@@ -27,9 +27,11 @@ import {
   type Caller,
   type ChangeDeps,
   listChanges,
+  listReturned,
   proposeChange,
   readChange,
   rejectChange,
+  returnedDays,
 } from './changes.ts';
 import { addDraftRoutes } from './drafts.ts';
 import { previewRecords } from './preview.ts';
@@ -177,8 +179,13 @@ const addListing = (app: App, deps: ChangeDeps): void => {
             received: z
               .array(received)
               .describe('Documents that companies sent in the last 30 days, after their last change.'),
+            returned: z
+              .array(z.object({ ...changeSummarySchema.shape, companies: z.array(z.string()) }))
+              .describe(
+                `The caller's changes that somebody else rejected in the last ${returnedDays} days, until the caller proposes again for one of their records.`,
+              ),
           })
-          .meta({ examples: [{ items: [changeSummaryExample], next: null, received: [] }] }),
+          .meta({ examples: [{ items: [changeSummaryExample], next: null, received: [], returned: [] }] }),
       },
       operationId: 'listMandateChanges',
       summary: 'List changes, newest first',
@@ -186,6 +193,7 @@ const addListing = (app: App, deps: ChangeDeps): void => {
     async (request) => ({
       ...(await listChanges(deps.db, staffOf(request).principal, request.query)),
       received: await readReceived(deps.db),
+      returned: await listReturned(deps, principalOf(request)),
     }),
   );
   app.get(

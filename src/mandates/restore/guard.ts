@@ -3,7 +3,7 @@ import {
   type PartnerName,
   type PartnerResult,
   type Partners,
-  PartnerUnavailable,
+  RecordUnconfirmed,
 } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
@@ -52,7 +52,7 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
     const keys = [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice);
     if (!(await isAnyUnconfirmed(db, keys))) return answer;
-    throw new PartnerUnavailable(
+    throw new RecordUnconfirmed(
       partner,
       'rejected',
       'a restore undid a change to this mandate; see `lastro mandates unconfirmed`',

@@ -49,6 +49,15 @@ it('an expiring approval is listed as a lapse, but not as a loss of signing quor
   ]);
 });
 
+it('an expiring rule is named after the instrument that states it', async () => {
+  const instruments = [{ id: 'ata', kind: 'ata', issued: '2026-01-10', until: '2026-06-30' }];
+  const rules = [{ power: '*', signers: [{ diretor: 1 }], instrument: 'ata' }];
+
+  expect((await overview({ instruments, rules })).lapses).toMatchObject([
+    { kind: 'rule', what: expect.stringMatching(/^Regra de assinatura: Ata.* de 10\/01\/2026$/) },
+  ]);
+});
+
 it('nobody signs for a closed company', async () => {
   expect(await overview({ active: false })).toMatchObject({ signing: [], mergedSigning: [], isWhole: true });
 });

@@ -14,7 +14,7 @@ import { contains, spanOf } from '../model/terms.ts';
 import { readStoredAnswers } from '../store/answers.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readStoredCatalog } from '../store/records.ts';
-import { endsOf, lastDayOf, statesOf, subjectOf } from './ends.ts';
+import { endsOf, lastDayOf, ruleName, statesOf, subjectOf } from './ends.ts';
 import { momentOf, type Records, readRecordsAt } from './reading.ts';
 import type { CompanyView, Reading } from './schema.ts';
 
@@ -166,7 +166,7 @@ export const overviewOf = async (
   const mandate = mandateOf(own, holdings);
   const horizon = dayInBrazil(new Date(at.getTime() + lookAheadDays * 86_400_000));
   const ending = [own, ...holdings.values()]
-    .flatMap(({ content }) => endsOf(content).map((end) => ({ ...end, ...subjectOf(content, end) })))
+    .flatMap(({ content }) => endsOf(content).map((end) => ({ ...end, ...subjectOf(content, end), content })))
     .filter((end) => new Date(end.at) > at && end.day <= horizon)
     .sort((one, other) => one.day.localeCompare(other.day));
   const idOf = openIds();
@@ -186,7 +186,7 @@ export const overviewOf = async (
     isWhole,
     // The expiry of a legal instrument is not listed itself; the terms of office, rules and approvals that
     // end with it are.
-    lapses: ending.flatMap(({ kind, day, name, role, at: end }) =>
+    lapses: ending.flatMap(({ kind, day, name, role, at: end, content, index }) =>
       kind === 'instrument'
         ? []
         : [
@@ -195,6 +195,7 @@ export const overviewOf = async (
               day,
               name,
               role,
+              ...(kind === 'rule' && { what: ruleName(content, index) }),
               losesQuorum: kind !== 'approval' && (found?.losses.includes(end) ?? false),
             },
           ],

@@ -102,6 +102,14 @@ export const subjectOf = (
   return { name: facts?.[fact] ?? fact, role: null };
 };
 
+/** Names a rule in Portuguese, by where the papers state it, or else by its id or position. */
+export const ruleName = (company: Company, index: number): string => {
+  const rule = company.rules?.[index];
+  const instrument = company.instruments?.find(({ id }) => id === rule?.instrument);
+  if (!instrument) return `Regra ${subjectOf(company, { kind: 'rule', index }).name}`;
+  return `Regra de assinatura: ${instrumentName(instrument)}${rule?.clause ? `, cláusula ${rule.clause}` : ''}`;
+};
+
 const stateOf = (term: Term, last: string | undefined, at: Date): EntryState => {
   const day = dayInBrazil(at);
   const revokedAt = revokesFirst(term, last) ? (term.revokedAt ?? null) : null;

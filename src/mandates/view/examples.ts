@@ -108,4 +108,5 @@ export const changeExample: ChangeView = {
   names: {},
   records: [previewExample],
   openOrders: { total: 0, items: [] },
+  correction: null,
 };

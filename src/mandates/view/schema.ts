@@ -109,6 +109,7 @@ export const companyViewSchema = z
           kind: z.enum(['term', 'rule', 'approval']),
           name: z.string(),
           role: z.string().nullable(),
+          what: z.string().optional().describe('For a rule: where the papers state it, in Portuguese.'),
           losesQuorum: z.boolean().describe('Without `isWhole`, false means that it is not known.'),
         }),
       )
@@ -326,6 +327,16 @@ export const changeSchema = z
     names,
     records: z.array(previewSchema),
     openOrders: openOrdersSchema,
+    correction: z
+      .object({
+        version: z.int().describe("The record's current version, for `basedOn`."),
+        content: item,
+        skipped: z.int().describe('Differences left out, because their field or entry has changed since.'),
+      })
+      .nullable()
+      .describe(
+        'For a rejected change of one record: the current record with the change applied, to edit and propose again.',
+      ),
   })
   .meta({ title: 'MandateChange' });
 

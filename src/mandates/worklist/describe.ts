@@ -1,10 +1,9 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { instrumentName } from '../../shared/wording/mandates.ts';
 import { readChangeSummaries } from '../changes/changes.ts';
 import type { Company } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import { readKeyNames } from '../view/company.ts';
-import { subjectOf } from '../view/ends.ts';
+import { ruleName, subjectOf } from '../view/ends.ts';
 import { questionWords } from './questions.ts';
 import type { WorkItem } from './schema.ts';
 
@@ -73,21 +72,13 @@ const withHolders = ({ instruments, people = [] }: Company, index: number, name:
   return kind === 'procuracao' && holders.size > 0 ? `${name}: ${[...holders].join(', ')}` : name;
 };
 
-/** Names a rule by where the papers state it, or else by its id or position. */
-const ruleName = ({ rules, instruments }: Company, index: number, name: string): string => {
-  const rule = rules?.[index];
-  const instrument = instruments?.find(({ id }) => id === rule?.instrument);
-  if (!instrument) return `Regra ${name}`;
-  return `Regra de assinatura: ${instrumentName(instrument)}${rule?.clause ? `, cláusula ${rule.clause}` : ''}`;
-};
-
 const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: string | undefined): string => {
   if (company && (kind === 'term' || kind === 'instrument' || kind === 'rule' || kind === 'approval')) {
     const { name, role } = subjectOf(company, { kind, index: Number(ref) });
     return {
       term: `Mandato de ${name} (${role})`,
       instrument: withHolders(company, Number(ref), name),
-      rule: ruleName(company, Number(ref), name),
+      rule: ruleName(company, Number(ref)),
       approval: `Aprovação: ${name}`,
     }[kind];
   }

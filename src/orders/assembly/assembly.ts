@@ -4,7 +4,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
 import { type Deliveries, planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
-import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
@@ -227,6 +227,15 @@ const deliveriesOf = ({ orderKey, areaId, request }: OpenOrder, { id }: OrderMes
   callbackUrl: request.callbackUrl ?? null,
 });
 
+const lastWaitCause = async (db: Db, orderKey: string): Promise<string | undefined> => {
+  const { rows } = await db.query<{ cause: string | null }>(
+    `SELECT detalhe->>'cause' AS cause FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting'
+     ORDER BY sequencia DESC LIMIT 1`,
+    [orderKey],
+  );
+  return rows[0]?.cause ?? undefined;
+};
+
 /**
  * Leaves an undetermined order in processing with its wait reason, and notifies no signer. A scheduled retry or
  * a review resumes it.
@@ -238,7 +247,8 @@ const waitForMore = async (
   const wait = decision.wait;
   if (!wait) throw new Error(`order ${order.orderKey} is undetermined but has no wait reason`);
 
-  const isNew = order.wait !== wait.reason;
+  const isNew =
+    order.wait !== wait.reason || wait.cause !== (await lastWaitCause(open ?? deps.db, order.orderKey));
   const effects = effectsOf(order, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
 
   await within(deps, open, async (tx) => {

@@ -75,7 +75,7 @@ const memoized = (idOf: PersonIds): PersonIds => {
  */
 const waitOf = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
   const [partner] = facts.missing;
-  if (partner) return { reason: 'waiting_partner', partner };
+  if (partner) return { reason: 'waiting_partner', partner, ...(facts.cause && { cause: facts.cause }) };
   const isSourceUnavailable = parties.some(({ reasons }) => reasons.includes('source_unavailable'));
   return isSourceUnavailable
     ? { reason: 'waiting_partner', partner: 'powers' }

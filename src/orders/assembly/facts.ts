@@ -13,9 +13,10 @@ import {
   PartnerUnconfigured,
   type PersonContact,
   type RecordedResult,
+  RecordUnconfirmed,
   type RegistryOperator,
 } from '../../partners/partners.ts';
-import { type OrderParty, type OrderTerms, partiesOf } from '../model.ts';
+import { type OrderParty, type OrderTerms, partiesOf, type WaitCause } from '../model.ts';
 import { declaredPowers } from '../request/declared-signing.ts';
 import type { Act } from '../request/request.ts';
 import { approvalsFor } from '../review/approvals.ts';
@@ -87,6 +88,8 @@ export type OrderFacts = {
    * only with `waitsForContacts`.
    */
   missing: PartnerName[];
+  /** Set if a response is missing for another cause than its partner's failure. */
+  cause?: WaitCause;
   /** The partner responses used, whose hashes go into the certificate. */
   evidence: EvidenceItem[];
 };
@@ -171,6 +174,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
     contacts: new Map<string, PersonContact>([...(foundContacts ?? []), ...(records ?? [])]),
     names: named ?? new Map(),
     missing,
+    ...(missing.some((partner) => ask.unconfirmed.has(partner)) && { cause: 'unconfirmed_mandate' as const }),
     evidence,
   };
 };
@@ -186,10 +190,12 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
   const fresh: EvidenceItem[] = [];
   const missing = new Set<PartnerName>();
   const unconfigured = new Set<PartnerName>();
+  const unconfirmed = new Set<PartnerName>();
   return {
     used,
     missing,
     unconfigured,
+    unconfirmed,
     /**
      * Returns null if the partner gave no usable response. A response for which `isEvidence` is false is not
      * stored.
@@ -220,6 +226,7 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
         if (!(error instanceof PartnerUnavailable)) throw error;
         missing.add(partner);
         if (error instanceof PartnerUnconfigured) unconfigured.add(partner);
+        if (error instanceof RecordUnconfirmed) unconfirmed.add(partner);
         return null;
       }
     },

@@ -170,7 +170,7 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
   held: {
     from: openStates,
     to: (order, { hold, parties: heldParties }, at) => {
-      const { reason, failureReason } = hold;
+      const { reason, failureReason, cause } = hold;
       const since = order.hold?.since ?? at.toISOString();
       const next = { ...inState('on_hold'), hold: { ...hold, since } };
       if (order.hold?.reason === reason && order.hold.failureReason === failureReason)
@@ -179,7 +179,11 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       return {
         next,
         heldParties,
-        entry: { type: 'held', action: 'order.hold', detail: { reason, failureReason } },
+        entry: {
+          type: 'held',
+          action: 'order.hold',
+          detail: { reason, failureReason, ...(cause && { cause }) },
+        },
         message: { type: 'envelope.held', fields: { signingState, reason, failureReason, heldAt: since } },
         ...(reason !== 'source_unavailable' && { notices: 'pending' }),
       };

@@ -1,6 +1,12 @@
 import type { Verdict } from '../../quorum/contract.ts';
 import { withSingleStops } from '../../shared/written/sentence.ts';
-import { decidingParty, type FailureReason, type OrderTerms, type WaitReason } from '../model.ts';
+import {
+  decidingParty,
+  type FailureReason,
+  type OrderTerms,
+  type WaitCause,
+  type WaitReason,
+} from '../model.ts';
 import type { Signing } from '../signing/schema.ts';
 import { upgradeFactPrefix } from '../signing/state.ts';
 import type { OrderPresentation, PartyPresentation } from './schema.ts';
@@ -19,7 +25,7 @@ type Party = {
 /** An order or a simulation whose parties' decisions are already in human-readable form. */
 export type PresentedOrder = {
   failureReason: FailureReason | null;
-  waiting: { reason: WaitReason; partner: string | null } | null;
+  waiting: { reason: WaitReason; partner: string | null; cause?: WaitCause | undefined } | null;
   parties: readonly Party[];
   decidedAt?: string | null;
   signing?: Signing | null;
@@ -91,12 +97,19 @@ const progress = (signing: Signing, parties: readonly Party[], words: OrderWordi
 
 const heldState = (
   signing: Signing,
-  { reason, questions, conditionalSigners }: NonNullable<Signing['hold']>,
+  { reason, cause, questions, conditionalSigners }: NonNullable<Signing['hold']>,
   party: Party,
   words: OrderWording,
 ): State => {
   const label = words.hold.label[reason];
   const signed = progress(signing, [], words);
+  if (cause)
+    return {
+      tone: 'warn',
+      label,
+      headline: words.unconfirmed,
+      details: [words.hold.unconfirmed, words.unconfirmedDetail, ...signed],
+    };
   if (reason === 'changed' || reason === 'source_unavailable')
     return {
       tone: 'warn',
@@ -221,8 +234,8 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
     return {
       tone: 'warn',
       label: words.label.waiting_partner,
-      headline: words.partnerDown(waiting.partner),
-      details: [words.partnerDownDetail],
+      headline: waiting.cause ? words.unconfirmed : words.partnerDown(waiting.partner),
+      details: [waiting.cause ? words.unconfirmedDetail : words.partnerDownDetail],
     };
   const party = parties[decidingParty(parties.map(({ verdict }) => verdict))];
   if (!party) return { tone: 'run', label: words.label.deciding, headline: words.deciding, details: [] };

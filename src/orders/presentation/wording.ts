@@ -75,6 +75,9 @@ const ptBr = {
     `O sistema de ${systemNames[partner ?? ''] ?? 'um parceiro'} não responde`,
   partnerDownDetail:
     'É uma falha técnica, não uma recusa. A decisão sai sozinha assim que ele voltar; você não precisa fazer nada.',
+  unconfirmed: 'Um cadastro desta ordem precisa ser confirmado após uma restauração',
+  unconfirmedDetail:
+    'A restauração do banco de dados desfez a última alteração desse cadastro. Peça a quem administra o Lastro que a lance de novo ou confirme o cadastro (lastro mandates unconfirmed). Só então a ordem segue.',
   reviewDetail: 'Uma segunda pessoa precisa revisar. A ordem é decidida de novo assim que ela responder.',
   cancelled: (when: string) => `Cancelada em ${when}`,
   abandoned: 'Abandonada antes de ser enviada',
@@ -107,6 +110,7 @@ const ptBr = {
       signature: 'Os poderes mudaram, e não se sabe se antes ou depois de uma assinatura',
       conditional: 'Uma assinatura depende de uma condição que um revisor precisa confirmar',
     },
+    unconfirmed: 'Não assine por enquanto.',
     changed: 'Os poderes mudaram depois da decisão: não assine por enquanto.',
     automatic:
       'Não assine por enquanto. A conferência continua sozinha, e as assinaturas informadas ficam guardadas.',
@@ -176,6 +180,9 @@ const english: OrderWording = {
   partnerDown: (partner) => `The ${partner ?? 'partner'} system is not responding`,
   partnerDownDetail:
     'This is a technical failure, not a refusal. The order is decided as soon as the system is back.',
+  unconfirmed: 'A record that this order needs must be confirmed after a restore',
+  unconfirmedDetail:
+    "A database restore undid the record's latest change. Ask an administrator to enter it again or confirm the record (lastro mandates unconfirmed). The order waits until then.",
   reviewDetail: 'A second person must review it. The order is then decided again.',
   cancelled: (when) => `Cancelled on ${when}`,
   abandoned: 'Abandoned before it was processed',
@@ -208,6 +215,7 @@ const english: OrderWording = {
       signature: 'The powers have changed, and it is not known whether before or after a signature',
       conditional: 'A signature depends on a condition that a reviewer must confirm',
     },
+    unconfirmed: 'Do not sign for now.',
     changed: 'The powers changed after the decision: do not sign for now.',
     automatic: 'Do not sign for now. The check continues by itself, and reported signatures are kept.',
     upgraded:

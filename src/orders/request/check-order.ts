@@ -6,6 +6,7 @@ import {
   type PartnerResult,
   type Partners,
   PartnerUnavailable,
+  RecordUnconfirmed,
   type ReferenceData,
 } from '../../partners/partners.ts';
 import { openFairThreads } from '../../platform/fair-threads.ts';
@@ -147,8 +148,20 @@ export const refused = (violations: { pointer: string; message: string }[], omit
   );
 
 /** Converts PartnerUnavailable into an HTTP problem. Other errors are returned unchanged. */
-export const partnerProblem = (error: unknown): unknown =>
-  error instanceof PartnerUnavailable ? partnerUnavailableProblem(error.partner, error.retryAfterMs) : error;
+export const partnerProblem = (error: unknown): unknown => {
+  if (error instanceof RecordUnconfirmed) return unconfirmedProblem();
+  return error instanceof PartnerUnavailable
+    ? partnerUnavailableProblem(error.partner, error.retryAfterMs)
+    : error;
+};
+
+/** Builds the HTTP error for a request that depends on a record whose latest change a restore undid. */
+export const unconfirmedProblem = (): Problem =>
+  new Problem(
+    'partner-unavailable',
+    'A restore undid a change to a record that this request needs. Nothing was stored. An administrator must enter the change again or confirm the record; see `lastro mandates unconfirmed`.',
+    { headers: { 'retry-after': '2' }, members: { reason: 'unconfirmed_mandate' } },
+  );
 
 /**
  * Builds the HTTP error (`partner-unavailable`) that tells a client which partner is down and when to retry.

@@ -13,7 +13,7 @@ import { applyEvent } from '../lifecycle/apply-event.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
 import { type Cause, causes } from '../lifecycle/recheck-rules.ts';
 import type { Actor } from '../model.ts';
-import { partnerUnavailableProblem } from '../request/check-order.ts';
+import { partnerUnavailableProblem, unconfirmedProblem } from '../request/check-order.ts';
 import { type LoadedOrder, loadOrder } from '../store.ts';
 import { type ReportedSignature, readSignatures } from './check-signatures.ts';
 import { finishRecheck, retryRecheck } from './recheck-queue.ts';
@@ -104,16 +104,18 @@ const missingPartner = ({ facts, signatures }: Gathered): PartnerName | undefine
 const awaitSource = async (
   deps: RevalidationDeps,
   tx: Tx,
-  signing: SigningRow,
+  { before: signing, facts: { cause } }: Gathered,
   actor: Actor,
 ): Promise<void> => {
   if (signing.markedAt === null) return;
   await retryRecheck(tx, signing);
-  if (signing.state === 'signed' || signing.hold?.reason === 'source_unavailable') return;
+  const isHeld = signing.hold?.reason === 'source_unavailable' && signing.hold.cause === cause;
+  if (signing.state === 'signed' || isHeld) return;
 
   const { verdict = 'quorum', failureReason = null, isFromUpgrade } = signing.hold ?? {};
   const hold = {
     reason: 'source_unavailable',
+    ...(cause && { cause }),
     verdict,
     failureReason,
     questions: [],
@@ -152,7 +154,7 @@ const commit = async (
   const isIncomplete = decision.parties.some(({ reasons }) => reasons.includes('source_unavailable'));
   const down = missingPartner(gathered) ?? (isIncomplete ? 'powers' : undefined);
   if (down) {
-    await awaitSource(deps, tx, before, actor);
+    await awaitSource(deps, tx, gathered, actor);
     return down;
   }
   await finishRecheck(tx, before);
@@ -213,6 +215,6 @@ export const revalidate = async (
       : 'done';
     if (result === 'stale') continue;
     if (result === 'done' || causes[cause].runs === 'queued') return;
-    throw partnerUnavailableProblem(result);
+    throw gathered?.facts.cause ? unconfirmedProblem() : partnerUnavailableProblem(result);
   }
 };

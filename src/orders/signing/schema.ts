@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 import { orderStates } from '../lifecycle/states.ts';
-import { failureReasons } from '../model.ts';
+import { failureReasons, waitCauses } from '../model.ts';
 import { holdReasons, signingStates, withdrawalCauses } from './state.ts';
 import { rejectionReasons } from './sufficiency.ts';
 
@@ -14,6 +14,11 @@ export const orderStateSchema = z
 export const signingStateSchema = z.enum(signingStates);
 
 export const holdReasonSchema = z.enum(holdReasons);
+
+export const waitCauseSchema = z
+  .enum(waitCauses)
+  .optional()
+  .describe('No partner is down: a restore undid a change to a mandate. See `lastro mandates unconfirmed`.');
 
 const withdrawal = {
   cause: z.enum(withdrawalCauses),
@@ -52,6 +57,7 @@ export const signingSchema = z
     hold: z
       .object({
         reason: holdReasonSchema,
+        cause: waitCauseSchema,
         since: instant,
         questions: z
           .array(z.object({ party: z.int(), fact: z.string(), text: z.string() }))

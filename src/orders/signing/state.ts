@@ -3,7 +3,7 @@ import type { Verdict } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { conflict } from '../conflicts.ts';
 import type { OrderState } from '../lifecycle/states.ts';
-import type { FailureReason } from '../model.ts';
+import type { FailureReason, WaitCause } from '../model.ts';
 
 /** The signing states of an order with a quorum. All but the first are final. */
 export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'expired'] as const;
@@ -38,6 +38,7 @@ export const upgradeFactPrefix = 'upgrade:';
  */
 export type StoredHold = {
   reason: HoldReason;
+  cause?: WaitCause;
   since: string;
   verdict: Verdict;
   failureReason: FailureReason | null;

@@ -64,6 +64,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
     outdated,
     hold: hold && {
       reason: hold.reason,
+      ...(hold.cause && { cause: hold.cause }),
       since: new Date(hold.since).toISOString(),
       questions: [...hold.questions],
       ...(hold.conditionalSigners && { conditionalSigners: [...hold.conditionalSigners] }),

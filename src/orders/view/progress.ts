@@ -14,6 +14,7 @@ export const progressSchema = z
       .array(z.array(signerSchema))
       .describe('Sets of people, any one of which completes the order: at most five, the smallest first.'),
     missingText: z.string().nullable().describe('`missing` in Portuguese, such as "Ana e (Bruno ou Carla)".'),
+    remindedAt: z.string().optional().describe('The last reminder, while the order awaits signatures.'),
   })
   .meta({ title: 'SigningProgress' });
 
@@ -22,7 +23,7 @@ export type Progress = z.output<typeof progressSchema>;
 /** A party whose signatures are not sufficient yet: whom it asks to sign, and the sets that would complete it. */
 type OpenParty = { signers: Signer[]; sets: string[][] | null };
 
-export type ProgressRow = { signed: Signer[]; open: OpenParty[] | null };
+export type ProgressRow = { signed: Signer[]; open: OpenParty[] | null; remindedAt?: string | null };
 
 /** SQL for the `ProgressRow` of `order_states e`. It reads a decision only while the order may be signed. */
 export const progressSql = `CASE WHEN e.signing_state IS NOT NULL THEN json_build_object(
@@ -34,7 +35,9 @@ export const progressSql = `CASE WHEN e.signing_state IS NOT NULL THEN json_buil
         'signers', ARRAY(SELECT json_build_object('id', q.pessoa_id, 'name', q.nome) FROM participantes q
           WHERE q.envelope_id = p.envelope_id AND q.parte = p.parte AND q.signatario))
       FROM partes p WHERE p.envelope_id = e.envelope_id AND (p.conferencia->>'sufficient')::boolean IS NOT TRUE
-      ORDER BY p.parte) END
+      ORDER BY p.parte) END,
+    'remindedAt', CASE WHEN e.state = 'awaiting_signatures' THEN (SELECT max(v.data_evento) FROM eventos_envelope v
+      WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'reminded') END
   ) END`;
 
 const maxListed = 5;
@@ -88,7 +91,7 @@ const inWords = (sets: readonly Signer[][]): string => {
 };
 
 /** Says who has signed an order with a quorum, and who is missing. */
-export const progressOf = ({ signed, open }: ProgressRow, isSigned: boolean): Progress => {
+export const progressOf = ({ signed, open, remindedAt }: ProgressRow, isSigned: boolean): Progress => {
   const people = new Map(open?.flatMap(({ signers }) => signers).map((person) => [person.id, person]));
   const sets = completions(open ?? [])
     .map((set) => [...set].flatMap((id) => people.get(id) ?? []).sort(byName))
@@ -106,5 +109,6 @@ export const progressOf = ({ signed, open }: ProgressRow, isSigned: boolean): Pr
     needed: signed.length + smallest.length,
     missing: sets.slice(0, maxListed),
     missingText: inWords(sets),
+    ...(remindedAt && { remindedAt: new Date(remindedAt).toISOString() }),
   };
 };

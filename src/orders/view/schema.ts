@@ -10,6 +10,7 @@ import {
   signingMessages,
   signingSchema,
   signingStateSchema,
+  waitCauseSchema,
 } from '../signing/schema.ts';
 import { draftExample, messagesExample, orderExample, summaryExample } from './examples.ts';
 import { progressSchema } from './progress.ts';
@@ -172,6 +173,7 @@ const partySchema = z
 const order = orderSummary.extend({
   waiting: waiting
     .extend({
+      cause: waitCauseSchema,
       since: instant,
       attempts: z.int(),
       nextAttemptAt: instant.nullable().describe('null while the order waits for a review.'),
@@ -314,7 +316,7 @@ export const messagePageSchema = z
 
 export const simulationSchema = order
   .pick({ verdict: true, failureReason: true, presentation: true, parties: true })
-  .extend({ waiting: waiting.nullable() })
+  .extend({ waiting: waiting.extend({ cause: waitCauseSchema }).nullable() })
   .meta({
     title: 'Simulation',
     examples: [

@@ -11,6 +11,7 @@ import {
   type OrderDecision,
   type OrderTerms,
   secondsToNextAttempt,
+  waitCauses,
 } from '../model.ts';
 import { groundsOf } from '../presentation/grounds.ts';
 import { signingUrlOf } from '../presentation/notices.ts';
@@ -177,14 +178,16 @@ const maxOthers = 1_000;
 const waitingOf = (row: WholeRow): OrderView['waiting'] => {
   const { wait_reason: reason, tentativas: attempts, data_atualizacao: tried } = row;
   if (reason === null) return null;
-  const since = row.eventos.findLast(({ type }) => type === 'waiting' || type === 'held')?.at ?? tried;
+  const began = row.eventos.findLast(({ type }) => type === 'waiting' || type === 'held');
+  const cause = waitCauses.find((one) => one === began?.detail['cause']);
   const next = tried.getTime() + secondsToNextAttempt(attempts - 1) * 1_000;
   return {
     reason,
     partner: row.parceiro_esperado,
+    ...(cause && { cause }),
     attempts,
     others: row.outras,
-    since: new Date(since).toISOString(),
+    since: new Date(began?.at ?? tried).toISOString(),
     nextAttemptAt: reason === 'waiting_partner' ? new Date(next).toISOString() : null,
   };
 };

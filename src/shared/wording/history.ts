@@ -67,6 +67,8 @@ export const eventWords = ({ type, who, signer, detail }: Event): string | undef
   const reason = text('reason');
 
   if (type === 'decided') return verdicts[text('verdict')] ?? 'O prazo terminou sem decisão';
+  if (text('cause') === 'unconfirmed_mandate')
+    return 'Aguarda a confirmação de um cadastro, após uma restauração';
   if (type === 'held') return holds[reason] ?? 'Suspensa';
   if (type === 'waiting')
     return reason === 'needs_review'

@@ -18,6 +18,7 @@ import { ChangeDocuments } from './change-documents.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
 import { OpenOrders } from './open-orders.tsx';
 import { RecordPreview } from './preview.tsx';
+import { CorrectButton } from './rejected.tsx';
 import './companies.css';
 
 const route = getRouteApi('/empresas/alteracoes/$changeId');
@@ -67,10 +68,11 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
       </Notice>
     );
   const [first] = records;
+  const ending = decidedBy?.id === change.author.id ? 'Retirada' : 'Recusada';
   return (
     <Notice
       tone={status === 'approved' ? 'good' : 'off'}
-      title={`${status === 'approved' ? 'Aprovada' : 'Encerrada sem efeito'} por ${decidedBy?.name ?? decidedBy?.id}`}
+      title={`${status === 'approved' ? 'Aprovada' : ending} por ${decidedBy?.name ?? decidedBy?.id}`}
     >
       <p>{[decidedAt && instantInWords(decidedAt), note].filter(Boolean).join(': ')}</p>
       {status === 'approved' && first?.kind === 'companies' && (
@@ -120,6 +122,11 @@ const Decision = ({ change }: { change: MandateChange }) => {
       }
     >
       <Standing change={change} isOwn={isOwn} />
+      {status === 'rejected' && may('mandates:write') && (
+        <div className="actions">
+          <CorrectButton change={change} />
+        </div>
+      )}
       <BackToFirstSteps />
       {approve.problem && <ProblemNotice problem={approve.problem} />}
       <Facts
@@ -142,7 +149,7 @@ const Decision = ({ change }: { change: MandateChange }) => {
           onConfirm={() => void reject.run()}
           onClose={() => setNote(undefined)}
         >
-          <p>O cadastro fica como está.</p>
+          <p>O cadastro fica como está.{!isOwn && ' Quem propôs verá a justificativa e poderá corrigir.'}</p>
           <AreaField
             label="Justificativa"
             required={false}

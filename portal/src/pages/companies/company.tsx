@@ -1,6 +1,6 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
-import type { CompanyMandate } from '../../../../src/client/openapi.ts';
+import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
 import { date, day, document, isoDay, money, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents, useUpload } from '../../parts/documents.tsx';
@@ -14,6 +14,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { stateWords } from '../../words/order-state.ts';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { NewGrantButton } from './editor/grant.tsx';
@@ -22,6 +23,7 @@ import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
 import { missingOf } from './missing-documents.ts';
 import { Approvals, Representatives } from './record-sections.tsx';
+import { RejectedChanges } from './rejected.tsx';
 import { SigningTable } from './signing-table.tsx';
 import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
 import { lapseWords } from './words/findings.ts';
@@ -146,6 +148,7 @@ const Notices = ({ view, isOtherDay }: { view: CompanyMandate; isOtherDay: boole
       {record.active === false && (
         <Notice tone="off" title="Cadastro encerrado: ninguém assina por esta empresa" />
       )}
+      <RejectedChanges cnpj={record.cnpj} />
       {pendingChanges.map((changeId) => (
         <Notice key={changeId} tone="warn" title="Há uma alteração à espera de aprovação">
           <Link to="/empresas/alteracoes/$changeId" params={{ changeId }}>
@@ -225,13 +228,6 @@ const CompanyDocuments = ({
   );
 };
 
-const outcomes = {
-  quorum: { tone: 'good', word: 'Com quórum' },
-  no_quorum: { tone: 'bad', word: 'Sem quórum' },
-  open: { tone: 'warn', word: 'Em análise' },
-  closed: { tone: 'off', word: 'Encerrada' },
-} as const;
-
 const Orders = ({
   view: { orders, names, record },
   isClient,
@@ -278,10 +274,15 @@ const Orders = ({
             of: ({ amountCents }) => (amountCents === null ? 'Sem valor' : money(amountCents)),
           },
           {
-            name: 'Decisão',
-            of: ({ outcome }) => (
-              <StateWord tone={outcomes[outcome].tone}>{outcomes[outcome].word}</StateWord>
-            ),
+            name: 'Situação',
+            of: ({ state }) => {
+              const { tone, word, detail } = stateWords[state as OrderSummary['state']];
+              return (
+                <StateWord tone={tone} detail={detail}>
+                  {word}
+                </StateWord>
+              );
+            },
           },
           { name: 'Criada', className: 'soft', of: ({ createdAt }) => shortInstant(createdAt) },
         ]}

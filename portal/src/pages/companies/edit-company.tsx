@@ -33,6 +33,7 @@ import { useOffered } from './editor/offered.ts';
 import { openQuestions, withReservedActs } from './editor/reserved-acts.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
+import { type Rejected, RejectionNotice, useRejected } from './rejected.tsx';
 import { namesWith } from './words/phrases.ts';
 import { templateNames } from './words/rules.ts';
 import './companies.css';
@@ -45,14 +46,22 @@ export const EditCompanyPage = () => {
     when: cnpj !== undefined,
   });
   const templates = useApiQuery('GET /v1/mandates/templates');
+  const { rejected, ...change } = useRejected();
   const view = answer.data;
-  if (templates.data && (view || cnpj === undefined))
-    return <Editor key={`${cnpj} ${view?.version}`} view={view} templates={templates.data.items} />;
+  if (templates.data && change.isReady && (view || cnpj === undefined))
+    return (
+      <Editor
+        key={draftName(view, rejected)}
+        view={view}
+        templates={templates.data.items}
+        rejected={rejected}
+      />
+    );
   return (
     <Page title={cnpj ? 'Propor alteração' : 'Nova empresa'} above={companiesLink}>
       <QueryResult to={templates} waiting="Carregando as cláusulas">
         {() => (
-          <QueryResult to={answer} waiting="Carregando a empresa">
+          <QueryResult<unknown> to={change.isReady ? answer : change.answer} waiting="Carregando a empresa">
             {() => null}
           </QueryResult>
         )}
@@ -61,31 +70,42 @@ export const EditCompanyPage = () => {
   );
 };
 
-type Props = { view: CompanyMandate | undefined; templates: readonly MandateTemplate[] };
+type Props = {
+  view: CompanyMandate | undefined;
+  templates: readonly MandateTemplate[];
+  rejected: Rejected | undefined;
+};
 
-const useProposal = ({ view, templates }: Props) => {
+const draftName = (view: Props['view'], rejected: Props['rejected']): string =>
+  rejected
+    ? `correção ${rejected.id} ${rejected.correction.version}`
+    : `cadastro ${view?.record.cnpj} ${view?.version}`;
+
+const useProposal = ({ view, templates, rejected }: Props) => {
   const { call } = useDesk();
   const navigate = useNavigate();
   const { cnpj } = useSearch({ strict: false });
   const tables = useMemo(() => tablesOf(templates), [templates]);
+  const opened = (rejected?.correction.content as MandateCompany | undefined) ?? view?.record;
   const initial = () => ({
-    form: view ? formOf(tables, view.record) : newForm(tables, cnpj),
-    reason: '',
-    proof: '',
+    form: opened ? formOf(tables, opened) : newForm(tables, cnpj),
+    reason: rejected?.reason ?? '',
+    proof: rejected?.document ? `sha256:${rejected.document.sha256}` : '',
   });
-  const { state, setState, forget, wasRestored } = useDraft(
-    `cadastro ${view?.record.cnpj} ${view?.version}`,
-    initial,
-  );
+  const { state, setState, forget, wasRestored } = useDraft(draftName(view, rejected), initial);
   const [isRestored, setRestored] = useState(wasRestored);
   const typed = recordOf(tables, state.form);
-  const offered = useOffered(typed.cnpj, view?.documents ?? [], templates);
+  const offered = useOffered(
+    typed.cnpj,
+    view?.documents ?? (rejected?.document ? [rejected.document] : []),
+    templates,
+  );
   const record = withReservedActs(typed, state.form, offered);
 
   const send = useChange(async () => {
     const body = {
       records: { companies: [record] },
-      basedOn: { [record.cnpj]: view?.version ?? 0 },
+      basedOn: { [record.cnpj]: (rejected?.correction ?? view)?.version ?? 0 },
       reason: state.reason,
       document: state.proof || addedFile(view?.record, record),
     };
@@ -133,11 +153,12 @@ const addedFile = (before: MandateCompany | undefined, { instruments = [] }: Man
     (one) => one.document && !before?.instruments?.some((old) => old.document === one.document),
   )?.document;
 
-const Editor = ({ view, templates }: Props) => {
+const Editor = ({ view, templates, rejected }: Props) => {
   const { form, reason, proof, tables, record, offered, send, submit, violations, change, discard } =
     useProposal({
       view,
       templates,
+      rejected,
     });
   const [shown, show] = useState(record.instruments?.find((one) => one.document)?.document);
   const choices = choicesOf(record, offered);
@@ -159,6 +180,7 @@ const Editor = ({ view, templates }: Props) => {
             actions={<MoreFields {...own} of="Empresa" />}
             panel={<Proposal record={record} shown={shown} busy={send.busy} />}
           >
+            {rejected && <RejectionNotice change={rejected} />}
             {discard && <RestoredDraft onDiscard={discard} />}
             <Refusal problem={send.problem} violations={violations} isNew={!view} />
             <RowFields {...own} />

@@ -79,7 +79,9 @@ export const OrderPage = () => {
       </div>
       <Redone order={order} />
       <Progress order={order} />
-      {order.waiting?.reason === 'waiting_partner' && <Inquiries order={order} waiting={order.waiting} />}
+      {order.waiting?.reason === 'waiting_partner' && !order.waiting.cause && (
+        <Inquiries order={order} waiting={order.waiting} />
+      )}
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}

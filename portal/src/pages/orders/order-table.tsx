@@ -63,7 +63,16 @@ export const OrderTable = ({
       pick={pick}
       columns={[
         { name: 'Empresa e ato', of: (order) => <Company order={order} act={nameOf(order.power)} /> },
-        { name: 'Contrato', className: 'contract', of: ({ contractId }) => contractId ?? '–' },
+        {
+          name: 'Contrato',
+          className: 'contract',
+          of: ({ contractId, createdAt }) => (
+            <>
+              {contractId ?? '–'}
+              <small className="since-below">{shortInstant(createdAt)}</small>
+            </>
+          ),
+        },
         {
           name: 'Valor (R$)',
           className: 'value number',

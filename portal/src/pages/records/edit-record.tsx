@@ -13,6 +13,7 @@ import { Page, Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
+import { type Rejected, RejectionNotice, useRejected } from '../companies/rejected.tsx';
 import { Part } from '../new-order/fields.tsx';
 import { RecordDifferences } from './differences.tsx';
 import { type FieldSpec, kindOfSlug, type RecordKind, recordKinds } from './kinds.ts';
@@ -50,13 +51,14 @@ export const EditRecordPage = () => {
     body: { cpf: key ?? '' },
     when: kind === 'people' && key !== undefined,
   });
+  const { rejected, ...change } = useRejected();
   if (!kind) return <Missing />;
   const own = kind === 'areas' ? areas : people;
   const source = catalog.data && key !== undefined && (kind === 'areas' || kind === 'people') ? own : catalog;
-  if (!catalog.data || !source.data)
+  if (!catalog.data || !source.data || !change.isReady)
     return (
       <Page title="Cadastro" above={<KindLink kind={kind} />}>
-        <QueryResult<unknown> to={source} waiting="Carregando o cadastro">
+        <QueryResult<unknown> to={change.isReady ? source : change.answer} waiting="Carregando o cadastro">
           {() => null}
         </QueryResult>
       </Page>
@@ -71,11 +73,21 @@ export const EditRecordPage = () => {
     if (disabled) return { version: 0, record: disabled };
     return known[kind].find(({ record }) => record.key === key);
   };
-  const loaded = find(catalog.data);
-  if (!loaded) return <Missing />;
-  const draftName = `cadastro ${kind} ${key} ${loaded.version}`;
+  const stored = find(catalog.data);
+  if (!stored) return <Missing />;
+  const loaded = rejected
+    ? { ...stored, version: rejected.correction.version, record: rejected.correction.content }
+    : stored;
+  const draftName = `cadastro ${kind} ${rejected?.id ?? key} ${loaded.version}`;
   return (
-    <Editor key={draftName} draftName={draftName} kind={kind} loaded={loaded} isNew={key === undefined} />
+    <Editor
+      key={draftName}
+      draftName={draftName}
+      kind={kind}
+      loaded={loaded}
+      isNew={key === undefined}
+      rejected={rejected}
+    />
   );
 };
 
@@ -112,17 +124,22 @@ const Editor = ({
   loaded,
   isNew,
   draftName,
+  rejected,
 }: {
   kind: RecordKind;
   loaded: Loaded;
   isNew: boolean;
   draftName: string;
+  rejected: Rejected | undefined;
 }) => {
   const { call } = useDesk();
   const navigate = useNavigate();
   const optionsOf = useOptions();
   const { key, newOne, parts } = recordKinds[kind];
-  const draft = useDraft(draftName, () => ({ values: valuesOf(kind, loaded.record), reason: '' }));
+  const draft = useDraft(draftName, () => ({
+    values: valuesOf(kind, loaded.record),
+    reason: rejected?.reason ?? '',
+  }));
   const { values, reason } = draft.state;
   const record = recordOf(kind, values);
   const records = { [kind]: [record] } as MandateRecords;
@@ -164,6 +181,7 @@ const Editor = ({
             />
           }
         >
+          {rejected && <RejectionNotice change={rejected} />}
           {send.problem?.type === 'conflict' ? (
             <Conflict isNew={isNew} />
           ) : (

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import type { OrderSummary } from '../../../../src/client/openapi.ts';
+import type { MandateChangeSummary, OrderSummary } from '../../../../src/client/openapi.ts';
 import type { Query } from '../../api/client.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { date, document, instantAfterVerb, isoDay, money, startOfDay } from '../../format.ts';
@@ -12,14 +12,20 @@ import { partyName } from '../../words/words.ts';
 import { CompanyLink, useIsClient } from '../companies/links.tsx';
 import { flowState, problemSentences } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
+import { type OrderSearch, orderQuery } from '../orders/order-query.ts';
 
 export type Task = { key: string; link: ReactNode; about: string; state: State };
 
-/** One list of the first screen. `more` links to the page that has all of it. */
+/** One list of the first screen. */
 export type TaskList = {
+  /** Its name in the URL that shows it whole. */
+  name: string;
   title: string;
+  /** What the list leaves out, if the title does not say. */
+  scope?: string;
   tasks: Task[];
-  more: ReactNode;
+  /** A link to another page, only if that page lists exactly these tasks. */
+  page?: ReactNode;
   /** Whether the server has more tasks than `tasks`. */
   isCut: boolean;
   queries: { isLoading: boolean; error: ApiProblem | null; refetch: () => unknown }[];
@@ -27,7 +33,6 @@ export type TaskList = {
 
 const longWaitDays = 3;
 const recentDays = 7;
-const limit = 50;
 
 const joined = (...parts: (string | false | null | undefined)[]): string => parts.filter(Boolean).join(' · ');
 
@@ -50,7 +55,7 @@ const orderTask = (
   state,
 });
 
-const useOrders = (query: Query<'GET /v1/orders'>) =>
+const useOrders = (query: Query<'GET /v1/orders'>, limit = 50) =>
   useApiQuery('GET /v1/orders', { query: { ...query, limit } });
 
 /** Reviews that this user may give. Those of their own orders and answers wait for somebody else. */
@@ -83,37 +88,46 @@ const useReviews = (): TaskList => {
   ];
 
   return {
+    name: 'revisar',
     title: 'Para você revisar',
     tasks,
-    more: <Link to="/revisao">Abrir a revisão</Link>,
     isCut: [orders, documents].some(({ data }) => data && data.total > data.items.length),
     queries: [orders, documents, ceilings],
   };
 };
+
+const changeLink = ({ id, subjects }: MandateChangeSummary) => (
+  <Link to="/empresas/alteracoes/$changeId" params={{ changeId: id }}>
+    {subjects[0]}
+    {subjects.length > 1 && ` e mais ${subjects.length - 1}`}
+  </Link>
+);
 
 const useChanges = (): TaskList[] => {
   const { may, person } = useDesk();
   const isClient = useIsClient();
   const [mayApprove, mayWrite] = [may('mandates:approve'), may('mandates:write')];
   const changes = useApiQuery('GET /v1/mandates/changes', { when: !isClient && (mayApprove || mayWrite) });
-  const { items = [], received = [], next = null } = changes.data ?? {};
-  const more = <Link to="/empresas">Abrir as empresas</Link>;
+  const { items = [], received = [], returned = [], next = null } = changes.data ?? {};
 
   const toApprove = items
     .filter(({ author }) => mayApprove && author.id !== person.id)
     .map(
-      ({ id, subjects, reason, author, proposedAt }): Task => ({
-        key: id,
-        link: (
-          <Link to="/empresas/alteracoes/$changeId" params={{ changeId: id }}>
-            {subjects[0]}
-            {subjects.length > 1 && ` e mais ${subjects.length - 1}`}
-          </Link>
-        ),
-        about: joined(reason, author.name ?? author.id),
-        state: { tone: 'warn', word: `proposta ${instantAfterVerb(proposedAt)}` },
+      (change): Task => ({
+        key: change.id,
+        link: changeLink(change),
+        about: joined(change.reason, change.author.name ?? change.author.id),
+        state: { tone: 'warn', word: `proposta ${instantAfterVerb(change.proposedAt)}` },
       }),
     );
+  const toCorrect = returned.map(
+    (change): Task => ({
+      key: change.id,
+      link: changeLink(change),
+      about: joined(change.note, change.decidedBy?.name ?? change.decidedBy?.id),
+      state: { tone: 'bad', word: `recusada ${instantAfterVerb(change.decidedAt ?? change.proposedAt)}` },
+    }),
+  );
   const toRead = (mayWrite ? received : []).map(
     ({ cnpj, company, name, sha256, uploadedAt }): Task => ({
       key: `${cnpj} ${sha256}`,
@@ -124,28 +138,57 @@ const useChanges = (): TaskList[] => {
   );
 
   return [
-    { title: 'Para você aprovar', tasks: toApprove, more, isCut: next !== null, queries: [changes] },
-    { title: 'Documentos enviados pelas empresas', tasks: toRead, more, isCut: false, queries: [] },
+    { name: 'corrigir', title: 'Suas alterações recusadas', tasks: toCorrect, isCut: false, queries: [] },
+    {
+      name: 'aprovar',
+      title: 'Para você aprovar',
+      tasks: toApprove,
+      isCut: next !== null,
+      queries: [changes],
+    },
+    {
+      name: 'documentos',
+      title: 'Documentos enviados pelas empresas',
+      tasks: toRead,
+      isCut: false,
+      queries: [],
+    },
   ];
 };
 
-const useStopped = (): TaskList => {
+/** The orders that the order list shows for `search`, and the link to that list. */
+const useOrderList = (search: OrderSearch) => {
+  const found = useOrders(orderQuery(search));
+
+  return {
+    orders: found.data?.items ?? [],
+    page: (
+      <Link to="/ordens" search={search}>
+        Ver na lista de ordens
+      </Link>
+    ),
+    isCut: Boolean(found.data?.next),
+    queries: [found],
+  };
+};
+
+const withState = (order: OrderSummary): Task => orderTask(order, orderState(order));
+
+const useHeld = (): TaskList => {
+  const { orders, ...list } = useOrderList({ visao: 'suspensas' });
+  return { ...list, name: 'suspensas', title: 'Ordens suspensas', tasks: orders.map(withState) };
+};
+
+const useTroubledOrders = (): TaskList => {
   const queries = [
-    useOrders({ state: 'on_hold' }),
     useOrders({ state: 'outdated' }),
     useOrders({ contradicted: 'true', updatedSince: daysAgo(recentDays) }),
   ];
 
   return {
-    title: 'Ordens suspensas ou com problema',
-    tasks: queries
-      .flatMap(({ data }) => data?.items ?? [])
-      .map((order) => orderTask(order, orderState(order))),
-    more: (
-      <Link to="/ordens" search={{ visao: 'suspensas' }}>
-        Ver as suspensas
-      </Link>
-    ),
+    name: 'problemas',
+    title: 'Ordens com problema',
+    tasks: queries.flatMap(({ data }) => data?.items ?? []).map(withState),
     isCut: queries.some(({ data }) => data?.next),
     queries,
   };
@@ -153,7 +196,7 @@ const useStopped = (): TaskList => {
 
 /** The user's recent orders without a quorum, unless they have placed the same order again. */
 const useRefused = (): TaskList => {
-  const mine = useOrders({ mine: 'true', from: daysAgo(recentDays) });
+  const mine = useOrders({ mine: 'true', from: daysAgo(recentDays - 1) }, 200);
   const orders = mine.data?.items ?? [];
   const subjectOf = ({ requester, power, contractId }: OrderSummary): string =>
     joined(requester.document, power, contractId);
@@ -162,39 +205,31 @@ const useRefused = (): TaskList => {
   );
 
   return {
+    name: 'sem-quorum',
     title: 'Suas ordens sem quórum',
-    tasks: latest
-      .filter(({ state }) => state === 'refused')
-      .map((order) => orderTask(order, orderState(order))),
-    more: (
-      <Link to="/ordens" search={{ visao: 'sem-quorum' }}>
-        Ver as ordens sem quórum
-      </Link>
-    ),
+    scope: `nos últimos ${recentDays} dias, sem as refeitas`,
+    tasks: latest.filter(({ state }) => state === 'refused').map(withState),
     isCut: Boolean(mine.data?.next),
     queries: [mine],
   };
 };
 
 const useLongWaiting = (): TaskList => {
-  const found = useOrders({ state: 'awaiting_signatures', to: daysAgo(longWaitDays - 1) });
-  const taskOf = (order: OrderSummary): Task =>
-    orderTask(
-      order,
-      { tone: 'warn', word: `criada ${instantAfterVerb(order.createdAt)}` },
-      { note: progressWords(order) },
-    );
+  const { orders, ...list } = useOrderList({ visao: 'assinatura', ate: daysAgo(longWaitDays)?.slice(0, 10) });
+  const taskOf = (order: OrderSummary): Task => {
+    if (order.state !== 'awaiting_signatures') return withState(order);
+
+    const remindedAt = order.progress?.remindedAt;
+    const word = `criada ${instantAfterVerb(order.createdAt)}`;
+    const detail = remindedAt && `lembrete ${instantAfterVerb(remindedAt)}`;
+    return orderTask(order, { tone: 'warn', word, detail }, { note: progressWords(order) });
+  };
 
   return {
+    ...list,
+    name: 'assinatura',
     title: `Esperam assinatura há ${longWaitDays} dias ou mais`,
-    tasks: (found.data?.items ?? []).toReversed().map(taskOf),
-    more: (
-      <Link to="/ordens" search={{ visao: 'assinatura', ate: daysAgo(longWaitDays)?.slice(0, 10) }}>
-        Ver na lista de ordens
-      </Link>
-    ),
-    isCut: Boolean(found.data?.next),
-    queries: [found],
+    tasks: orders.toReversed().map(taskOf),
   };
 };
 
@@ -205,6 +240,7 @@ const useLapses = (): TaskList => {
   const { items = [], day: today = '', next = null } = found.data ?? {};
 
   return {
+    name: 'vencimentos',
     title: 'Poderes que vencem em 30 dias',
     tasks: items.map(({ company, kind, ref, what, day, losesQuorum }) => ({
       key: joined(day, company?.cnpj, kind, ref),
@@ -219,7 +255,7 @@ const useLapses = (): TaskList => {
         word: `${day < today ? 'venceu em' : 'vale até'} ${date(day)}`,
       },
     })),
-    more: <Link to="/empresas/pendencias">Ver as pendências</Link>,
+    page: <Link to="/empresas/pendencias">Ver as pendências</Link>,
     isCut: next !== null,
     queries: [found],
   };
@@ -229,6 +265,7 @@ const useTroubledFlows = (): TaskList => {
   const flows = useFlows();
 
   return {
+    name: 'dados',
     title: 'Cargas e pipelines com problema',
     tasks: (flows.data?.items ?? [])
       .filter(({ problems }) => problems.length > 0)
@@ -241,7 +278,6 @@ const useTroubledFlows = (): TaskList => {
         about: joined(...problemSentences(flow)),
         state: flowState(flow),
       })),
-    more: <Link to="/dados">Abrir as cargas e pipelines</Link>,
     isCut: false,
     queries: [flows],
   };
@@ -252,7 +288,8 @@ export const useTaskLists = (): TaskList[] => [
   useReviews(),
   ...useChanges(),
   useTroubledFlows(),
-  useStopped(),
+  useHeld(),
+  useTroubledOrders(),
   useRefused(),
   useLongWaiting(),
   useLapses(),

@@ -1,5 +1,6 @@
 import { EmptyState } from '@mantine/core';
 import IconCircleCheck from '@tabler/icons-react/icons/IconCircleCheck';
+import { getRouteApi, Link } from '@tanstack/react-router';
 import { count } from '../../format.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
@@ -13,10 +14,13 @@ import { type TaskList, useTaskLists } from './tasks.tsx';
 import { Unsent } from './unsent.tsx';
 import './today.css';
 
+const route = getRouteApi('/hoje');
+
 const maxShown = 5;
 
 /** The first screen: what needs this user today. */
 export const TodayPage = () => {
+  const { lista } = route.useSearch();
   const setup = useSetup();
   const lists = useTaskLists();
   const unsent = useUnsent();
@@ -25,6 +29,21 @@ export const TodayPage = () => {
   const failed = queries.find(({ error }) => error);
   const shown = isLoading ? [] : lists.filter(({ tasks }) => tasks.length > 0);
 
+  const whole = shown.find(({ name }) => name === lista);
+  if (whole)
+    return (
+      <Page
+        title="Hoje"
+        above={
+          <Link to="/hoje" activeOptions={{ exact: true }}>
+            Tudo o que precisa de você
+          </Link>
+        }
+      >
+        <Tasks {...whole} isWhole />
+      </Page>
+    );
+
   return (
     <Page title="Hoje" about="O que precisa de você">
       {failed?.error && <ProblemNotice problem={failed.error} retry={failed.refetch} />}
@@ -32,7 +51,7 @@ export const TodayPage = () => {
       {setup && <FirstSteps setup={setup} />}
       {unsent.drafts.length > 0 && <Unsent {...unsent} />}
       {shown.map((list) => (
-        <Tasks key={list.title} {...list} />
+        <Tasks key={list.name} {...list} isWhole={false} />
       ))}
       {!isLoading && !failed && !setup && shown.length + unsent.drafts.length === 0 && (
         <EmptyState
@@ -51,7 +70,7 @@ export const TodayPage = () => {
   );
 };
 
-const Tasks = ({ title, tasks, more, isCut }: TaskList) => (
+const Tasks = ({ name, title, scope, tasks, page, isCut, isWhole }: TaskList & { isWhole: boolean }) => (
   <section className="tasks" aria-label={title}>
     <div className="section-head">
       <h2>
@@ -59,12 +78,20 @@ const Tasks = ({ title, tasks, more, isCut }: TaskList) => (
         <small>
           {count(tasks.length)}
           {isCut && '+'}
+          {scope && ` ${scope}`}
         </small>
       </h2>
-      <span className="link">{more}</span>
+      <span className="link">
+        {page ??
+          (!isWhole && tasks.length > maxShown && (
+            <Link to="/hoje" search={{ lista: name }}>
+              Ver a lista inteira
+            </Link>
+          ))}
+      </span>
     </div>
     <ul>
-      {tasks.slice(0, maxShown).map(({ key, link, about, state }) => (
+      {tasks.slice(0, isWhole ? undefined : maxShown).map(({ key, link, about, state }) => (
         <li key={key}>
           <strong>{unbroken(link)}</strong>
           <span className="soft">{unbroken(about)}</span>
@@ -74,6 +101,6 @@ const Tasks = ({ title, tasks, more, isCut }: TaskList) => (
         </li>
       ))}
     </ul>
-    {tasks.length > maxShown && <p className="faint">E mais {count(tasks.length - maxShown)}.</p>}
+    {!isWhole && tasks.length > maxShown && <p className="faint">E mais {count(tasks.length - maxShown)}.</p>}
   </section>
 );

@@ -197,7 +197,7 @@ export type Offered = {
   readonly templates: readonly MandateTemplate[];
   readonly powers: readonly Option[];
   readonly channels: readonly Option[];
-  readonly documents: readonly MandateDocument[];
+  readonly documents: readonly Pick<MandateDocument, 'sha256' | 'name'>[];
 };
 
 /** Removes empty and duplicate options. The first option with each value is kept. */

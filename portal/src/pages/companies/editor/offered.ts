@@ -26,7 +26,7 @@ const withBundles = (powers: readonly Option[]): Option[] => [
 /** Loads the option lists of the form's fields, and returns them with a function that uploads a document. */
 export const useOffered = (
   cnpj: string,
-  stored: readonly MandateDocument[],
+  stored: Offered['documents'],
   templates: readonly MandateTemplate[] = [],
 ): Offered & Pick<Editing, 'upload'> => {
   const { call, may } = useDesk();

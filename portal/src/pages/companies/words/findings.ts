@@ -5,8 +5,8 @@ import type { CompanyMandate, MandatePreview } from '../../../../../src/client/o
 import type { Names } from '../../../../../src/shared/wording/mandates.ts';
 import { upperFirst } from '../../../words/words.ts';
 
-export const lapseWords = ({ kind, name, role }: CompanyMandate['lapses'][number]): string =>
-  ({ term: `Mandato de ${name} (${role})`, rule: `Regra ${name}`, approval: upperFirst(name) })[kind];
+export const lapseWords = ({ kind, name, role, what = name }: CompanyMandate['lapses'][number]): string =>
+  ({ term: `Mandato de ${name} (${role})`, rule: what, approval: upperFirst(name) })[kind];
 
 const findings: Names = {
   band_gap: 'Há uma faixa de valor que nenhuma regra cobre.',

@@ -1,0 +1,46 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { eventually } from '../../../test/services/desk.ts';
+import { cnpjNumber } from '../../../test/services/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
+import { company } from '../../../test/services/sample-company.ts';
+import type { OrderView } from '../../orders/view/view.ts';
+import { recheckOrdersOf } from './unconfirmed.ts';
+
+let desk: MandatesDesk;
+beforeAll(async () => {
+  desk = await openMandatesDesk();
+});
+afterAll(() => desk.close());
+
+const markUnconfirmed = (kind: string, key: string) =>
+  desk.db.query("INSERT INTO unconfirmed_mandates VALUES ($1, $2, 'lost', now())", [kind, key]);
+
+const expectTrueCause = ({ presentation: { headline, details } }: Pick<OrderView, 'presentation'>): void => {
+  expect(headline).toBe('Um cadastro desta ordem precisa ser confirmado após uma restauração');
+  expect(details.join(' ')).toContain('lastro mandates unconfirmed');
+  expect(details.join(' ')).not.toMatch(/sozinha|fazer nada/);
+};
+
+it('an order that waits for an unconfirmed mandate gives that cause and the next step', async () => {
+  const cnpj = cnpjNumber(1);
+  const options = { as: await desk.own() };
+  await desk.apply({ companies: [company(1)] });
+  const { orderKey, areaId, platform, signatureMethod, power, amountCents } = await desk.orderFor(cnpj);
+  const requester = { type: 'company', document: cnpj };
+  const body = { areaId, platform, signatureMethod, power, amountCents, requester };
+  const simulate = () => desk.call<OrderView>('POST', '/v1/orders/simulate', { ...options, body });
+
+  await markUnconfirmed('companies', cnpj);
+  await eventually('the guard to see the record', async () => (await simulate()).body.waiting ?? undefined);
+  expectTrueCause((await simulate()).body);
+
+  const waiting = await desk.orderFor(cnpj);
+  expectTrueCause(waiting);
+  expect(waiting.waiting).toMatchObject({ reason: 'waiting_partner', cause: 'unconfirmed_mandate' });
+
+  await recheckOrdersOf(desk.db, [{ kind: 'companies', key: cnpj }]);
+  expectTrueCause(await desk.until(orderKey, ({ hold }) => hold === 'source_unavailable', options));
+
+  await markUnconfirmed('areas', areaId);
+  expect(await simulate()).toMatchObject({ status: 503, body: { reason: 'unconfirmed_mandate' } });
+});
