@@ -1,8 +1,10 @@
+import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
+import { configuredStoreUrl } from '../../platform/store/configured-store.ts';
 import { runBackup } from '../backup.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { listBaseBackups } from '../base-backup.ts';
@@ -47,6 +49,7 @@ Examples:
           `${taken.id}: ${Math.round(taken.bytes / 1e6)} MB in ${store.url}`,
         );
       });
+      noteFolderStore(context);
     });
   backup
     .command('list')
@@ -70,6 +73,16 @@ Examples:
     .option(...jsonOption)
     .addHelpText('after', '\nNeeds no database. Exit code 1 if anything is missing or damaged.')
     .action((options: Json & { system?: string; timeline?: number }) => verify(context, options));
+};
+
+/** Backups hold only the database. A bucket has its own replication, but a folder is lost with its disk. */
+const noteFolderStore = ({ config, stderr }: CliContext): void => {
+  const url = configuredStoreUrl(config());
+  if (!url.startsWith('file:')) return;
+
+  stderr.write(
+    `lastro: the lake, archived orders and documents are not in the backups: copy ${fileURLToPath(url)} to another disk too\n`,
+  );
 };
 
 const streamToStore = async ({ signal, stdout, stderr, config: configOf }: CliContext): Promise<void> => {
@@ -101,6 +114,7 @@ const verify = async (
   if (verdict.intact) await clearLoss(config, verdict).catch(() => {});
   else process.exitCode = 1;
   await writeOutput(context, json, verdict, verdictText(verdict));
+  noteFolderStore(context);
 };
 
 /** Clears the alert `BackupLost`, if the database is running and the verified backups belong to it. */

@@ -70,6 +70,9 @@ const runDrill = async (context: CliContext, options: DrillOptions, reconcile: R
   const lines = [
     `Restored to the present in ${recoverySeconds.toFixed(1)} s: ${read(drilled)}; ${loss}.`,
     ...(earlier ? [`Restored to ${earlier.at.toISOString()}: ${read(earlier)}.`] : []),
+    ...(lostSeconds > 0
+      ? ['To lose nothing after the last base backup, keep `lastro backup` running as a service.']
+      : []),
   ];
   await writeOutput(context, options.json, drilled, lines.join('\n'));
   if (lostSeconds > 0) process.exitCode = 1;
