@@ -69,7 +69,7 @@ it('a run with nothing due names --refill, which fetches a full list again on th
 
   const plan = await planPipeline({ ...fixture.deps, pipelines: [pipeline] }, pipeline, { refill: true });
   expect(plan.windows).toMatchObject([{ reason: 'again' }]);
-  expect(showRun(await fixture.run(pipeline, { refill: true }))).toContain('1 restated, 1 removed');
+  expect(showRun(await fixture.run(pipeline, { refill: true }))).toContain('2 new, 1 restated, 1 removed');
   expect(await stored('lista')).toEqual({ rows: corrected, windows: ['done'] });
 
   serve(first);

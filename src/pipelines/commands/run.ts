@@ -148,7 +148,8 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
   const asked = calls > 0 ? `${calls} calls, ` : '';
   if (state === 'skipped') return `  ${place}: ${asked}nothing new`;
   const notices = (report.notices ?? []).map((notice) => `\n    ${notice}`).join('');
-  return `  ${place}: ${asked}${records} records → ${added} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
+  // `added` counts versions, including the new version of each restated row.
+  return `  ${place}: ${asked}${records} records → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
 };
 
 /** The command that fetches again what a pipeline has already loaded. */

@@ -136,7 +136,7 @@ export const countWords: Record<string, string> = {
   documents: 'Documentos lidos',
   read: 'Ordens lidas',
   rows: 'Linhas gravadas',
-  added: 'Linhas novas',
+  added: 'Linhas novas ou alteradas',
   updated: 'Linhas alteradas',
   restated: 'Linhas alteradas',
   archived: 'Ordens arquivadas',
