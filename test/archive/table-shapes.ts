@@ -6,7 +6,7 @@ import type { AttributeValue, Item } from '../../src/archive/dynamodb/item.ts';
 export const [requester, lia, rui] = ['11222333000181', '52998224725', '39053344705'];
 const created = new Date('2024-06-09T10:00:00Z');
 
-type Plain = string | number | Set<string> | Plain[] | { [name: string]: Plain };
+export type Plain = string | number | Set<string> | Plain[] | { [name: string]: Plain };
 
 const attributeOf = (plain: Plain): AttributeValue => {
   if (typeof plain === 'string') return { S: plain };
@@ -15,7 +15,7 @@ const attributeOf = (plain: Plain): AttributeValue => {
   return Array.isArray(plain) ? { L: plain.map(attributeOf) } : { M: itemOf(plain) };
 };
 
-const itemOf = (plain: { [name: string]: Plain }): Item =>
+export const itemOf = (plain: { [name: string]: Plain }): Item =>
   Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, attributeOf(value)]));
 
 const text = (value: unknown): string => JSON.stringify(value, null, 1);

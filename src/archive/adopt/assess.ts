@@ -10,7 +10,8 @@ import { valueAt } from '../mapping/values.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import { doubtsOf } from './doubts.ts';
 import { overviewOf } from './example.ts';
-import { entriesIn, nowhere, placesIn } from './propose.ts';
+import { entriesIn, placesIn } from './places.ts';
+import { nowhere } from './propose.ts';
 
 const count = (counts: Record<string, number>, name: string): void => {
   counts[name] = (Object.hasOwn(counts, name) ? (counts[name] as number) : 0) + 1;
@@ -86,7 +87,8 @@ const mappingNotes = (
     }),
   );
   const absent = (places: object, maps: readonly Item[]): string[] =>
-    Object.entries<string | null>({ ...places })
+    Object.entries<string | string[] | null>({ ...places })
+      .flatMap(([name, place]) => [place].flat().map((each) => [name, each] as const))
       .filter(([, place]) => place && place !== nowhere && !maps.some((map) => valueAt(map, place)))
       .map(([name, place]) => `no sampled order has ${place}, the place of ${name}`);
   const fields = placesIn(entries).map(({ path }) => path);

@@ -1,15 +1,16 @@
 import type { Item } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
 import type { AttributeKey, TableMapping } from '../mapping/mapping.ts';
+import { customerDoubt, participantDoubt } from './ids.ts';
 import { attributeGuesses } from './names.ts';
-import { fitOf, nowhere, placesIn } from './propose.ts';
+import { fitOf, placesIn, valuesAt } from './places.ts';
+import { nowhere } from './propose.ts';
 
-type Doubts = Partial<Record<AttributeKey, string>>;
+type Doubts = Partial<Record<AttributeKey | 'cliente_participante_id', string>>;
 
 /** The keys whose values a receipt states. */
 const permanent = ['area_id', 'data_criacao'] as const;
 const correctable = [
-  'cliente_requisitante_id',
   'data_atualizacao',
   'status_ordem',
   'contrato_id',
@@ -20,7 +21,7 @@ const correctable = [
 ] as const;
 
 /** Says which keys of a proposed mapping rest on weak evidence, or were left for the operator to choose. */
-export const doubtsOf = (items: readonly Item[], { attributes }: TableMapping): Doubts => {
+export const doubtsOf = (items: readonly Item[], { attributes, participant }: TableMapping): Doubts => {
   const places = placesIn(items);
   const fitsBelow = (key: keyof typeof attributeGuesses, fit: number): boolean =>
     places.some((place) => place.path === attributes[key] && fitOf(place, key, attributeGuesses[key]) < fit);
@@ -34,6 +35,13 @@ export const doubtsOf = (items: readonly Item[], { attributes }: TableMapping): 
   const isFinal = 'it cannot be corrected after archiving';
   for (const key of permanent) if (fitsBelow(key, 3)) doubts[key] = `a guess; ${isFinal}`;
   for (const key of correctable) if (fitsBelow(key, 2)) doubts[key] = 'a guess from part of the name';
+
+  const { cliente_requisitante_id: customer, participantes, metadados_participante } = attributes;
+  const lists = valuesAt(items, participantes ?? metadados_participante);
+  const ofCustomer = customer === nowhere ? undefined : customerDoubt(items, customer);
+  const ofParticipant = participantDoubt(lists, participant?.cliente_participante_id);
+  if (ofCustomer) doubts.cliente_requisitante_id = ofCustomer;
+  if (ofParticipant) doubts.cliente_participante_id = ofParticipant;
 
   const [areas, amounts] = [candidates('area_id'), candidates('valor_reais')];
   if (attributes.area_id === nowhere && areas) doubts.area_id = `perhaps ${areas}; ${isFinal}`;

@@ -114,7 +114,7 @@ export const attributeGuesses: Readonly<Record<Exclude<AttributeKey, 'versao'>, 
   participantes: {
     shapes: [...lists, 'text'],
     name: whole(`(ids?|cpfs?|lista|cliente)?(${people}|parties|partes|envolvidos)(ids?|list|json)?`),
-    part: /participant|signer|signat[ao]r|assinante|parties|partes|recipients|envolvidos/,
+    part: /participant|signer|signat[ao]r|assinante|parties|partes|recipients|envolvidos|^(signatures|assinaturas)$/,
   },
   regras: {
     shapes: lists,
@@ -171,6 +171,14 @@ export const participantGuesses: Readonly<Record<keyof ParticipantPlaces, Guess>
   },
 };
 
+/** A name that refers to the customer, anywhere in a path. */
+export const customerWords = new RegExp(company);
+
+/** The name of a participant's reason for refusing. */
+export const refusalReason = whole(
+  'motivo(d[ae])?(recusa|rejeicao)|(declined?|reject(ed|ion)?|refus(ed|al))reason',
+);
+
 /** These match whole words, so that `incomplete` is not mistaken for a final status. */
 export const statusGuesses: Readonly<Record<string, RegExp>> = {
   concluida: whole(
@@ -181,7 +189,7 @@ export const statusGuesses: Readonly<Record<string, RegExp>> = {
   recusada: whole('recusad[ao]|rejeitad[ao]|reprovad[ao]|rejected|refused|declined|denied|negad[ao]'),
   rascunho: whole('rascunho|draft|new|nov[ao]|created|criad[ao]'),
   em_assinatura: whole(
-    'emassinatura|signing|inprogress|emandamento|processing|(aguardando|awaiting|pending)(assinatura|signature)s?|partiallysigned',
+    'emassinatura|signing|inprogress|emandamento|processing|(aguardando|awaiting|pending)(assinatura|signature)s?|partiallysigned|sent|delivered|enviad[ao]|running',
   ),
   pendente: whole('pendente|pending|waiting|aguardando|open|(em)?abert[ao]|emanalise|inreview'),
 };

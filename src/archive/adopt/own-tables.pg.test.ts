@@ -11,7 +11,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
-import { lia, requester, type TableShape, tableShapes } from '../../../test/archive/table-shapes.ts';
+import { itemOf, lia, requester, type TableShape, tableShapes } from '../../../test/archive/table-shapes.ts';
 import { archivedRows } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
@@ -137,6 +137,34 @@ const expectEveryKind = async (orderId: string): Promise<void> => {
   expect(JSON.stringify(metadata)).not.toContain('_original');
 };
 
+/** An envelope of a signing service. The second of them was declined, and the last two have not ended. */
+const envelopes: TableShape = {
+  keys: ['envelopeId'],
+  item: (envelopeId) => {
+    const status = ['voided', 'declined', 'sent', 'on_ice'][Number(envelopeId.at(-1))] ?? '';
+    const fields = [
+      { name: 'Agencia', value: '0017' },
+      { name: 'CPF', value: '111.444.777-35' },
+    ];
+    return itemOf({
+      envelopeId,
+      status,
+      area: 'CRD01',
+      createdDateTime: '2024-06-09T10:00:00Z',
+      ...(status === 'voided' && { voidedReason: 'Reemitido' }),
+      customFields: { textCustomFields: status === 'voided' ? fields : fields.toReversed() },
+      signers: [
+        { recipientId: '1', email: 'ana@example.com' },
+        {
+          recipientId: '2',
+          email: 'ivo@example.com',
+          ...(status === 'declined' && { declinedReason: 'Taxa errada' }),
+        },
+      ],
+    });
+  },
+};
+
 describe("a bank's own table", () => {
   it.each(['columnsAsText', 'singleTable', 'payloadAsText', 'keyedMaps'] as const)(
     'of the design %s answers every report kind with the proposed mapping, and gets its items back',
@@ -207,6 +235,37 @@ describe("a bank's own table", () => {
       orderId,
     );
     expect((await lastro(table, ['restore', '--order', orderId], file)).stdout).toBe('1 restored\n');
+  });
+
+  it('with values inside lists is archived as proposed, is then quiet, and has its customer erased', async () => {
+    await createTable('envelopes', envelopes, 4);
+    const { file, adoption } = await adopt('envelopes');
+    const rows = async () =>
+      (await archivedRows(reading.lake)).filter((row) => row.ordem_id.startsWith('envelopes'));
+    await lastro('envelopes', ['run'], file);
+
+    expect(adoption.mapping.statuses).toEqual({
+      voided: 'cancelada',
+      declined: 'recusada',
+      sent: 'em_assinatura',
+    });
+    const ids = {
+      cliente_requisitante_id: '111.444.777-35',
+      cliente_participante_id: ['ana@example.com', 'ivo@example.com'],
+    };
+    expect(await rows()).toMatchObject([ids, ids]);
+    for (const reason of ['Reemitido', 'Taxa errada'])
+      expect((await rows()).map((row) => row.metadados_ordem).join()).toContain(
+        `"motivo_encerramento":"${reason}"`,
+      );
+
+    const again = await lastro('envelopes', ['run'], file);
+    expect(again.stdout).toContain('1 open, 1 in an unknown status');
+    expect(again.stderr).toBe('');
+    expect((await lastro('envelopes', ['plan'], file)).stderr).toBe('');
+
+    await lastro('envelopes', ['erase', '--client', '11144477735', '--reference', 'LGPD-2'], file);
+    expect(JSON.stringify(await rows())).not.toContain('444.777');
   });
 
   it("erases a participant from every copy of their entry, whatever the table's design", async () => {

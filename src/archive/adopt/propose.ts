@@ -2,7 +2,6 @@ import type { InspectedTable } from '../dynamodb/inspect.ts';
 import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
 import { requiredKeys } from '../mapping/as-order.ts';
-import { formOf } from '../mapping/dates.ts';
 import {
   attributeKeys,
   type ParticipantPlaces,
@@ -10,10 +9,10 @@ import {
   type TableMapping,
 } from '../mapping/mapping.ts';
 import { emailsIn } from '../mapping/participants.ts';
-import { native, parsed, valueAt } from '../mapping/values.ts';
-import { attributeGuesses, type Guess, participantGuesses, type Shape, statusGuesses } from './names.ts';
-
-const version = 2;
+import { native } from '../mapping/values.ts';
+import { customerPlace, participantIdPlace } from './ids.ts';
+import { attributeGuesses, type Guess, participantGuesses, refusalReason, statusGuesses } from './names.ts';
+import { entriesIn, fitOf, placesIn, valuesAt, version } from './places.ts';
 
 /** The place of a required attribute that was not found. A mapping that contains it is valid, but archives no orders. */
 export const nowhere = '?';
@@ -39,63 +38,6 @@ const kindsOf = ({ keys: [key, sortKey], sample }: InspectedTable): Kind[] => {
     kinds.set(`${prefix}\n${sort}`, kind);
   }
   return [...kinds.values()];
-};
-
-const shapeOf = (value: AttributeValue): Shape => {
-  if ('S' in value || 'N' in value) return formOf(textOf(value) ?? '', version) ? 'date' : 'text';
-  if ('L' in value) return 'list';
-  return 'M' in value ? 'map' : 'other';
-};
-
-type Place = {
-  readonly path: string;
-  readonly names: readonly string[];
-  shapes: Set<Shape>;
-  values: AttributeValue[];
-};
-
-const maxDepth = 4;
-
-/** Lists the paths in some maps, also those inside nested maps and JSON text. Ids that are keys of a map are skipped. */
-export const placesIn = (maps: readonly Attributes[]): Place[] => {
-  const places = new Map<string, Place>();
-  const visit = (map: Attributes, above: readonly string[]): void => {
-    for (const [name, stored] of Object.entries(map)) {
-      if (above.length > 0 && /\d{3}|-\d/.test(name)) continue;
-      const names = [...above, name];
-      const path = names.join('.');
-      const place = places.get(path) ?? { path, names, shapes: new Set(), values: [] };
-      const value = native(stored);
-      place.shapes.add(shapeOf(value));
-      place.values.push(value);
-      places.set(path, place);
-      if ('M' in value && names.length < maxDepth) visit(value.M, names);
-    }
-  };
-
-  for (const map of maps) visit(map, []);
-  return [...places.values()];
-};
-
-/** How well a place fits a key: 4 for the key's own name, 3 or 2 for a usual name, 1 for a part of one, else 0. */
-export const fitOf = ({ path, names, shapes, values }: Place, key: string, guess: Guess): number => {
-  if (path === key) return 4;
-  // An id of digits can look like a date.
-  const fits = (shape: Shape): boolean => shapes.has(shape) || (shape === 'text' && shapes.has('date'));
-  if (!guess.shapes.some(fits)) return 0;
-
-  const last = plainName(names.at(-1) ?? '');
-  const withParent = plainName(names.slice(-2).join(''));
-  const isBareId = names.length > 1 && /^(id|code|codigo)$/.test(last);
-  if (guess.name.test(withParent)) return 3;
-  const isOther = (name: string): boolean =>
-    guess.otherName?.test(name) === true && (guess.evidence?.(values) ?? true);
-  if (isOther(withParent)) return 2;
-  if (!isBareId && (guess.name.test(last) || isOther(last))) return 1;
-
-  const isShaped = guess.shapes[0] === 'text' || shapes.has(guess.shapes[0] ?? 'other');
-  const isLabel = key.endsWith('_id') && /nome|name|razao|email/.test(last);
-  return isShaped && !isLabel && guess.part?.test(key.endsWith('_id') ? withParent : last) ? 1 : 0;
 };
 
 /**
@@ -128,22 +70,6 @@ const choosePlaces = <Key extends string>(
   return chosen;
 };
 
-/** The maps in a list of participants, or in a map of them that is keyed by id or role. */
-export const entriesIn = (value: AttributeValue): Attributes[] => {
-  const whole = native(value);
-  if ('L' in whole) return whole.L.flatMap(entriesIn);
-  if (!('M' in whole)) return [];
-
-  const members = Object.values(whole.M).map(parsed);
-  return members.every((each) => 'M' in each || 'L' in each) &&
-    Object.keys(whole.M).some((key) => /\d/.test(key))
-    ? members.flatMap(entriesIn)
-    : [whole.M];
-};
-
-const valuesAt = (items: readonly Item[], place: string | null | undefined): AttributeValue[] =>
-  place ? items.flatMap((item) => valueAt(item, place) ?? []) : [];
-
 /** Returns every key, with null for those that have no value. */
 const withAll = <Key extends string>(keys: readonly Key[], values: Partial<Record<Key, string>>) =>
   Object.fromEntries(keys.map((key) => [key, values[key] ?? null])) as Record<Key, string | null>;
@@ -155,7 +81,21 @@ const participantOf = (
   const [listed = {}, beside = {}] = places.map((place) =>
     choosePlaces(valuesAt(items, place).flatMap(entriesIn), participantGuesses),
   );
-  return withAll(participantKeys, { ...beside, ...listed });
+  const named = { ...beside, ...listed };
+  const lists = valuesAt(items, places[0] ?? places[1]);
+  const cliente_participante_id = participantIdPlace(lists, named.cliente_participante_id);
+  return withAll(participantKeys, { ...named, cliente_participante_id });
+};
+
+/** The order's own reason for ending unsigned, and that of whichever participant refused. */
+const reasonOf = (
+  items: readonly Item[],
+  { motivo_encerramento: own, participantes }: { motivo_encerramento?: string; participantes?: string },
+): string | string[] | null => {
+  const lists = valuesAt(items, participantes).filter((each) => 'L' in native(each));
+  const refusal = placesIn(lists.flatMap(entriesIn)).find(({ path }) => refusalReason.test(plainName(path)));
+  const theirs = refusal && `${participantes}.*.${refusal.path}`;
+  return own && theirs ? [own, theirs] : (own ?? theirs ?? null);
 };
 
 const statusesOf = (items: readonly Item[], place: string): TableMapping['statuses'] => {
@@ -215,7 +155,8 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
       ...(found.valor_centavos && { valor_reais: undefined }),
     }),
     area_id: found.area_id ?? nowhere,
-    cliente_requisitante_id: found.cliente_requisitante_id ?? nowhere,
+    cliente_requisitante_id: customerPlace(items, found) ?? nowhere,
+    motivo_encerramento: reasonOf(items, found),
     data_criacao,
     data_atualizacao: found.data_atualizacao ?? data_criacao,
     status_ordem: found.status_ordem ?? nowhere,

@@ -7,13 +7,7 @@ import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
-import {
-  type AttributeKey,
-  attributeKeys,
-  participantKeys,
-  readMapping,
-  type TableMapping,
-} from '../mapping/mapping.ts';
+import { attributeKeys, participantKeys, readMapping, type TableMapping } from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -62,7 +56,7 @@ const textOf = (adoption: Adoption): string => {
     Object.entries(counts)
       .map(([name, count]) => `${count} ${name}`)
       .join(', ') || 'none';
-  const doubt = (name: AttributeKey): string =>
+  const doubt = (name: keyof Adoption['doubts']): string =>
     adoption.doubts[name] ? `  CHECK: ${adoption.doubts[name]}` : '';
   return [
     // DynamoDB's own count is up to six hours old.
@@ -70,10 +64,15 @@ const textOf = (adoption: Adoption): string => {
     line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
     ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
     ...attributeKeys.map((name) =>
-      line(name, `${attributes[name] ?? '-'}${dates[name] ? `: ${counted(dates[name])}` : ''}${doubt(name)}`),
+      line(
+        name,
+        `${[attributes[name] ?? '-'].flat().join(' or ')}${dates[name] ? `: ${counted(dates[name])}` : ''}${doubt(name)}`,
+      ),
     ),
     'participant:',
-    ...participantKeys.map((name) => line(name, participant?.[name] ?? '-')),
+    ...participantKeys.map((name) =>
+      line(name, `${participant?.[name] ?? '-'}${name === 'cliente_participante_id' ? doubt(name) : ''}`),
+    ),
     `unmapped attributes, kept in the metadata: ${unmapped.join(', ') || 'none'}`,
     'statuses:',
     ...statuses.map(({ status, orders, as }) =>

@@ -12,7 +12,7 @@ import {
 } from './mapping.ts';
 import { joinParticipants, standardEntry } from './participants.ts';
 import { type Found, markOf, renamed } from './rename.ts';
-import { native, valueAt } from './values.ts';
+import { isBlank, listAt, native, valueAt } from './values.ts';
 
 /** The attributes without which an order cannot be archived. */
 export const requiredKeys = [
@@ -24,6 +24,8 @@ export const requiredKeys = [
 ] as const satisfies readonly AttributeKey[];
 
 const listKeys = ['regras', 'metadados', 'notificacoes', 'logs_eventos'] as const;
+const participantLists = ['participantes', 'metadados_participante', 'logs_eventos_participante'] as const;
+const takesList = new Set<AttributeKey>([...listKeys, ...participantLists]);
 const reserved = ['ordem_id', ...attributeKeys];
 
 type Places = Partial<TableMapping['attributes']>;
@@ -31,11 +33,20 @@ type Places = Partial<TableMapping['attributes']>;
 const namesOf = (key: AttributeKey): string[] =>
   Object.hasOwn(columnNames, key) ? [key, columnNames[key as keyof typeof columnNames]] : [key];
 
-/** Finds an optional attribute: at its mapped place or, without one, under its standard name or its column's. */
+/**
+ * Finds an optional attribute: at its mapped place or, without one, under its standard name or its column's. Of several
+ * places, the first with a value counts.
+ */
 export const findAttribute = (item: Item, places: Places, key: AttributeKey): Found | undefined => {
-  const from = places[key] ?? namesOf(key).find((name) => Object.hasOwn(item, name));
-  const value = from === undefined ? undefined : valueAt(item, from);
-  return from === undefined || value === undefined ? undefined : { from, value };
+  const place = places[key] ?? namesOf(key).find((name) => Object.hasOwn(item, name));
+  if (place === undefined) return undefined;
+
+  const foundAt = (from: string): Found | undefined => {
+    const value = takesList.has(key) ? listAt(item, from) : valueAt(item, from);
+    return value && { from, value };
+  };
+  if (typeof place === 'string') return foundAt(place);
+  return place.map(foundAt).find((found) => found && !isBlank(found.value));
 };
 
 const textValue = ({ from, value }: Found, convert = (text: string): string => text): Found => {
@@ -70,9 +81,7 @@ const withLists = (
   places: Places,
   entryPlaces: ParticipantPlaces | undefined,
 ): Item => {
-  const sources = (['participantes', 'metadados_participante', 'logs_eventos_participante'] as const).map(
-    (key) => findAttribute(item, places, key),
-  );
+  const sources = participantLists.map((key) => findAttribute(item, places, key));
   const [listed, ...beside] = sources;
   const isInPlace =
     listed !== undefined &&
@@ -118,7 +127,7 @@ const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
   const found = new Map([['ordem_id', textValue({ from: key.name, value: keyValue }, () => orderId)]]);
   for (const name of requiredKeys) {
     const from = attributes[name];
-    const value = valueAt(item, from, version > 1);
+    const value = valueAt(item, from, version === 1);
     if (value)
       found.set(
         name,

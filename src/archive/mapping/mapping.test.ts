@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyOrder, anyValue } from '../../../test/archive/items.ts';
-import { canonicalItem, type Item, itemHash, storedItem } from '../dynamodb/item.ts';
+import { itemOf as itemFrom, lia, type Plain, rui } from '../../../test/archive/table-shapes.ts';
+import { canonicalItem, type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
 import { eligibilityOf } from '../eligibility.ts';
 import { anonymous } from '../erasure/anonymise.ts';
 import { openFinder } from '../erasure/pii-scan.ts';
@@ -156,5 +157,72 @@ describe('a table mapping', () => {
       }),
       { numRuns: 300 },
     );
+  });
+});
+
+describe.each([
+  ['native', false],
+  ['in JSON text', true],
+])('a path into a list that is %s', (_, isText) => {
+  const fields = [
+    { name: 'Agencia', value: '0017' },
+    { name: 'CPF', value: lia },
+  ];
+  const groups: Plain[] = [
+    { reason: '', people: [{ documents: [{ number: rui }], nome: 'Rui Reis' }] },
+    { reason: 'Valor errado', people: [{ documents: [{ number: '7' }], nome: 'Ana Luz' }] },
+  ];
+  const lists = isText
+    ? { fields: JSON.stringify(fields), groups: JSON.stringify(groups) }
+    : { fields, groups };
+  const item = { ...theirs, ...itemFrom({ ...lists, keyed: { 0: 'in a map' } }) };
+  const read = (places: Partial<TableMapping['attributes']>, version: 1 | 2 = 2): Item =>
+    asOrder(item, {
+      ...mapping,
+      version,
+      attributes: { ...mapping.attributes, ...places },
+      participant: { cliente_participante_id: 'documents.0.number' },
+    }) as Item;
+
+  it.each<[string | string[], string | undefined]>([
+    ['fields.0.value', '0017'],
+    ['fields.name=CPF.value', lia],
+    ['groups.*.reason', 'Valor errado'],
+    [['voidedReason', 'groups.*.reason'], 'Valor errado'],
+    ['fields.2.value', undefined],
+    ['fields.value', undefined],
+    ['keyed.0', 'in a map'],
+  ])('%j gives %s, and the item can be rebuilt', (motivo_encerramento, text) => {
+    const order = read({ motivo_encerramento });
+
+    expect(textOf(order.motivo_encerramento)).toBe(text);
+    expect(itemHash(itemOf(rowOf(order)))).toBe(itemHash(item));
+  });
+
+  it('makes no order due under a mapping of version 1', () => {
+    expect(read({ cliente_requisitante_id: 'fields.1.value' }, 1)).not.toHaveProperty(
+      'cliente_requisitante_id',
+    );
+  });
+
+  it('is followed by the erasure of a customer', () => {
+    const order = read({ cliente_requisitante_id: 'fields.name=CPF.value' });
+
+    expect(rowOf(order).cliente_requisitante_id).toBe(lia);
+    expect(canonicalItem(anonymous(order, lia, openFinder([])))).not.toContain(lia);
+  });
+
+  it.each([
+    ['groups.*.people', [rui, '7']],
+    ['groups.0.people', [rui]],
+    ['groups.0.people.0', [rui]],
+  ])('is followed by the erasure of a participant at %s, which can be repeated', (participantes, ids) => {
+    const order = read({ participantes });
+    const erased = anonymous(order, rui, openFinder([]));
+
+    expect(rowOf(order).cliente_participante_id).toEqual(ids);
+    expect(canonicalItem(erased)).not.toMatch(new RegExp(`Rui Reis|${rui}`));
+    expect(canonicalItem(erased)).toContain('Ana Luz');
+    expect(anonymous(erased, rui, openFinder([]))).toEqual(erased);
   });
 });

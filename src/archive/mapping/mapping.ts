@@ -3,7 +3,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { readTextFile } from '../../platform/files/text-file.ts';
 import type { Item } from '../dynamodb/item.ts';
 
-/** The source of a value: an attribute name, a path into maps (`cliente.id`), or a constant (`=CRD01`). */
+/** The source of a value: an attribute name, a path (`cliente.id`, `campos.0.valor`), or a constant (`=CRD01`). */
 const place = z.string().min(1);
 
 /** Without a place, the attribute that has the key's own name is read. */
@@ -31,8 +31,8 @@ const attributesShape = z.strictObject({
   /** The requesting company's name, and what is signed. */
   nome_requisitante: optionalPlace,
   ato: optionalPlace,
-  /** Why the order ended unsigned. Customers read it in their reports. */
-  motivo_encerramento: optionalPlace,
+  /** Why the order ended unsigned. Customers read it in their reports. A refusal and a cancellation may each have a place. */
+  motivo_encerramento: z.union([place, z.array(place).min(1)]).nullish(),
   participantes: optionalPlace,
   regras: optionalPlace,
   metadados: optionalPlace,
@@ -79,7 +79,7 @@ const withStandardKeys = (attributes: unknown): unknown => {
  * generates this mapping.
  */
 const mappingShape = z.strictObject({
-  /** Version 2 reads more date formats, and required attributes inside JSON text. Default: 1. */
+  /** Version 2 reads more date formats, and required attributes inside JSON text and lists. Default: 1. */
   version: z.literal([1, 2]).optional(),
   /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
   key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),

@@ -3,7 +3,7 @@ import { plainName } from '../eligibility.ts';
 import { formOf } from './dates.ts';
 import { type ParticipantPlaces, participantKeys } from './mapping.ts';
 import { type Found, renamed } from './rename.ts';
-import { native, valueAt } from './values.ts';
+import { listAt, native, valueAt } from './values.ts';
 
 const idKey = 'cliente_participante_id';
 
@@ -19,11 +19,13 @@ export const isSignature = (value: AttributeValue | undefined): boolean => {
   return signedWords.test(plainName(text)) || (Boolean(formOf(text, 2)) && !noDate.test(text));
 };
 
+export const isEmail = (text: string): boolean => /^[^\s@]+@[^\s@]+$/.test(text);
+
 /** The e-mail addresses among a map's values, at any depth of maps, in lower case. */
 export const emailsIn = (map: Attributes): string[] =>
   Object.values(map).flatMap((value) => {
     if ('M' in value) return emailsIn(value.M);
-    return 'S' in value && /^[^\s@]+@[^\s@]+$/.test(value.S) ? [value.S.toLowerCase()] : [];
+    return 'S' in value && isEmail(value.S) ? [value.S.toLowerCase()] : [];
   });
 
 /** Gives one entry of a list of participants the standard names. */
@@ -31,11 +33,11 @@ export const standardEntry = (entry: Attributes, places: ParticipantPlaces): Att
   const found = new Map<string, Found>();
   for (const key of participantKeys) {
     const from = places[key] ?? key;
-    const value = valueAt(entry, from);
+    const isList = key === 'metadados' || key === 'logs_eventos';
+    const value = isList ? listAt(entry, from) : valueAt(entry, from);
     if (value === undefined) continue;
 
     const id = key === idKey && !('S' in value) ? textOf(value) : undefined;
-    const isList = key === 'metadados' || key === 'logs_eventos';
     found.set(key, { from, value: id !== undefined ? { S: id } : isList ? native(value) : value });
   }
   if (places.assinou)

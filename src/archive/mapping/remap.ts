@@ -19,7 +19,7 @@ import type { TableMapping } from './mapping.ts';
 type Window = { readonly areaId: string; readonly month: Date };
 
 /** Raise this when `asOrder` reads an item differently, so that the next run computes archived rows again. */
-const readingVersion = 2;
+const readingVersion = 3;
 
 const fingerprintOf = (mapping: TableMapping | undefined): string =>
   hash('sha256', canonicalJson([readingVersion, JSON.parse(JSON.stringify(mapping ?? null))]), 'hex');

@@ -1,4 +1,4 @@
-import { type Attributes, type AttributeValue, setAttribute } from '../dynamodb/item.ts';
+import { type Attributes, type AttributeValue, setAttribute, textOf } from '../dynamodb/item.ts';
 
 /** A JSON number as it was written. */
 class Digits {
@@ -49,27 +49,73 @@ export const native = (value: AttributeValue): AttributeValue => {
   return { L: whole.L.map(parsed) };
 };
 
-/**
- * Resolves a place: as a literal attribute name, else as a `=constant`, else as a dotted path into maps and, unless
- * `intoText` is false, into JSON text.
- */
-export const valueAt = (map: Attributes, path: string, intoText = true): AttributeValue | undefined => {
-  if (Object.hasOwn(map, path)) return map[path];
-  if (path.startsWith('=')) return { S: path.slice(1) };
+/** Whether a path's step selects an element of a list: `*`, its position, or `field=text`. */
+const selects = (step: string, element: AttributeValue, position: number): boolean => {
+  if (step === '*' || step === String(position)) return true;
 
-  const [first = '', ...deeper] = path.split('.');
-  const found = Object.hasOwn(map, first) && deeper.length > 0 ? map[first] : undefined;
-  const value = found && intoText ? parsed(found) : found;
-  return value && 'M' in value ? valueAt(value.M, deeper.join('.'), intoText) : undefined;
+  const [, field, text] = /^([^=]+)=(.*)$/s.exec(step) ?? [];
+  if (field === undefined) return false;
+  const entry = parsed(element);
+  return 'M' in entry && Object.hasOwn(entry.M, field) && textOf(entry.M[field]) === text;
 };
 
-/** Returns a map without the value at a path. JSON text on the way becomes a map. */
+export const isBlank = (value: AttributeValue): boolean => 'NULL' in value || textOf(value) === '';
+
+const valuesBelow = (
+  stored: AttributeValue,
+  steps: readonly string[],
+  mapsOnly: boolean,
+): AttributeValue[] => {
+  const [step, ...deeper] = steps;
+  if (step === undefined) return [stored];
+
+  const value = mapsOnly ? stored : parsed(stored);
+  if ('M' in value) return valuesAt(value.M, steps.join('.'), mapsOnly);
+  if (mapsOnly || !('L' in value)) return [];
+  return value.L.filter((element, position) => selects(step, element, position))
+    .flatMap((element) => valuesBelow(element, deeper, mapsOnly))
+    .filter((each) => !isBlank(each));
+};
+
+const valuesAt = (map: Attributes, path: string, mapsOnly: boolean): AttributeValue[] => {
+  if (Object.hasOwn(map, path)) return [map[path] as AttributeValue];
+  if (path.startsWith('=')) return [{ S: path.slice(1) }];
+
+  const [first = '', ...deeper] = path.split('.');
+  return Object.hasOwn(map, first) ? valuesBelow(map[first] as AttributeValue, deeper, mapsOnly) : [];
+};
+
+/**
+ * Resolves a place: as a literal attribute name, else as a `=constant`, else as a dotted path into maps and, unless
+ * `mapsOnly`, into JSON text and lists. Of the elements that a path selects, the first with a value counts.
+ */
+export const valueAt = (map: Attributes, path: string, mapsOnly = false): AttributeValue | undefined =>
+  valuesAt(map, path, mapsOnly)[0];
+
+/** Resolves the place of a list. If its path selects several elements, their values are joined into one list. */
+export const listAt = (map: Attributes, path: string): AttributeValue | undefined => {
+  const values = valuesAt(map, path, false);
+  if (values.length <= 1) return values[0];
+  return { L: values.map(native).flatMap((each) => ('L' in each ? each.L : [each])) };
+};
+
+const withoutValueBelow = (stored: AttributeValue, steps: readonly string[]): AttributeValue => {
+  const [step, ...deeper] = steps;
+  // A removed element leaves a null, so that removing it again does not remove its successor.
+  if (step === undefined) return { NULL: true };
+
+  const value = parsed(stored);
+  if ('M' in value) return { M: withoutValueAt(value.M, steps.join('.')) };
+  if (!('L' in value)) return stored;
+  return { L: value.L.map((each, at) => (selects(step, each, at) ? withoutValueBelow(each, deeper) : each)) };
+};
+
+/** Returns a map without the values at a path. JSON text on the way becomes a map or a list. */
 export const withoutValueAt = (map: Attributes, path: string): Attributes => {
   if (Object.hasOwn(map, path))
     return Object.fromEntries(Object.entries(map).filter(([name]) => name !== path));
 
   const [first = '', ...deeper] = path.split('.');
   const found = Object.hasOwn(map, first) ? map[first] : undefined;
-  const value = found && parsed(found);
-  return value && 'M' in value ? { ...map, [first]: { M: withoutValueAt(value.M, deeper.join('.')) } } : map;
+  return found ? { ...map, [first]: withoutValueBelow(found, deeper) } : map;
 };

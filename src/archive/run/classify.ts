@@ -102,7 +102,7 @@ export type Chunk = {
 export const openSink = (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
-  const warnings = openWarnings(run.table, (message) => deps.report?.notice?.(message));
+  const warnings = openWarnings(run.table, deps.mapping, (message) => deps.report?.notice?.(message));
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();
   let ids = new Set<string>();

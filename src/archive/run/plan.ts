@@ -5,6 +5,7 @@ import { itemBytes } from '../dynamodb/item-size.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { selectOrders, unindexedOf } from '../dynamodb/scan.ts';
 import { monthOf, monthText } from '../eligibility.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 import { classifyOrders } from './classify.ts';
 import type { ArchiveRequest } from './dependencies.ts';
@@ -27,6 +28,7 @@ const compression = 6;
 type PlanDeps = {
   readonly pool: Pool;
   readonly table: OrdersTable;
+  readonly mapping?: TableMapping | undefined;
   readonly clock: () => Date;
   readonly segments: number;
   readonly notice?: (message: string) => void;
@@ -34,7 +36,7 @@ type PlanDeps = {
 
 /** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
-  { pool, table, clock, segments, notice = () => {} }: PlanDeps,
+  { pool, table, mapping, clock, segments, notice = () => {} }: PlanDeps,
   request: ArchiveRequest,
   { prices = defaultPrices, pace }: { prices?: typeof defaultPrices; pace: typeof defaultPrices },
 ) => {
@@ -54,7 +56,7 @@ export const planArchive = async (
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
-  const warnings = openWarnings(request.table, notice);
+  const warnings = openWarnings(request.table, mapping, notice);
   let [readUnits, writeUnits] = [0, 0];
   if (selection)
     for await (const { items } of selectOrders(table, { ...selection, segments })) {

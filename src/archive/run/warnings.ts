@@ -1,5 +1,6 @@
 import { type Item, textOf } from '../dynamodb/item.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
 import { openEmptyKinds } from '../mapping/report-rows.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 
@@ -22,7 +23,11 @@ type Skipped = { readonly id: string; readonly fault: string };
  * Tells the operator about the orders of one run or plan: those that were skipped, and the report kinds that would be
  * empty. If no closed order can be read, the table has another shape, and each cause is named only once.
  */
-export const openWarnings = (table: string, notice: (message: string) => void) => {
+export const openWarnings = (
+  table: string,
+  mapping: TableMapping | undefined,
+  notice: (message: string) => void,
+) => {
   const adopt = `\`lastro archive adopt ${table}\``;
   const emptyKinds = openEmptyKinds();
   const amounts = openAmountFaults();
@@ -33,6 +38,8 @@ export const openWarnings = (table: string, notice: (message: string) => void) =
   const noticeOrder = ({ id, fault }: Skipped): void => notice(`order ${id} was skipped: ${fault}`);
 
   const noticeStatus = (status: string): void => {
+    // The operator knows of a status that the mapping lists as null. The run's summary still counts its orders.
+    if (mapping?.statuses[status] === null) return;
     if (statuses.has(status) || statuses.size === maxReported) return;
     statuses.add(status);
     notice(`orders in status ${JSON.stringify(status)} were skipped: the status is neither final nor open`);
