@@ -26,6 +26,7 @@ export const slowFiles: readonly string[] = [
   'src/entry/compatibility.pg.test.ts',
   'src/entry/doctor/config-files.test.ts',
   'src/entry/doctor/secrets-in-errors.test.ts',
+  'src/privacy/erase-tables.pg.test.ts',
   'src/privacy/lake-data.pg.test.ts',
   'src/privacy/marked-person.pg.test.ts',
   'src/entry/installation/config-folder.s3.test.ts',

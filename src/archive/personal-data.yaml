@@ -5,12 +5,12 @@
   ground: Legal obligation (LGPD, art. 16, I)
   retention: The area's retention period, and any legal hold
   tables:
-    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash }
+    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash table_key }
     archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome }
     archived_copies: { order: envelope_id, erased: mentions, plain: envelope_id batch_id key codes }
     archive_restores: { kept: restored_by, plain: ordem_id batch_id }
     archive_scans: { plain: source segments }
     archive_areas: { kept: hold_reason hold_by, text: hold_reason, plain: area_id older_than }
-    archive_erasures: { kept: reference requested_by, plain: erasure_id mode reports mentions }
+    archive_erasures: { kept: reference requested_by, plain: erasure_id mode reports mentions copies traces }
   store:
     - { prefix: archive/, about: "Receipts, signed roots, and the encrypted copies of desk orders, whose keys are deleted with the orders", erasure: plain }

@@ -99,7 +99,7 @@ export const memoryOrders = (
       return page(found, indexPosition);
     },
     get: async (ids) => {
-      const found = ids.flatMap((id): Item[] => {
+      const found = [...new Set(ids)].flatMap((id): Item[] => {
         const item = items.get(id);
         return item ? [item] : [];
       });

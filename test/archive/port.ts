@@ -53,7 +53,7 @@ export const portSuite = (open: () => PortSetup): void => {
   it('the orders table returns every DynamoDB attribute type as it was written', async () => {
     const { table, set } = open();
     await set(everyType('tipos'));
-    expect(texts((await table.get(['tipos', 'absent'])).items)).toEqual(texts([everyType('tipos')]));
+    expect(texts((await table.get(['tipos', 'absent', 'tipos'])).items)).toEqual(texts([everyType('tipos')]));
   });
 
   it('deletes an order from the DynamoDB table only if none of its attributes has changed since it was read', async () => {

@@ -9,6 +9,7 @@ import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { canonicalItem, type Item, itemHash } from '../dynamodb/item.ts';
 import { parseAge } from '../eligibility.ts';
 import { type EraseRequest, erase } from '../erasure/erase.ts';
+import type { OrderInTable } from '../erasure/live-copies.ts';
 import { changeArea } from '../erasure/retention.ts';
 import { makeReceipt } from '../issue-receipt.ts';
 import { archivedOrder } from '../journal/versions.ts';
@@ -232,7 +233,8 @@ describe('erasure', () => {
   });
   const deps = () => ({
     ...maintenanceDeps(),
-    liveOrders: async (ids: readonly string[]) => ids.filter((id) => table.items.has(id)),
+    liveOrders: async (orders: readonly OrderInTable[]) =>
+      orders.filter(({ orderId }) => table.items.has(orderId)),
     issuedReports: async (orders: readonly { orderId: string }[]) =>
       orders.some(({ orderId }) => orderId === 'o0') ? ['rel_1'] : [],
   });

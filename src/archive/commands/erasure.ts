@@ -3,8 +3,6 @@ import { findTable, keyOf } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
-import { textOf } from '../dynamodb/item.ts';
-import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { copyPurger } from '../erasure/copies.ts';
 import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
@@ -14,6 +12,7 @@ import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { operator } from './admin.ts';
+import { liveOrders } from './live-orders.ts';
 
 type EraseOptions = {
   client?: string;
@@ -69,7 +68,7 @@ export const eraseArchived = (
       {
         ...archive,
         table: archive.request.table,
-        liveOrders: (ids) => liveOrders(archive.table, ids),
+        liveOrders: (orders) => liveOrders(archive, orders),
         purgeCopies: copyPurger(archive.config, archive.lake.store),
         issuedReports: (orders) => issuedReports(archive.pool, orders),
       },
@@ -86,15 +85,6 @@ export const eraseArchived = (
 
 const openOwnBucket = ({ lake, config }: OpenedArchive): Bucket =>
   openBucket(lake.store.url, { region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL });
-
-const liveOrders = async (table: OrdersTable, ids: readonly string[]): Promise<string[]> => {
-  const live: string[] = [];
-  for (let at = 0; at < ids.length; at += 100) {
-    const { items } = await table.get(ids.slice(at, at + 100));
-    live.push(...items.map((item) => textOf(item.ordem_id) ?? ''));
-  }
-  return live;
-};
 
 const erasedText = (result: Erased): string => {
   const { erasureId, found, retained, reports, refs } = result;

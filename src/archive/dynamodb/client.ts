@@ -93,7 +93,8 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
   const get = async (ids: readonly string[]): Promise<Page> => {
     const items: Item[] = [];
     let units = 0;
-    let keys = ids.map(keyFor);
+    // DynamoDB refuses a request that repeats a key.
+    let keys = [...new Set(ids)].map(keyFor);
     while (keys.length > 0) {
       const response = await client.send(
         new BatchGetItemCommand({

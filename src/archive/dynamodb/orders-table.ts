@@ -53,7 +53,7 @@ export type OrdersTable = {
   /** Returns the table's metadata. @throws OrdersTableError if the table does not exist */
   readonly describe: () => Promise<TableFacts>;
   readonly page: (request: PageRequest) => Promise<Page>;
-  /** Reads up to 100 orders with strong consistency. Missing orders are omitted. */
+  /** Reads up to 100 orders with strong consistency. Missing orders are omitted, and a repeated id is read once. */
   readonly get: (ids: readonly string[]) => Promise<Page>;
   readonly remove: (orderId: string, condition: Condition) => Promise<Removal>;
   /**

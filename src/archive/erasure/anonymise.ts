@@ -10,6 +10,7 @@ import {
 import { withoutParticipantSources } from '../mapping/rename.ts';
 import { rowOf } from '../table/row-codec.ts';
 import { isClient } from './client-id.ts';
+import { withoutNames } from './names.ts';
 import { type Finder, openFinder } from './pii-scan.ts';
 
 export const anonymousId = 'anonimizado';
@@ -24,12 +25,12 @@ const plain = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'statu
 const fixed = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'status_ordem'];
 
 /**
- * Anonymises a person in an order. Their id and other identifiers are replaced in all text. Their participant
+ * Anonymises a person in an order. Their id, name and other identifiers are replaced in all text. Their participant
  * entry, or the whole order if they requested it, is reduced to the attributes needed for counting orders.
  */
 export const anonymous = (order: Item, clientId: string, finder: Finder): Item => {
-  const item = withoutParticipantSources(order);
   const clean = cleaner(clientId, finder);
+  const item = withoutParticipantSources(nameless(order, clean, finder));
   const isRequester = clean.isPerson(textOf(item.cliente_requisitante_id));
   const kept: Record<string, AttributeValue> = {};
   for (const name of Object.keys(item)) {
@@ -45,8 +46,9 @@ export const anonymous = (order: Item, clientId: string, finder: Finder): Item =
  * Replaces every mention of the person in another client's order. If a mention is the id of a participant or of the
  * requester, the rest of that party's data goes too.
  */
-export const withoutMentions = (item: Item, finder: Finder): Item => {
+export const withoutMentions = (order: Item, finder: Finder): Item => {
   const clean = cleaner(undefined, finder);
+  const item = nameless(order, clean, finder);
   const kept: Record<string, AttributeValue> = {};
   for (const name of Object.keys(item)) {
     const value = item[name] as AttributeValue;
@@ -54,6 +56,10 @@ export const withoutMentions = (item: Item, finder: Finder): Item => {
   }
   return withoutRemains(kept);
 };
+
+/** An identifier that an earlier erasure replaced still marks an object as an erased person's. */
+const nameless = (order: Item, clean: Clean, { names: known }: Finder): Item =>
+  withoutNames(order, { isOwn: (text) => clean(text) === anonymousId, known, replacement: anonymousId });
 
 /** Anonymises the parties whose id has been replaced. */
 const withoutRemains = (item: Item): Item => {

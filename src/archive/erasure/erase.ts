@@ -25,16 +25,18 @@ import { itemOf, rowOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { anonymous, withoutMentions } from './anonymise.ts';
 import { type FoundOrder, findSubject, type MentionedOrder, roleOf, type Subject } from './find-subject.ts';
+import { type LiveCopy, type OrderInTable, possibleCopies } from './live-copies.ts';
 import type { Identifier } from './pii-scan.ts';
 import { finishErasures, type PurgeDeps, purgeStrayFiles } from './purge.ts';
 import { type Retained, retainedBy, rulesByArea } from './retention.ts';
+import { tracesOf } from './traces.ts';
 
 export type EraseDeps = MaintenanceDeps &
   PurgeDeps & {
     readonly clock: () => Date;
     readonly journal: Journal;
     /** Returns those of the orders that are still in DynamoDB, where the order service must erase them. */
-    readonly liveOrders: (orderIds: readonly string[]) => Promise<readonly string[]>;
+    readonly liveOrders: (orders: readonly OrderInTable[]) => Promise<readonly LiveCopy[]>;
     /**
      * Returns the ids of issued reports that may contain any of these orders, so that operators can withdraw
      * them.
@@ -97,7 +99,9 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     );
     const completed = search.incomplete.filter((order) => !groundOf(order));
     const reports = (await deps.issuedReports?.([...orders, ...mentioned, ...completed])) ?? [];
-    const live = await deps.liveOrders([...orders, ...mentioned].map(({ orderId }) => orderId));
+    const copies = await deps.liveOrders(
+      await possibleCopies(deps, request.subject, [...orders, ...mentioned]),
+    );
     const none = {
       erasureId: null,
       found: orders,
@@ -113,11 +117,10 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       snapshots: 0,
       versions: 0,
       reports,
-      /**
-       * Those of the person's archived orders that are also in DynamoDB, from where they would be archived
-       * again.
-       */
-      live,
+      /** Ids of the orders that are also in DynamoDB, from where they would be archived again. */
+      live: [...new Set(copies.flatMap(({ orderId, error }) => (error ? [] : [orderId])))],
+      /** Those orders with their tables, and the orders of tables that could not be read. */
+      copies,
       /**
        * Branches and tags of the Iceberg table. Until they are dropped, they keep older snapshots that
        * contain the person's data.
@@ -138,7 +141,12 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     await purgeStrayFiles(deps, (row) => roleOf(row, request.subject) !== null || versions.has(rowKey(row)));
     const erasureId = newId('era', now);
     const mentions = reportedMentions(mentioned, (order) => cleaned.includes(order));
-    const erasure = { erasureId, at: now, search, changed, reports, mentions };
+    const traces = await tracesOf(
+      deps.journal,
+      request.subject,
+      [...orders, ...cleaned].map(({ orderId }) => orderId),
+    );
+    const erasure = { erasureId, at: now, search, changed, reports, mentions, copies, traces };
     const written = await commitErasure({ ...tools, failpoint: deps.failpoint }, basis, request, erasure);
     await deps.failpoint?.('after-erase');
     const purged = await finishErasures(deps, tools);
@@ -155,6 +163,8 @@ type Erasure = {
   readonly changed: readonly FoundOrder[];
   readonly reports: readonly string[];
   readonly mentions: readonly ReportedMention[];
+  readonly copies: readonly LiveCopy[];
+  readonly traces: readonly string[];
 };
 
 /**
@@ -165,7 +175,7 @@ const commitErasure = async (
   tools: FencedDeps & Pick<EraseDeps, 'failpoint'>,
   basis: Table,
   request: EraseRequest,
-  { erasureId, at, search, changed, reports, mentions }: Erasure,
+  { erasureId, at, search, changed, reports, mentions, copies, traces }: Erasure,
 ): Promise<{ erased: number; anonymised: number; files: number }> => {
   const files = [...new Set(changed.map(({ path }) => path))].flatMap((path) => search.files.get(path) ?? []);
   const versions = new Set(changed.map(versionKey));
@@ -181,12 +191,24 @@ const commitErasure = async (
   const orders = search.orders.length;
   const change = { table: basis, replace: files.map(({ file }) => file), with: add, forgetBounds: true };
   await commit(tools, { fence: tools.fence, id: erasureId }, [change], async (tx) => {
-    await emptyReceipts(tx, changed);
+    await emptyReceipts(tx, changed, copies);
     const { reference, mode, by } = request;
     await tx.query(
-      `INSERT INTO archive_erasures (erasure_id, reference, mode, requested_by, begun_at, orders, files, reports, mentions)
-       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-      [erasureId, reference, mode, by, at, orders, files.length, reports, JSON.stringify(mentions)],
+      `INSERT INTO archive_erasures (erasure_id, reference, mode, requested_by, begun_at, orders, files, reports, mentions, copies, traces)
+       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
+      [
+        erasureId,
+        reference,
+        mode,
+        by,
+        at,
+        orders,
+        files.length,
+        reports,
+        JSON.stringify(mentions),
+        JSON.stringify(copies, ['table', 'orderId']),
+        traces,
+      ],
     );
     const detail = { orders, files: files.length, reports: reports.length, mentions: mentions.length };
     await auditErasure(tx, request, at, erasureId, detail);
@@ -249,7 +271,11 @@ const reportedMentions = (
     })),
   );
 
-const emptyReceipts = async (tx: Tx, versions: readonly FoundOrder[]): Promise<void> => {
+const emptyReceipts = async (
+  tx: Tx,
+  versions: readonly FoundOrder[],
+  copies: readonly LiveCopy[],
+): Promise<void> => {
   const { rows: receipts } = await tx.query<ReceiptPosition>(
     `SELECT batch_id AS "batchId", position FROM archive_receipts r
      JOIN unnest($1::text[], $2::text[]) AS v (ordem_id, hash) ON r.ordem_id = v.ordem_id AND r.version_hash = decode(v.hash, 'hex')`,
@@ -258,7 +284,11 @@ const emptyReceipts = async (tx: Tx, versions: readonly FoundOrder[]): Promise<v
   await eraseReceipts(tx, receipts);
   await addJournalEntry(tx, erasedEntry.kind, { receipts });
   const own = versions.filter(({ role }) => role !== 'mentioned').map(({ orderId }) => orderId);
-  await tx.query('DELETE FROM archive_restores WHERE ordem_id = ANY ($1)', [own]);
+  // A restored order that is still in DynamoDB keeps its record, or the next run would archive it at once.
+  await tx.query('DELETE FROM archive_restores WHERE ordem_id = ANY ($1) AND ordem_id <> ALL ($2)', [
+    own,
+    copies.map(({ orderId }) => orderId),
+  ]);
 };
 
 const rewriteFile = async (

@@ -4,8 +4,9 @@ import { type Item, textOf } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
 import { instantOf, itemOf } from '../table/row-codec.ts';
-import { hasRemains } from './anonymise.ts';
+import { anonymousId, hasRemains } from './anonymise.ts';
 import { isClient } from './client-id.ts';
+import { namesIn } from './names.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
 
 /** The subject of an erasure: a client, as requester or participant, or specific orders. */
@@ -42,7 +43,7 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
 });
 
 /** The orders in which earlier erasures replaced a mention. */
-const ordersWithReplacedMentions = async (db: Db): Promise<ReadonlySet<string>> => {
+const ordersWithReplacedMentions = async (db: Db): Promise<Set<string>> => {
   const { rows } = await db.query<{ id: string }>(
     `SELECT DISTINCT m->>'orderId' AS id FROM archive_erasures, jsonb_array_elements(mentions) m WHERE m->>'outcome' = 'replaced'`,
   );
@@ -70,21 +71,26 @@ export const findSubject = async (
       : undefined;
   const orders: FoundOrder[] = [];
   const identifiers: Identifier[] = [...known];
+  const names = new Set<string>();
+  const replaced = await ordersWithReplacedMentions(pool);
   for (const file of named?.files.map((each) => each.file) ?? all) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
+        if (row.cliente_participante_id?.includes(anonymousId)) replaced.add(row.ordem_id);
         const role = roleOf(row, subject);
         if (!role) continue;
         const item = itemOf(row);
         orders.push(foundOrder(row, item, role, file.path));
-        if ('clientId' in subject) identifiers.push(...identifiersOf(item, subject.clientId));
+        if (!('clientId' in subject)) continue;
+
+        identifiers.push(...identifiersOf(item, subject.clientId));
+        for (const name of namesIn(item, (text) => isClient(text, subject.clientId))) names.add(name);
       }
     }
   }
-  const finder = openFinder(identifiers);
+  const finder = openFinder(identifiers, [...names]);
   const mentioned: MentionedOrder[] = [];
-  const replaced = await ordersWithReplacedMentions(pool);
-  /** Orders in which release 0.4.0 or earlier replaced a party's id as a mention, and left their other data. */
+  /** Orders in which release 0.4.0 or earlier replaced a party's id, and left their name or other data. */
   const incomplete: FoundOrder[] = [];
   const isSearched = finder.count > 0 || ('clientId' in subject && replaced.size > 0);
   for (const file of isSearched ? all : []) {

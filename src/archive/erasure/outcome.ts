@@ -2,6 +2,9 @@ import type { Erased, ReportedMention } from './erase.ts';
 
 const maxListedMentions = 50;
 
+const unsearchedText =
+  "may remain in the archive: the name in orders without the person's id, CPF, e-mail or phone; other forms of the name; binary attributes";
+
 const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention): string =>
   `  ${orderId} (${areaId}) ${kind} in ${where}: ${outcome}`;
 
@@ -9,8 +12,9 @@ const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention)
 export const otherCopiesText = ({
   mentions,
   completed,
-  live,
-}: Pick<Erased, 'mentions' | 'completed' | 'live'>): string[] => {
+  found,
+  copies,
+}: Pick<Erased, 'mentions' | 'completed' | 'found' | 'copies'>): string[] => {
   const lines: string[] = [];
   if (mentions.length > 0) {
     // List the mentions that were not replaced first, because the list may be truncated.
@@ -23,11 +27,21 @@ export const otherCopiesText = ({
     lines.push(
       `completed earlier erasures in ${completed} orders, where only the person's id had been replaced`,
     );
-  if (live.length > 0)
-    lines.push(`also in DynamoDB, where the order service must erase them: ${live.join(', ')}`);
+  if (found.length + mentions.length > 0) lines.push(unsearchedText);
+
+  for (const [table, own] of Map.groupBy(copies, ({ table }) => table)) {
+    const ids = own.map(({ orderId }) => orderId).join(', ');
+    const error = own[0]?.error;
+    if (error)
+      lines.push(
+        `may also be in DynamoDB table ${table}; erase again once it can be read: ${ids}`,
+        `  ${error}`,
+      );
+    else lines.push(`also in DynamoDB, where the order service must erase them: ${ids} (table ${table})`);
+  }
   return lines;
 };
 
-/** Whether the person is still in the archive, or in DynamoDB, after an erasure. */
-export const hasRemainingData = ({ retained, refs, live, mentions }: Erased): boolean =>
-  retained.length + refs.length + live.length > 0 || mentions.some(({ outcome }) => outcome === 'kept');
+/** Whether the person is still in the archive, or may be in DynamoDB, after an erasure. */
+export const hasRemainingData = ({ retained, refs, copies, mentions }: Erased): boolean =>
+  retained.length + refs.length + copies.length > 0 || mentions.some(({ outcome }) => outcome === 'kept');

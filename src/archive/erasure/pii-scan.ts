@@ -79,7 +79,7 @@ const edges: Record<Identifier['kind'], readonly [string, string]> = {
 };
 
 /** Creates a finder that locates and replaces a person's identifiers (CPF, e-mail, phone) in orders. */
-export const openFinder = (identifiers: readonly Identifier[]) => {
+export const openFinder = (identifiers: readonly Identifier[], names: readonly string[] = []) => {
   const each = [...new Map(identifiers.map((one) => [`${one.kind} ${one.value}`, one])).values()].map(
     (one) => {
       const [left, right] = edges[one.kind];
@@ -92,6 +92,8 @@ export const openFinder = (identifiers: readonly Identifier[]) => {
   ];
   return {
     count: each.length,
+    /** The person's full names. They do not identify anybody, so they are replaced only in orders that are found. */
+    names,
     /** A fast prefilter on a row, with no false negatives. */
     mayMention: (row: ArchivedRow): boolean =>
       either !== null &&

@@ -77,7 +77,7 @@ const inChunks = async (
   archive: (chunk: Chunk, position?: ScanPosition) => Promise<void>,
 ): Promise<void> => {
   const { deps, counts } = context;
-  const sink = openSink(context, cutoff, folder);
+  const sink = await openSink(context, cutoff, folder);
   // Staging a full chunk of orders before archiving it gives large files, but archiving starts at a quarter
   // of that if the CPUs would otherwise be idle.
   const minChunkOrders = deps.limits.chunkOrders / 4;

@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
 import { type Eligibility, eligibilityOf, monthOf, unfitCause } from '../eligibility.ts';
+import { openReturns } from '../erasure/traces.ts';
 import { type KnownVersion, knownVersions, openOutcomes } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
@@ -99,10 +100,11 @@ export type Chunk = {
  * Creates the consumer of the orders that a run reads from DynamoDB. It counts them, skips those that are not
  * due for archiving, and writes the rest to staging files by area and creation month.
  */
-export const openSink = (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
+export const openSink = async (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
   const warnings = openWarnings(run.table, deps.mapping, (message) => deps.report?.notice?.(message));
+  const returns = await openReturns(deps.journal, (message) => deps.report?.notice?.(message));
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();
   let ids = new Set<string>();
@@ -122,6 +124,7 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
     const window = windowOf(row.area_id, monthOf(row.data_criacao).from);
     const before = window.open.bytes();
     window.open.add(stagedOrder(row, hash));
+    returns.add(row);
     bytes += window.open.bytes() - before;
     orders++;
     due++;
@@ -156,6 +159,9 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
    * database for all earlier ones.
    */
   const takeChunk = (): Chunk => {
+    // Before the orders are archived, since no later run would notice them if this one were killed.
+    returns.warn();
+
     const taken = [...windows.values()]
       .sort(
         (one, other) => one.month.getTime() - other.month.getTime() || (one.areaId < other.areaId ? -1 : 1),

@@ -9,6 +9,7 @@ import { publishJournal } from '../../platform/journal/journal.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { archiveDeskOrders } from '../desk/run.ts';
+import { recordTableKey } from '../erasure/live-copies.ts';
 import { openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../journal/runs.ts';
 import { remapArchived } from '../mapping/remap.ts';
@@ -167,6 +168,7 @@ const archiveAll = async (
     for (const batch of await openBatches(deps.pool, sourceOf(run.table)))
       await collect(resumeBatch(context, batch));
     await selectAndArchive(context, request, folder, collect);
+    if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
     if (counts.changed > 1 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
     await remapArchived(context);
     if (counts.batches + counts.remapped > 0) await refreshLookup(context);

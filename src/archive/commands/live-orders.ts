@@ -1,0 +1,66 @@
+import { dynamoDbOptions, type OpenedArchive } from '../dependencies.ts';
+import { openDynamoDb } from '../dynamodb/client.ts';
+import { textOf } from '../dynamodb/item.ts';
+import { OrdersTableError, ThrottledError } from '../dynamodb/orders-table.ts';
+import { withRetries } from '../dynamodb/throttling.ts';
+import type { LiveCopy, OrderInTable, TableKey } from '../erasure/live-copies.ts';
+import { sourceOf } from '../journal/runs.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
+
+type Deps = Pick<OpenedArchive, 'config' | 'pool' | 'mapping'>;
+
+/** A mapping that reads only an order's id. */
+const idMapping = (key: TableKey): TableMapping => ({
+  ...key,
+  attributes: {
+    area_id: '=',
+    cliente_requisitante_id: '=',
+    data_criacao: '=',
+    data_atualizacao: '=',
+    status_ordem: '=',
+  },
+  statuses: {},
+  timeZone: 'UTC',
+});
+
+const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): Promise<LiveCopy[]> => {
+  const { config, pool } = deps;
+  const { rows: batches } = await pool.query<{ key: TableKey | null }>(
+    'SELECT table_key AS key FROM archive_batches WHERE source = $1 ORDER BY table_key IS NULL LIMIT 1',
+    [sourceOf(name)],
+  );
+  const key = (name === config.LASTRO_ORDERS_TABLE && deps.mapping) || batches[0]?.key;
+  // DynamoDB refuses a whole request if a numeric key is given another table's id.
+  const ids = orderIds.filter((id) => key?.key.type !== 'N' || /^-?[\d.]+$/.test(id));
+
+  const opened = openDynamoDb({
+    ...dynamoDbOptions(config),
+    table: name,
+    mapping: key ? idMapping(key) : undefined,
+  });
+  const pace = { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS };
+  const table = withRetries(opened.table, pace, { tries: 4 });
+  try {
+    await table.describe();
+    const copies: LiveCopy[] = [];
+    for (let at = 0; at < ids.length; at += 100)
+      for (const item of (await table.get(ids.slice(at, at + 100))).items)
+        copies.push({ table: name, orderId: textOf(item.ordem_id) ?? '' });
+    return copies;
+  } catch (error) {
+    if (!(error instanceof OrdersTableError || error instanceof ThrottledError)) throw error;
+    const isAbsent = error.cause instanceof Error && error.cause.name === 'ResourceNotFoundException';
+    if (isAbsent && batches.length === 0) return [];
+    return ids.map((orderId) => ({ table: name, orderId, error: error.message }));
+  } finally {
+    opened.close();
+  }
+};
+
+/** Looks orders up in their DynamoDB tables. A table that cannot be read gives all its orders, with the error. */
+export const liveOrders = async (deps: Deps, orders: readonly OrderInTable[]): Promise<LiveCopy[]> => {
+  const copies: LiveCopy[] = [];
+  for (const [table, own] of Map.groupBy(orders, ({ table }) => table))
+    copies.push(...(await copiesIn(deps, table, own.map(({ orderId }) => orderId).sort())));
+  return copies;
+};

@@ -1,0 +1,60 @@
+import type { Journal } from '../../platform/journal/journal.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { sourceOf, tableOf } from '../journal/runs.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
+import type { FoundOrder, Subject } from './find-subject.ts';
+import { earlierTraces } from './traces.ts';
+
+export type OrderInTable = { readonly table: string; readonly orderId: string };
+
+/** An order that is in a DynamoDB table or, if `error` says why the table could not be read, may be. */
+export type LiveCopy = OrderInTable & { readonly error?: string };
+
+export type TableKey = Pick<TableMapping, 'key' | 'sortKey'>;
+
+/** Records a mapped table's key with its batches, so that an erasure can read the table without the mapping file. */
+export const recordTableKey = async (db: Db, table: string, { key, sortKey }: TableKey): Promise<void> => {
+  await db.query(
+    'UPDATE archive_batches SET table_key = $2 WHERE source = $1 AND table_key IS DISTINCT FROM $2',
+    [sourceOf(table), JSON.stringify({ key, sortKey })],
+  );
+};
+
+/**
+ * Lists where DynamoDB may have the subject's orders: in the tables that they were archived from, in the configured
+ * one, and wherever an earlier erasure of the subject left a copy.
+ */
+export const possibleCopies = async (
+  { journal, table }: { readonly journal: Journal; readonly table: string },
+  subject: Subject,
+  orders: readonly FoundOrder[],
+): Promise<OrderInTable[]> => {
+  // An order that an erasure changed has no receipt, so any table of its area and month may be its own.
+  const { rows: archived } = await journal.db.query<{ source: string; orderId: string }>(
+    `WITH o AS (SELECT * FROM unnest($1::text[], $2::text[], $3::timestamptz[]) AS o (id, area_id, created))
+     SELECT source, id AS "orderId" FROM o JOIN archive_receipts ON ordem_id = id JOIN archive_batches USING (batch_id)
+     WHERE starts_with(source, $4)
+     UNION
+     SELECT source, id FROM o JOIN archive_batches b USING (area_id)
+     WHERE b.month = date_trunc('month', created AT TIME ZONE 'UTC') AND starts_with(source, $4)
+       AND NOT EXISTS (SELECT FROM archive_receipts WHERE ordem_id = id)`,
+    [
+      orders.map(({ orderId }) => orderId),
+      orders.map(({ areaId }) => areaId),
+      orders.map(({ createdAt }) => createdAt),
+      sourceOf(''),
+    ],
+  );
+  const { rows: earlier } = await journal.db.query<OrderInTable>(
+    `SELECT c.* FROM archive_erasures, jsonb_to_recordset(copies) AS c ("table" text, "orderId" text)
+     WHERE traces && $1 AND ($2::text[] IS NULL OR c."orderId" = ANY ($2))`,
+    [await earlierTraces(journal, subject), 'orderIds' in subject ? subject.orderIds : null],
+  );
+
+  const all = [
+    ...orders.map(({ orderId }) => ({ table, orderId })),
+    ...archived.map(({ source, orderId }) => ({ table: tableOf(source), orderId })),
+    ...earlier,
+  ];
+  return [...new Map(all.map((each) => [`${each.table} ${each.orderId}`, each])).values()];
+};

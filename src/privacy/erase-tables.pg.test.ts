@@ -1,0 +1,158 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  CreateTableCommand,
+  DeleteItemCommand,
+  DynamoDBClient,
+  PutItemCommand,
+} from '@aws-sdk/client-dynamodb';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
+import { order } from '../../test/archive/test-archive.ts';
+import { runCommand } from '../../test/services/command-line.ts';
+import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { registerWith } from '../archive/cli.ts';
+import { register } from './cli.ts';
+
+let desk: Desk;
+let dynamo: OrdersStandIn;
+let client: DynamoDBClient;
+let mapped: NodeJS.ProcessEnv;
+
+const TableName = 'documents';
+const mapping = {
+  key: { name: 'pk', type: 'S', prefix: 'DOC#' },
+  attributes: {
+    area_id: '=DOCS',
+    cliente_requisitante_id: '=empresa',
+    data_criacao: 'at',
+    data_atualizacao: 'at',
+    status_ordem: '=concluida',
+    participantes: 'signers',
+    logs_eventos: 'events',
+    logs_eventos_participante: 'events',
+  },
+  participant: { cliente_participante_id: 'cpf', nome: 'name' },
+};
+
+beforeAll(async () => {
+  dynamo = await startOrdersTable();
+  desk = await openDesk();
+
+  const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
+  client = new DynamoDBClient({ endpoint: dynamo.url, region: 'us-east-1', credentials });
+  await client.send(
+    new CreateTableCommand({
+      TableName,
+      KeySchema: [{ AttributeName: 'pk', KeyType: 'HASH' }],
+      AttributeDefinitions: [{ AttributeName: 'pk', AttributeType: 'S' }],
+      BillingMode: 'PAY_PER_REQUEST',
+    }),
+  );
+  const file = join(desk.home, 'mapping.json');
+  await writeFile(file, JSON.stringify(mapping));
+  mapped = { LASTRO_ORDERS_TABLE: TableName, LASTRO_ORDERS_MAPPING: file };
+});
+afterAll(async () => {
+  client.destroy();
+  await desk.close();
+  await dynamo.close();
+});
+afterEach(() => {
+  process.exitCode = undefined;
+});
+
+const run = async (commands: typeof register, args: string[], more: NodeJS.ProcessEnv) => {
+  process.exitCode = undefined;
+  const env = {
+    DATABASE_URL: desk.databaseUrl,
+    LASTRO_HOME: desk.home,
+    AWS_ENDPOINT_URL_DYNAMODB: dynamo.url,
+    ...more,
+  };
+  const texts = await runCommand(commands, args, { pool: desk.db, env });
+  return { ...texts, exitCode: process.exitCode ?? 0 };
+};
+
+const erase = (cpf: string, env = {}) => run(register, ['erase', cpf, '--reference', 'LGPD-1'], env);
+const archive = (args: string[], env = mapped) =>
+  run(registerWith({ issuedReports: async () => [] }), ['archive', ...args], env);
+
+const archiveDocument = async (id: string, cpf: string): Promise<void> => {
+  const signer = { name: 'João Pedro Sampaio', email: `${id}@example.com` };
+  const Item = {
+    pk: { S: `DOC#${id}` },
+    at: { S: '2024-05-06T07:08:09Z' },
+    signers: { S: JSON.stringify([{ ...signer, cpf }]) },
+    events: { S: JSON.stringify([{ name: 'sign', data: { signer } }]) },
+  };
+  await client.send(new PutItemCommand({ TableName, Item }));
+  await archive(['run']);
+};
+
+it('erases a person whose order was archived twice', async () => {
+  const cpf = '52998224725';
+  for (const N of ['1', '2']) {
+    await dynamo.load([order('ord_duas', { cliente_requisitante_id: { S: cpf }, versao: { N } })]);
+    await archive(['run'], {});
+  }
+
+  expect(await erase(cpf)).toMatchObject({ stdout: expect.stringContaining('2 erased'), exitCode: 0 });
+});
+
+it("removes a signer's name from the events of a mapped table, and says what may remain", async () => {
+  const cpf = '11144477735';
+  await archiveDocument('signed', cpf);
+  expect((await archive(['show', 'signed'])).stdout).toContain('Sampaio');
+
+  expect(await erase(cpf)).toMatchObject({
+    stdout: expect.stringContaining('may remain in the archive'),
+    exitCode: 0,
+  });
+  expect((await archive(['show', 'signed'])).stdout).not.toContain('Sampaio');
+});
+
+it('lists a restored copy in another table until it is gone, and a run keeps it for its days and warns of its return', async () => {
+  const cpf = '12345678909';
+  await archiveDocument('back', cpf);
+  await archive(['restore', '--order', 'back']);
+
+  const listed = {
+    stdout: expect.stringMatching(/also in DynamoDB.*: back \(table documents\)/),
+    exitCode: 1,
+  };
+  expect(await erase(cpf)).toMatchObject(listed);
+  expect(await erase(cpf)).toMatchObject(listed);
+  expect((await archive(['run'])).stdout).toContain('1 recently restored');
+
+  await desk.db.query(`UPDATE archive_restores SET keep_until = now() - interval '1 day'`);
+  expect((await archive(['run'])).stderr).toMatch(/erased: back\. .*`lastro erase CPF --reference LGPD-1`/);
+  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+  expect((await archive(['show', 'back'])).stdout).not.toContain('Sampaio');
+});
+
+it('warns of an order that an erased person had in DynamoDB only', async () => {
+  const cpf = '80506288846';
+  await erase(cpf);
+  await dynamo.load([order('ord_tarde', { cliente_requisitante_id: { S: cpf } }), order('ord_alheia')]);
+
+  expect((await archive(['run'], {})).stderr).toContain('erased: ord_tarde.');
+});
+
+it('erases the archive while a table cannot be read, and names the orders that it could not look up', async () => {
+  const cpf = '59402166769';
+  await archiveDocument('unread', cpf);
+  await archive(['restore', '--order', 'unread']);
+  const elsewhere = await startOrdersTable();
+
+  const { stdout, exitCode } = await erase(cpf, { AWS_ENDPOINT_URL_DYNAMODB: elsewhere.url }).finally(
+    elsewhere.close,
+  );
+  expect(stdout).toContain('1 anonymised');
+  expect(stdout).toMatch(/may also be in DynamoDB table documents.*: unread\n/);
+  expect(exitCode).toBe(1);
+
+  expect((await erase(cpf)).stdout).toContain('unread (table documents)');
+  await client.send(new DeleteItemCommand({ TableName, Key: { pk: { S: 'DOC#unread' } } }));
+  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+});
