@@ -162,6 +162,7 @@ CREATE TABLE archive_batches (
   finished_at timestamp with time zone,
   detail jsonb,
   mapping_hash text,
+  table_key jsonb,
   PRIMARY KEY (batch_id),
   FOREIGN KEY (interval_id) REFERENCES intervals(id),
   FOREIGN KEY (run_id) REFERENCES runs(run_id),
@@ -183,6 +184,8 @@ CREATE TABLE archive_erasures (
   files integer NOT NULL,
   reports text[] NOT NULL DEFAULT '{}'::text[],
   mentions jsonb NOT NULL DEFAULT '[]'::jsonb,
+  traces text[] NOT NULL DEFAULT '{}'::text[],
+  copies jsonb NOT NULL DEFAULT '[]'::jsonb,
   PRIMARY KEY (erasure_id),
   CHECK (mode = ANY (ARRAY['erase'::text, 'anonymise'::text]))
 );

@@ -42,10 +42,15 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
   path,
 });
 
-/** The orders in which earlier erasures replaced a mention. */
-const ordersWithReplacedMentions = async (db: Db): Promise<Set<string>> => {
+/**
+ * The orders in which earlier erasures replaced a mention or a participant. One of the `anonymised` that still has a
+ * receipt came that way from its source.
+ */
+const ordersChangedEarlier = async (db: Db, anonymised: readonly string[]): Promise<ReadonlySet<string>> => {
   const { rows } = await db.query<{ id: string }>(
-    `SELECT DISTINCT m->>'orderId' AS id FROM archive_erasures, jsonb_array_elements(mentions) m WHERE m->>'outcome' = 'replaced'`,
+    `SELECT DISTINCT m->>'orderId' AS id FROM archive_erasures, jsonb_array_elements(mentions) m WHERE m->>'outcome' = 'replaced'
+     UNION SELECT id FROM unnest($1::text[]) id WHERE NOT EXISTS (SELECT FROM archive_receipts WHERE ordem_id = id)`,
+    [anonymised],
   );
   return new Set(rows.map(({ id }) => id));
 };
@@ -72,11 +77,11 @@ export const findSubject = async (
   const orders: FoundOrder[] = [];
   const identifiers: Identifier[] = [...known];
   const names = new Set<string>();
-  const replaced = await ordersWithReplacedMentions(pool);
+  const anonymised: string[] = [];
   for (const file of named?.files.map((each) => each.file) ?? all) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
-        if (row.cliente_participante_id?.includes(anonymousId)) replaced.add(row.ordem_id);
+        if (row.cliente_participante_id?.includes(anonymousId)) anonymised.push(row.ordem_id);
         const role = roleOf(row, subject);
         if (!role) continue;
         const item = itemOf(row);
@@ -90,6 +95,7 @@ export const findSubject = async (
   }
   const finder = openFinder(identifiers, [...names]);
   const mentioned: MentionedOrder[] = [];
+  const replaced = await ordersChangedEarlier(pool, anonymised);
   /** Orders in which release 0.4.0 or earlier replaced a party's id, and left their name or other data. */
   const incomplete: FoundOrder[] = [];
   const isSearched = finder.count > 0 || ('clientId' in subject && replaced.size > 0);

@@ -99,3 +99,15 @@ it('an erasure completes the entries in which an earlier one replaced only the i
   expect(await archivedText()).not.toContain('João');
   expect(await archivedText()).toContain('Nome da origem');
 });
+
+it('an erasure removes the name that an earlier one left in the event of an anonymised participant', async () => {
+  const signer = { M: { name: { S: 'João Araújo' }, email: { S: 'anonimizado' } } };
+  table.set(order('antiga', { ...signedBy('anonimizado', ''), logs_eventos: { L: [signer] } }));
+  await archive.run();
+  await database.pool.query(
+    `UPDATE archive_receipts SET outcome = 'erased', ordem_id = NULL, version_hash = NULL, salt = NULL`,
+  );
+
+  expect(await eraseClient(cpf)).toMatchObject({ completed: 1 });
+  expect(await archivedText()).not.toContain('João');
+});
