@@ -108,8 +108,12 @@ it.skipIf(!hasPoppler)(
 
     const text = pagesOf(await get('document')).join(' ');
 
+    // Signatures of the same second come in either order.
     expect(text).toMatch(
-      new RegExp(`verificadas pelo Lastro Pessoa 1.*Pessoa 2.*SHA-256 ${hash('sha256', last)}`, 'i'),
+      new RegExp(
+        `verificadas pelo Lastro Pessoa (1.*Pessoa 2|2.*Pessoa 1).*SHA-256 ${hash('sha256', last)}`,
+        'i',
+      ),
     );
     expect(text).not.toMatch(/informadas pela plataforma|em papel/i);
   },
