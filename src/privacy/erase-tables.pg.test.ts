@@ -156,3 +156,13 @@ it('erases the archive while a table cannot be read, and names the orders that i
   await client.send(new DeleteItemCommand({ TableName, Key: { pk: { S: 'DOC#unread' } } }));
   expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
 });
+
+it('does not wait for a table that was deleted after its orders were archived', async () => {
+  const cpf = '04399195509';
+  await archiveDocument('retired', cpf);
+  const emptied = await startOrdersTable();
+
+  const erased = await erase(cpf, { AWS_ENDPOINT_URL_DYNAMODB: emptied.url }).finally(emptied.close);
+
+  expect(erased).toMatchObject({ stdout: expect.stringContaining('1 anonymised'), exitCode: 0 });
+});

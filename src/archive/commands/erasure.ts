@@ -49,7 +49,9 @@ export const eraseCommand = async (
   const erased = await eraseArchived(context, options, issuedReports);
   if (!erased) throw new ExpectedError('nothing was archived yet', 1);
   await writeOutput(context, options.json, erased, erasedText(erased));
-  if (erased.retained.length + erased.refs.length > 0) process.exitCode = 1;
+
+  const isUnchecked = erased.copies.some(({ error }) => error !== undefined);
+  if (isUnchecked || erased.retained.length + erased.refs.length > 0) process.exitCode = 1;
 };
 
 /** Calls `erase` with the command line's dependencies. Returns null if nothing has been archived yet. */

@@ -23,6 +23,14 @@ const idMapping = (key: TableKey): TableMapping => ({
   timeZone: 'UTC',
 });
 
+const restoredAmong = async (pool: Deps['pool'], orderIds: readonly string[]): Promise<string[]> => {
+  const { rows } = await pool.query<{ id: string }>(
+    'SELECT DISTINCT ordem_id AS id FROM archive_restores WHERE ordem_id = ANY ($1) ORDER BY 1',
+    [orderIds],
+  );
+  return rows.map(({ id }) => id);
+};
+
 const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): Promise<LiveCopy[]> => {
   const { config, pool } = deps;
   const { rows: batches } = await pool.query<{ key: TableKey | null }>(
@@ -51,7 +59,11 @@ const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): 
     if (!(error instanceof OrdersTableError || error instanceof ThrottledError)) throw error;
     const isAbsent = error.cause instanceof Error && error.cause.name === 'ResourceNotFoundException';
     if (isAbsent && batches.length === 0) return [];
-    return ids.map((orderId) => ({ table: name, orderId, error: error.message }));
+
+    // A table that is neither configured nor found has been retired, unless an order was restored to it.
+    const isRetired = isAbsent && name !== config.LASTRO_ORDERS_TABLE;
+    const unknown = isRetired ? await restoredAmong(pool, ids) : ids;
+    return unknown.map((orderId) => ({ table: name, orderId, error: error.message }));
   } finally {
     opened.close();
   }
