@@ -4,6 +4,8 @@ import { missingOf } from '../src/pages/companies/missing-documents.ts';
 import { combinationLines } from '../src/pages/companies/words/combinations.ts';
 import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { findingWords } from '../src/pages/companies/words/findings.ts';
+import { namesWith } from '../src/pages/companies/words/phrases.ts';
+import { ruleWords } from '../src/pages/companies/words/rules.ts';
 import { fullCompany } from './sample-companies.ts';
 
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
@@ -84,4 +86,27 @@ it('a warning about a representative starts with their name', () => {
     message: '',
   } as const;
   expect(findingWords(finding, { 'people[2]': 'Rita Sales' })).toMatch(/^Rita Sales: Esta pessoa continua/);
+});
+
+it('a warning about a granted act starts with its name', () => {
+  const finding = {
+    severity: 'warning',
+    code: 'grant_act_uncovered',
+    field: 'instruments[1]',
+    power: 'issue_cheque',
+    message: '',
+  } as const;
+  expect(findingWords(finding, { issue_cheque: 'Emitir cheque' })).toMatch(
+    /^Emitir cheque: A procuração outorga/,
+  );
+});
+
+it('a general rule of a power of attorney does not read as wider than the paper', () => {
+  const names = namesWith({}, { instruments: [{ id: 'p', kind: 'procuracao', powers: ['open_account'] }] });
+  const rule = { power: '*', instrument: 'p' };
+
+  expect(ruleWords({ ...rule, signers: [{ procurador: 1 }] }, names)).toMatch(
+    /^O que a procuração outorga: /,
+  );
+  expect(ruleWords({ ...rule, forbid: true }, names)).toMatch(/^Todos os atos: /);
 });

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { MandateCompany, MandateInstrument } from '../../src/client/openapi.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { granted, renewalOf } from '../src/pages/companies/editor/grant-form.ts';
+import { replaced } from '../src/pages/companies/editor/revocation.ts';
 import type { Values } from '../src/pages/companies/editor/rows.ts';
 import { ana, bia, caio, fullCompany } from './sample-companies.ts';
 
@@ -21,6 +22,7 @@ const permission = {
   signers: [{ procurador: 2 }],
   needs: ['ata'],
 };
+const unscoped = { ...permission, power: '*', upTo: undefined };
 const prohibition = { power: 'sign_guarantee', forbid: true };
 const record: MandateCompany = {
   cnpj: fullCompany.cnpj,
@@ -56,14 +58,14 @@ it('a renewal keeps every restriction, and brings back nobody who was revoked or
       upTo: '9.00',
     },
     people: cited(holder),
-    rules: cited(permission, prohibition),
+    rules: cited(unscoped, prohibition),
   });
 });
 
-it('a renewal can change the acts and the ceiling', () => {
-  expect(renewed({ powers: ['*'], upTo: '20,00' }).rules).toEqual(
-    cited({ ...permission, power: '*', upTo: '20.00' }, prohibition),
-  );
+it('a renewal can change the acts and the ceiling, which only the instrument states', () => {
+  const { paper, rules } = renewed({ powers: ['open_account'], upTo: '20,00' });
+  expect(paper).toMatchObject({ powers: ['open_account'], upTo: '20.00' });
+  expect(rules).toEqual(cited(unscoped, prohibition));
 });
 
 it.each([
@@ -72,7 +74,7 @@ it.each([
   ['withEither', [{ procurador: 2 }, { procurador: 1, diretor: 1 }]],
   ['all', [{ procurador: 'all' }]],
 ])('signing %s replaces only the signers', (way, signers) => {
-  expect(renewed({ way, cosigner: 'diretor' }).rules).toEqual(cited({ ...permission, signers }, prohibition));
+  expect(renewed({ way, cosigner: 'diretor' }).rules).toEqual(cited({ ...unscoped, signers }, prohibition));
 });
 
 it('holders who sign as the by-laws say are still bound by the acts and the ceiling', () => {
@@ -80,4 +82,19 @@ it('holders who sign as the by-laws say are still bound by the acts and the ceil
     paper: { powers: permission.power, upTo: '9.00' },
     rules: cited(prohibition),
   });
+});
+
+it("a successor's instrument that states no acts or ceiling does not widen the carried rule", () => {
+  const bounds = { powers: permission.power, upTo: permission.upTo };
+  const company = {
+    ...record,
+    instruments: [{ ...previous, ...bounds }],
+    rules: [{ ...unscoped, instrument: 'old' }],
+  };
+  const successor = { cpf: bia, name: 'Bia', role: 'procurador' };
+  const carriedTo = (instrument: MandateInstrument) =>
+    replaced(company, 0, { successor, instrument, now: new Date('2025-07-01T12:00:00Z') }).rules?.slice(1);
+
+  expect(carriedTo({ id: 'new', kind: 'ata' })).toEqual(cited(permission));
+  expect(carriedTo({ id: 'new', kind: 'procuracao', ...bounds })).toEqual(cited(unscoped));
 });

@@ -89,4 +89,13 @@ export const grantTests = (): void => {
     await page.getByRole('row', { name: /^Procuração de 21\/12\/2025.*Tiago Leite$/ }).waitFor();
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
   });
+
+  it('corrects the ceiling of a power of attorney in one field', async () => {
+    await as('Ana Moreira', `${companyPage}/editar`);
+    await box('Instrumento 3').getByLabel('Valor máximo').fill('80.000');
+    await page.getByLabel('Motivo').fill('O valor estava errado.');
+    await approveSeeing(/80\.000,00 por ato/);
+
+    await page.getByRole('row', { name: /R\$\s80\.000,00.*Tiago Leite, isoladamente/ }).waitFor();
+  });
 };

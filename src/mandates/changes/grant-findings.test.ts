@@ -8,7 +8,7 @@ import { grantFindings } from './grant-findings.ts';
 
 const [ana, bia, rita] = [cpfNumber(1), cpfNumber(2), cpfNumber(3)];
 
-const companyWith = (paper: object): Company =>
+const companyWith = (paper: object, ...own: object[]): Company =>
   checkEntry('companies', {
     cnpj: cnpjNumber(1),
     name: 'Aurora',
@@ -18,13 +18,18 @@ const companyWith = (paper: object): Company =>
       { cpf: bia, name: 'Bia', role: 'diretor' },
       { cpf: rita, name: 'Rita', role: 'procurador', instrument: 'p' },
     ],
-    rules: [{ power: '*', signers: [{ diretor: 2 }] }],
+    rules: [
+      { power: '*', signers: [{ diretor: 2 }] },
+      ...own.map((rule) => ({ instrument: 'p', signers: [{ procurador: 1 }], ...rule })),
+    ],
   }).entry?.content as Company;
 
 const codesOf = async (before: Company | null, after: Company): Promise<string[]> => {
   const idOf = openIds();
   const input = caseOf(mandateOf({ content: after, version: 1 }), '2026-06-15T12:00:00Z', idOf);
-  return (await grantFindings({ before, after }, { caller: '', input, idOf })).map(({ code }) => code);
+  return (await grantFindings({ before, after }, { caller: '', input, idOf })).map(({ code, power }) =>
+    power ? `${code} ${power}` : code,
+  );
 };
 
 it.each<[object, string[]]>([
@@ -46,4 +51,29 @@ it('says nothing about a procuração that is already on record', async () => {
 
 it('tells the approver when a change removes the acts of a procuração', async () => {
   expect(await codesOf(companyWith({}), companyWith({ powers: undefined }))).toEqual(['grant_unbounded']);
+});
+
+const repeated = { power: 'open_account', upTo: '100.00' };
+const both = ['open_account', 'issue_cheque'];
+
+it.each<[object, object, string[]]>([
+  [{ powers: both }, repeated, ['grant_act_uncovered issue_cheque']],
+  [{ powers: both }, { power: '*', exceptPowers: ['issue_cheque'] }, ['grant_act_uncovered issue_cheque']],
+  [{ upTo: '100.01' }, repeated, ['grant_amount_uncovered open_account']],
+  [{ upTo: undefined }, repeated, ['grant_amount_uncovered open_account']],
+  [{ powers: undefined }, repeated, ['grant_act_uncovered']],
+  [{ powers: undefined }, { power: '*' }, ['grant_unbounded']],
+  [{ upTo: '50.00' }, repeated, []],
+  [{ powers: both, upTo: '900.00' }, { power: '*' }, []],
+])('compares a procuração that is corrected to %j with its rule %j', async (correction, rule, codes) => {
+  const before = companyWith({ upTo: '100.00' }, rule);
+  const after = companyWith({ upTo: '100.00', ...correction }, rule);
+
+  expect(await codesOf(before, after)).toEqual(codes);
+  expect(await codesOf(after, after)).toEqual([]);
+});
+
+it('names the act that a new procuração grants and its rules omit', async () => {
+  const after = companyWith({ until: '2027-01-10', grantedBy: [ana, bia], powers: both }, repeated);
+  expect(await codesOf(null, after)).toEqual(['grant_act_uncovered issue_cheque']);
 });

@@ -2,8 +2,9 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { fieldOf } from '../file/read.ts';
-import { chainOf, termOf } from '../model/instruments.ts';
-import { hasPermittingRules } from '../model/papers/attorneys.ts';
+import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
+import { hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
+import { uncoveredIn } from '../model/papers/uncovered.ts';
 import type { Company } from '../model/schema.ts';
 import type { Preview } from '../view/schema.ts';
 
@@ -25,12 +26,36 @@ const isOpenEnded = (company: Company, { id }: Instrument): boolean =>
 const isUnbounded = (company: Company, { id }: Instrument): boolean =>
   chainOf(company, id).every((one) => !one.powers && !hasPermittingRules(company, one.id));
 
+const hasGeneralRule = ({ rules = [] }: Company, { id }: Instrument): boolean =>
+  rules.some((rule) => rule.instrument === id && rule.power === '*' && isPermitting(rule));
+
+/** Warns about each act or amount that a change leaves granted by a power of attorney, but outside its rules. */
+const uncoveredFindings = ({ before, after }: Change): Preview['findings'] =>
+  (after.instruments ?? []).flatMap((paper, index) => {
+    if (!isPowerOfAttorney(paper) || paper.revokedAt || after.active === false) return [];
+    const old = before?.instruments?.find(({ id }) => id === paper.id);
+    const known = before && old ? uncoveredIn(before, old) : [];
+
+    return uncoveredIn(after, paper, old)
+      .filter(
+        ({ code, power }) =>
+          (code === 'grant_amount_uncovered' && old?.upTo !== paper.upTo) ||
+          !known.some((one) => one.code === code && one.power === power),
+      )
+      .map((gap) => {
+        const act = gap.power ? `"${gap.power}"` : 'acts';
+        const granted = gap.code === 'grant_act_uncovered' ? act : `${act} for amounts`;
+        const message = `the procuração "${paper.id}" grants ${granted} that none of its rules covers, so its holders cannot sign that; widen a rule, or narrow the procuração`;
+        return { severity: 'warning' as const, ...gap, field: fieldOf(['instruments', index]), message };
+      });
+  });
+
 /** Returns what the approver should check about the acts, the term and the grantors of a new or edited procuração. */
 export const grantFindings = async (
   { before, after }: Change,
   { caller, input, idOf }: Engine,
 ): Promise<Preview['findings']> => {
-  const findings: Preview['findings'] = [];
+  const findings = uncoveredFindings({ before, after });
 
   for (const [index, paper] of (after.instruments ?? []).entries()) {
     if (paper.kind !== 'procuracao' || paper.revokedAt || after.active === false) continue;
@@ -42,7 +67,8 @@ export const grantFindings = async (
     };
 
     const wasUnbounded = before && old?.kind === 'procuracao' && isUnbounded(before, old);
-    if (isUnbounded(after, paper) && !wasUnbounded) warn('grant_unbounded');
+    const isWidened = old?.powers && !paper.powers && hasGeneralRule(after, paper);
+    if (isWidened || (isUnbounded(after, paper) && !wasUnbounded)) warn('grant_unbounded');
 
     // Nothing depends on the term or the grantors of a paper that grants no act.
     if (paper.powers?.length === 0) continue;

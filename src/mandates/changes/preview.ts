@@ -5,7 +5,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { instrumentName } from '../../shared/wording/mandates.ts';
+import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { fieldOf } from '../file/read.ts';
@@ -263,9 +263,8 @@ const companyImpact = async (
   at: Date,
 ): Promise<CompanyImpact> => {
   const stored = (cnpj: string) => readVersionAt(db, cnpj, null);
-  const channels = withBuiltIn(await readStoredCatalog(db)).platforms.flatMap(({ key, requiresAccess }) =>
-    requiresAccess ? [key] : [],
-  );
+  const catalog = withBuiltIn(await readStoredCatalog(db));
+  const channels = catalog.platforms.flatMap(({ key, requiresAccess }) => (requiresAccess ? [key] : []));
   const compiled = async (company: Company | null, read: typeof stored): Promise<Mandate> => {
     const own = {
       content: company && company.active !== false ? company : { cnpj: after.cnpj, name: after.name },
@@ -295,17 +294,22 @@ const companyImpact = async (
     (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
   );
   const warnings = after.active === false ? [] : await yieldAfter(() => changeWarnings(before, after, at));
+  const grants = await grantFindings({ before, after }, { caller, input, idOf });
 
   const { nameOf, named } = namesOf([old, next], idOf);
   const records = JSON.stringify([before, after]);
   const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));
   return {
     names: Object.fromEntries([
+      ...catalog.powers
+        .filter(({ key }) => grants.some(({ power }) => power === key))
+        .map(({ key, name }) => [key, name]),
       ...documents.map(({ sha256, name }) => [`sha256:${sha256}`, name]),
       ...(after.people ?? []).map(({ name }, index) => [fieldOf(['people', index]), name]),
       ...[before, after]
         .flatMap((one) => one?.instruments ?? [])
         .map((one) => [`instrument ${one.id}`, instrumentName(one)]),
+      ...Object.entries(boundNames(after.instruments)),
       ...(after.instruments ?? []).flatMap(({ id }) => {
         const { until } = termOf(after, { instrument: id });
         return until ? [[`until ${id}`, until]] : [];
@@ -342,7 +346,7 @@ const companyImpact = async (
           field: fieldOf(path),
           message,
         })),
-      ...(await grantFindings({ before, after }, { caller, input, idOf })),
+      ...grants,
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,
         code,

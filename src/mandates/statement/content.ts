@@ -3,6 +3,7 @@ import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import {
   amountWords,
+  boundNames,
   dayWords,
   instrumentName,
   type Names,
@@ -118,7 +119,7 @@ const rowsOf = <Entry>(
 const recordSections = (company: Company, input: Input): Section[] => {
   const terms = termsOf(company, input);
   const people = Object.fromEntries((company.people ?? []).map((entry) => [documentOf(entry), entry.name]));
-  const names = { ...input.names, ...company.facts, ...people };
+  const names = { ...input.names, ...company.facts, ...people, ...boundNames(company.instruments) };
   return [
     {
       title: 'Representantes',

@@ -5,6 +5,7 @@ import {
   combinationWords,
   conditionWords,
   dayWords,
+  everyActWords,
   holdersOnlyWords,
   type Names,
   named,
@@ -71,7 +72,7 @@ export const limitWords = (entry: Representative, names: Names): string =>
 export const ruleScopeWords = (rule: MandateRule, names: Names): string =>
   sentence([
     rule.for && `por ${named([rule.for], names)}`,
-    rule.power === '*' ? 'todos os atos' : named([rule.power].flat(), names),
+    rule.power === '*' ? everyActWords(rule, names) : named([rule.power].flat(), names),
     rule.exceptPowers && `exceto ${named(rule.exceptPowers, names)}`,
     rule.above && `acima de ${reais(rule.above)}`,
     rule.upTo && `até ${reais(rule.upTo)}`,

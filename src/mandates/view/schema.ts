@@ -268,6 +268,7 @@ export const previewSchema = z
         severity: z.enum(['error', 'warning', 'info']),
         code: z.string(),
         field: z.string().describe('Path within the record, such as `rules[1]`.'),
+        power: z.string().optional().describe('The act concerned, if the finding is about one.'),
         message: z.string(),
       }),
     ),

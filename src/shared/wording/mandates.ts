@@ -168,3 +168,28 @@ export const prohibitionWords = (
   { binds, unless }: { binds?: keyof typeof bound; unless?: string[] },
   names: Names,
 ): string => `proibido${binds ? bound[binds] : ''}${unless ? `, salvo com ${named(unless, names)}` : ''}`;
+
+/** Returns the names that `everyActWords` needs: how each power of attorney bounds its own rules. */
+export const boundNames = (
+  instruments: readonly {
+    id: string;
+    powers?: readonly string[] | undefined;
+    upTo?: string | undefined;
+  }[] = [],
+): Names =>
+  Object.fromEntries(
+    instruments.flatMap(({ id, powers, upTo }) =>
+      powers || upTo
+        ? [[`bound ${id}`, powers ? 'o que a procuração outorga' : 'todos os atos, no limite da procuração']]
+        : [],
+    ),
+  );
+
+/** Words the acts of a rule for `*`. In a power of attorney, its signers have only what that paper grants. */
+export const everyActWords = (
+  rule: { instrument?: string | undefined; for?: unknown; signers?: unknown; template?: unknown },
+  names: Names,
+): string => {
+  const isGrant = rule.instrument && !rule.for && (rule.signers ?? rule.template);
+  return (isGrant ? names[`bound ${rule.instrument}`] : undefined) ?? 'todos os atos';
+};

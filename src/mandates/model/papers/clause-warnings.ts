@@ -1,6 +1,7 @@
 import type { Alternative, Rule } from '../../../quorum/contract.ts';
 import { isAdmittedBy, needsOf, sharedScope } from '../binding-needs.ts';
 import type { Compiled } from '../compile.ts';
+import { centsOf } from '../fields.ts';
 import type { Company, Path } from '../schema.ts';
 import { spanOf } from '../terms.ts';
 import type { Warning } from '../warning.ts';
@@ -88,10 +89,11 @@ export const clauseWarnings = (company: Company, compiled: Compiled, now: number
 
   const ofGrant = ({ rule, written, path, isGrant }: Located): Warning[] => {
     if (!isGrant || !rule.alternatives?.some(isAlone)) return [];
-    const granted = company.instruments?.find(({ id }) => id === written.instrument)?.powers;
+    const { powers: granted, upTo } = company.instruments?.find(({ id }) => id === written.instrument) ?? {};
 
     return prevailing
       .filter((clause) => !clause.isGrant && !clause.rule.alternatives?.some(isAlone))
+      .filter((clause) => upTo === undefined || (clause.rule.band?.minCents ?? 0) <= centsOf(upTo))
       .flatMap((clause) => sharedScope(rule, clause.rule)?.power ?? [])
       .filter((power) => power === '*' || (granted?.includes(power) ?? true))
       .map((power) => ({

@@ -7,6 +7,12 @@ const [guarantee, encumbrance] = ['sign_guarantee', 'encumber_real_estate'];
 const names = ({ power, exceptPowers = [], with: given = {} }: MandateRule, key: string): boolean =>
   [power, exceptPowers, ...Object.values(given)].flat().includes(key);
 
+/** A general rule of a power of attorney stands for the acts that the paper lists. */
+const grantsEncumbrance = ({ instruments = [] }: Company, rule: MandateRule): boolean =>
+  rule.power === '*' &&
+  isPermitting(rule) &&
+  instruments.some(({ id, powers }) => id === rule.instrument && powers?.includes(encumbrance));
+
 /** An attorney's power to give guarantees restricts nothing. Any other mention of them may. */
 const restrictsGuarantees = (company: Company, rule: MandateRule): boolean =>
   names(rule, guarantee) &&
@@ -21,7 +27,7 @@ export const mortgageDoubt = (company: Company, power: string): Rule[] => {
   const isUnclear =
     power === encumbrance &&
     rules.some((rule) => restrictsGuarantees(company, rule)) &&
-    !rules.some((rule) => names(rule, encumbrance));
+    !rules.some((rule) => names(rule, encumbrance) || grantsEncumbrance(company, rule));
   if (!isUnclear) return [];
 
   const text =

@@ -247,7 +247,7 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
 const rulesOf = (
   record: MandateCompany,
   { paper, holders, previous }: GrantForm,
-  { id, powers, upTo }: MandateInstrument,
+  { id, powers }: MandateInstrument,
   aloneUpTo: string | undefined,
 ): MandateRule[] => {
   const lastDay = previous && lastDayOf(record, previous);
@@ -257,7 +257,8 @@ const rulesOf = (
   if (powers?.length === 0) return carried.filter((rule) => !isPermitting(rule));
 
   const sole = soleRuleOf(carried);
-  const scope = { power: powers ?? '*', upTo, instrument: id };
+  // The instrument bounds the acts and the amount. A rule that repeated them would defeat a later correction.
+  const scope = { power: '*', upTo: undefined, instrument: id };
 
   const way = textIn(paper.values, 'way');
   if (way === 'previous') return carried.map((rule) => (rule === sole ? { ...rule, ...scope } : rule));

@@ -100,6 +100,17 @@ const forSuccessor = (rule: MandateRule): MandateRule => {
   return isShare ? { ...scope, review: true, addsSigners: true, text } : rule;
 };
 
+type Bounds = Pick<MandateInstrument, 'powers' | 'upTo'>;
+
+/** Keeps a carried rule within the earlier paper's acts and ceiling, if the new instrument does not state its own. */
+const withinEarlier = (rule: MandateRule, earlier: Bounds, next: Bounds): MandateRule => {
+  if (!rule.signers || rule.for || rule.power !== '*' || rule.exceptPowers) return rule;
+
+  const power = !next.powers && earlier.powers?.length ? earlier.powers : rule.power;
+  const upTo = rule.upTo ?? (next.upTo ? undefined : earlier.upTo);
+  return { ...rule, power, ...(upTo && { upTo }) };
+};
+
 /**
  * Adds a successor and revokes the predecessor's powers when the new term begins, or now if it begins today.
  * If the predecessor already has an earlier revocation time, that time is kept.
@@ -119,9 +130,13 @@ export const replaced = (
   const at = scheduled && Date.parse(scheduled) < Date.parse(handover) ? scheduled : handover;
   const { people = [], instruments = [] } = revoked(record, { list: 'people', index }, at);
 
-  const isAttorney = appointmentOf(record, index).kind !== 'ata';
+  const earlier = appointmentOf(record, index);
   const carried =
-    instrument && isAttorney ? carriedRules(record, people[index]?.instrument, instrument.id) : [];
+    instrument && earlier.kind !== 'ata'
+      ? carriedRules(record, people[index]?.instrument, instrument.id).map((rule) =>
+          withinEarlier(rule, earlier, instrument),
+        )
+      : [];
   return {
     ...record,
     ...(carried.length > 0 && { rules: [...(record.rules ?? []), ...carried.map(forSuccessor)] }),

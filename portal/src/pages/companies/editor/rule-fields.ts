@@ -348,6 +348,12 @@ export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
     first: everyAct,
     initial: ['*'],
     required: true,
+    hint: (values) =>
+      textIn(values, 'instrument') &&
+      textsIn(values, 'power').includes('*') &&
+      (isSeats(values) || isTemplate(values))
+        ? 'Numa procuração, só os poderes outorgados, até o valor máximo'
+        : undefined,
     write: (given) => {
       const acts = given as string[];
       return { power: acts.includes('*') ? '*' : acts.length === 1 ? acts[0] : acts };

@@ -35,6 +35,10 @@ const findings: Names = {
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
   grant_unbounded:
     'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
+  grant_act_uncovered:
+    'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
+  grant_amount_uncovered:
+    'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
   grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
   grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la.',
@@ -57,12 +61,14 @@ const findings: Names = {
   not_fully_checked: 'As regras são extensas demais para uma conferência completa.',
 };
 
-/** Words a warning, after the name of the person or the number of the rule that it is about. */
+/** Words a warning, after the name of the act or the person, or the number of the rule that it is about. */
 export const findingWords = (
-  { code, field, message }: MandatePreview['findings'][number],
+  { code, field, power, message }: MandatePreview['findings'][number],
   names: Names,
 ): string => {
   const text = findings[code] ?? message;
+  if (power) return `${names[power] ?? power}: ${text}`;
+
   const [entry, list, index] = /^(rules|people)\[(\d+)]/.exec(field) ?? [];
   if (!entry) return text;
 

@@ -1,7 +1,13 @@
 // The names and phrases that the Portuguese descriptions of a mandate share.
 
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
-import { and, given, instrumentName, type Names } from '../../../../../src/shared/wording/mandates.ts';
+import {
+  and,
+  boundNames,
+  given,
+  instrumentName,
+  type Names,
+} from '../../../../../src/shared/wording/mandates.ts';
 import { date, day, document, time } from '../../../format.ts';
 
 /** Names a supporting document by its file, or else by the start of its hash. */
@@ -42,6 +48,7 @@ export const namesWith = (
   { people = [], instruments = [] }: Pick<MandateCompany, 'people' | 'instruments'>,
 ): Names => ({
   ...names,
+  ...boundNames(instruments),
   ...Object.fromEntries(instruments.map((one) => [instrumentKey(one.id), instrumentName(one)])),
   ...Object.fromEntries(instruments.flatMap(({ id, until }) => (until ? [[`until ${id}`, until]] : []))),
   ...Object.fromEntries(people.map(({ cpf, cnpj, name }) => [cpf ?? cnpj, name])),

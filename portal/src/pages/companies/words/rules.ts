@@ -5,6 +5,7 @@ import {
   type Alternative,
   alternativeWords,
   type Count,
+  everyActWords,
   given,
   holdersOnlyWords,
   type Names,
@@ -90,7 +91,7 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   const scope = given([
     rule.for && `Por ${who([rule.for], names)}`,
     power === '*'
-      ? `todos os atos${exceptPowers ? `, exceto ${named(exceptPowers, names)}` : ''}`
+      ? `${everyActWords(rule, names)}${exceptPowers ? `, exceto ${named(exceptPowers, names)}` : ''}`
       : named([power].flat(), names),
     above && `acima de ${reais(above)}`,
     upTo && `até ${reais(upTo)}`,
