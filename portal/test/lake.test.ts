@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { chartOf } from '../src/pages/lake/chart.ts';
+import { exampleQuery } from '../src/pages/lake/example-query.ts';
 import { tokensOf } from '../src/pages/lake/sql-tokens.ts';
 
 describe('SQL highlighting', () => {
@@ -56,4 +57,12 @@ describe('query result chart', () => {
     expect(chartOf(answer(types, ['A', 5]))).toBeNull();
     expect(chartOf(answer({ ordens: 'BIGINT' }, [1], [2]))).toBeNull();
   });
+});
+
+it('the example query names only a table that its reader may read', () => {
+  const [payments, orders] = [{ table: 'exemplo.pagamentos' }, { table: 'gold.envelopes' }];
+
+  expect(exampleQuery([payments, orders])).toContain('FROM gold.envelopes');
+  expect(exampleQuery([payments])).toBe('SELECT * FROM exemplo.pagamentos LIMIT 100');
+  expect(exampleQuery([])).not.toContain('FROM');
 });

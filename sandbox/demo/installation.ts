@@ -13,14 +13,16 @@ import { copyExamples, type Demo } from './run-command.ts';
 const inherited = /^(PATH|HOME|USER|TMPDIR|TZ|LANG|LC_\w+|(DY)?LD_\w+|NODE_(OPTIONS|COMPILE_CACHE))$/;
 
 /** Opens the consolidated payments to analysts, as an administrator would. Returns the policy file. */
-const writePolicies = async (folder: string): Promise<string> => {
+export const writePolicies = async (folder: string): Promise<string> => {
   const file = join(folder, 'lake-policies.json');
   const { purposes, tables } = await readPolicies();
   const payments = { about: 'Pagamentos de exemplo, um documento por linha', readers: 'lake' };
+  // In a policy file, `readers: admin` on `*` would also close the tables that declare their readers.
+  const others = { ...tables['*'], readers: undefined };
 
   await writeFile(
     file,
-    JSON.stringify({ purposes, tables: { 'exemplo.pagamentos': payments, '*': tables['*'] } }),
+    JSON.stringify({ purposes, tables: { ...tables, 'exemplo.pagamentos': payments, '*': others } }),
   );
   return file;
 };

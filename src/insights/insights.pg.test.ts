@@ -3,6 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
 import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 import { exportNow } from '../../test/services/export-now.ts';
+import { createTable } from '../lake/iceberg/tables.ts';
+import { openConfiguredLake } from '../lake/open-lake.ts';
 import { openCallCounter } from './partner-calls.ts';
 import type { signingFiguresSchema } from './schema.ts';
 import { deskViews } from './views.ts';
@@ -78,6 +80,36 @@ describe('figures of the desk', () => {
       expect.objectContaining({ name: 'requisitante_id', shown: 'masked' }),
     );
     expect((await desk.call('GET', '/v1/tables/nada', { as })).status).toBe(404);
+  });
+
+  it('everything that GET /v1/tables lists has a card, also a view', async () => {
+    const as = await desk.token('CRD01', 'lake:read');
+    const { items } = (await desk.call<{ items: { table: string }[] }>('GET', '/v1/tables', { as })).body;
+    const card = (table: string) =>
+      desk.call<{ columns: { name: string }[] }>('GET', `/v1/tables/${table}`, { as });
+
+    for (const { table } of items) expect([table, (await card(table)).status]).toEqual([table, 200]);
+    const { columns } = (await card('gold.resultado_das_ordens')).body;
+    expect(columns.map(({ name }) => name)).toContain('com_quorum');
+  });
+
+  it('a view over a closed table is listed and shown only to those who may read that table', async () => {
+    const { lake, close } = await openConfiguredLake({ config: desk.parts.config, pool: desk.db });
+    await createTable(lake, 'app.fechada', { columns: [{ name: 'id', type: 'long' }] }).finally(close);
+    await desk.db.query(
+      `INSERT INTO lake_views VALUES ('gold.da_fechada', '', 'SELECT id FROM app.fechada')`,
+    );
+    const seenBy = async (scopes: string) => {
+      const as = await desk.token('*', scopes);
+      const { text } = await desk.call('GET', '/v1/tables', { as });
+      return [
+        text.includes('gold.da_fechada'),
+        (await desk.call('GET', '/v1/tables/gold.da_fechada', { as })).status,
+      ];
+    };
+
+    expect(await seenBy('lake:read')).toEqual([false, 404]);
+    expect(await seenBy('lake:read admin')).toEqual([true, 200]);
   });
 });
 

@@ -1,4 +1,4 @@
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import { openOnce } from '../platform/concurrency.ts';
@@ -18,7 +18,7 @@ import {
 } from './http-schema.ts';
 import { formatTableName, isTableName } from './iceberg/catalog.ts';
 import { listTables } from './iceberg/tables.ts';
-import { listLake, showTable } from './listing.ts';
+import { listLake, showTable, showView } from './listing.ts';
 import { openConfiguredLake } from './open-lake.ts';
 import { type AccessDecision, decideAccess, listAccess, requestAccess } from './policies/data-access.ts';
 import { configuredPolicies, unmatchedEntries } from './policies/policies.ts';
@@ -52,6 +52,15 @@ export const lakeRoutes =
       return { lake, engine };
     });
     const lake = async () => (await opened()).lake;
+    const query = async (
+      request: FastifyRequest,
+      reply: FastifyReply,
+      asked: z.output<typeof querySchema>,
+    ) => {
+      const limits = { seconds: config.SQL_API_SECONDS, signal: whileConnected(reply) };
+      const deps = { db, clock, policies, engine: (await opened()).engine };
+      return queryAsReader(deps, callerOf(request), asked, limits);
+    };
     if (policies.builtIn) {
       const entries = unmatchedEntries(policies, (await listTables(await lake())).map(formatTableName));
       if (entries.length > 0) app.log.warn({ entries }, 'entries of LAKE_POLICIES match no table');
@@ -74,12 +83,15 @@ export const lakeRoutes =
         params: z.object({ table: z.string().max(255) }),
         response: { 200: tableSchema },
         operationId: 'getTable',
-        summary: 'Get the columns, versions and readers of a table',
+        summary: 'Get the columns, versions and readers of a table or view',
       }),
-      async (request) => {
+      async (request, reply) => {
         const { table } = request.params;
+        const reader = principalOf(request);
+        const columnsOf = async (sql: string) => (await query(request, reply, { sql, maxRows: 1 })).columns;
         const found = isTableName(table)
-          ? await showTable(await lake(), policies, table, principalOf(request))
+          ? ((await showTable(await lake(), policies, table, reader)) ??
+            (await showView(await lake(), policies, { name: table, reader }, columnsOf)))
           : null;
         if (!found) throw new Problem('not-found', `Table ${table} not found.`);
         return found;
@@ -100,11 +112,7 @@ export const lakeRoutes =
         },
         { serialPerClient: true },
       ),
-      async (request, reply) => {
-        const limits = { seconds: config.SQL_API_SECONDS, signal: whileConnected(reply) };
-        const deps = { db, clock, policies, engine: (await opened()).engine };
-        return queryAsReader(deps, callerOf(request), request.body, limits);
-      },
+      (request, reply) => query(request, reply, request.body),
     );
     addAccessRoutes(app, { db, clock, policies, lake });
     await app.register(restCatalogRoutes({ db, clock, policies, lake }), {

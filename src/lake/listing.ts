@@ -1,5 +1,7 @@
 import type { z } from 'zod';
+import type { Column } from './engines/engine.ts';
 import type { tablePageSchema } from './http-schema.ts';
+import type { LakeView } from './iceberg/catalog.ts';
 import { currentSnapshot } from './iceberg/metadata.ts';
 import type { Lake } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
@@ -20,18 +22,38 @@ const readersOf = ({ readers, area }: TablePolicy): ListedTable['readers'] =>
       ? 'everyone'
       : 'own_areas';
 
+/** The tables that a view reads. Only Lastro declares views, and it writes each table's full name after FROM or JOIN. */
+const sourcesOf = ({ sql }: LakeView): string[] =>
+  [...sql.matchAll(/\b(?:FROM|JOIN)\s+(\w+\.\w+)/gi)].map(([, name = '']) => name);
+
+/** A view has no policy of its own: it applies the reader's access to the underlying tables. */
+const listedView = ({ name, about }: LakeView) =>
+  ({
+    table: name,
+    rows: null,
+    files: null,
+    bytes: null,
+    changed: null,
+    kind: 'view',
+    readers: 'own_areas',
+    source: 'SQL',
+    about,
+  }) as const;
+
 /**
  * Lists tables and views from their metadata alone. With `reader`, lists only the tables that this reader may
- * read.
+ * read, and the views over those.
  */
 export const listLake = async (
   lake: Lake,
   policies: Policies,
   { namespace, reader }: { namespace?: string | undefined; reader?: Reader } = {},
 ): Promise<ListedTable[]> => {
-  const listed = (await governedTables(lake, policies)).map(({ name, table, policy }): ListedTable[] => {
+  const readable = (await governedTables(lake, policies)).filter(
+    ({ policy }) => !reader || mayRead(policy, reader),
+  );
+  const listed = readable.map(({ name, table, policy }): ListedTable[] => {
     if ((namespace ?? table.name.namespace) !== table.name.namespace) return [];
-    if (reader && !mayRead(policy, reader)) return [];
     const { metadata } = table;
     const total = (key: string): number => Number(currentSnapshot(metadata)?.summary[key] ?? 0);
     return [
@@ -49,17 +71,45 @@ export const listLake = async (
       },
     ];
   });
-  const views = ((await lake.catalog.views?.()) ?? []).filter(
-    ({ name }) => namespace === undefined || name.startsWith(`${namespace}.`),
-  );
-  return [
-    ...listed.flat(),
-    ...views.map(({ name, about }): ListedTable => {
-      const none = { rows: null, files: null, bytes: null, snapshots: null, changed: null };
-      // A view has no policy of its own: it applies the reader's access to the underlying tables.
-      return { table: name, ...none, kind: 'view', readers: 'own_areas', source: 'SQL', about };
-    }),
-  ];
+
+  const names = new Set(readable.map(({ name }) => name));
+  const views = ((await lake.catalog.views?.()) ?? [])
+    .filter(({ name }) => namespace === undefined || name.startsWith(`${namespace}.`))
+    .filter((view) => !reader || sourcesOf(view).every((source) => names.has(source)));
+  return [...listed.flat(), ...views.map((view) => ({ ...listedView(view), snapshots: null }))];
+};
+
+/**
+ * Returns a view's columns, or null if it does not exist or the reader may not read one of its tables.
+ * @param columnsOf returns the columns of a query, as the reader would see them
+ */
+export const showView = async (
+  lake: Lake,
+  policies: Policies,
+  { name, reader }: { name: string; reader: Reader },
+  columnsOf: (sql: string) => Promise<readonly Column[]>,
+) => {
+  const view = (await lake.catalog.views?.())?.find((one) => one.name === name);
+  if (!view) return null;
+
+  for (const source of sourcesOf(view)) {
+    const table = await findTable(lake, source);
+    if (!table || !mayRead(await policyOfTable(lake, policies, table), reader)) return null;
+  }
+
+  const columns = await columnsOf(`SELECT * FROM ${view.name} LIMIT 0`);
+  return {
+    ...listedView(view),
+    purposes: [],
+    partitionBy: [],
+    columns: columns.map((column) => ({
+      name: column.name,
+      type: column.type,
+      about: '',
+      shown: 'clear' as const,
+    })),
+    versions: [],
+  };
 };
 
 /** Returns a table's columns and versions, or null if it does not exist or the reader may not read it. */

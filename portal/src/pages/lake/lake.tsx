@@ -14,6 +14,7 @@ import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { duration } from '../insights/period.ts';
 import { chartOf } from './chart.ts';
+import { exampleQuery } from './example-query.ts';
 import { ResultTable } from './result-table.tsx';
 import { SqlEditor } from './sql-editor.tsx';
 import { TablePanel } from './table-panel.tsx';
@@ -31,6 +32,7 @@ export const LakePage = () => {
   const { tabela } = route.useSearch();
   const { state: sql, setState: setSql } = useScratch('sql', () => '');
   const [answer, setAnswer] = useState<LakeAnswer>();
+  const tables = useApiQuery('GET /v1/tables');
   const editor = useRef<HTMLTextAreaElement>(null);
   const runQuery = useAction(async () => {
     setAnswer(await call('POST /v1/sql', { body: { sql, maxRows } }));
@@ -49,7 +51,7 @@ export const LakePage = () => {
         panel={tabela && <TablePanel key={tabela} table={tabela} insert={insert} />}
       >
         <Form send={runQuery.run} className="stack">
-          <SqlEditor ref={editor} sql={sql} onChange={setSql} />
+          <SqlEditor ref={editor} sql={sql} example={exampleQuery(tables.data?.items)} onChange={setSql} />
           <div className="actions">
             <Button
               leftSection={<IconPlay size={14} aria-hidden />}

@@ -5,10 +5,12 @@ import { tokensOf } from './sql-tokens.ts';
 export const SqlEditor = ({
   ref,
   sql,
+  example,
   onChange,
 }: {
   ref: Ref<HTMLTextAreaElement>;
   sql: string;
+  example: string;
   onChange: (sql: string) => void;
 }) => (
   <div className="sql">
@@ -25,7 +27,7 @@ export const SqlEditor = ({
       ref={ref}
       aria-label="Consulta em SQL"
       spellCheck={false}
-      placeholder="SELECT area_id, count(*) AS ordens FROM gold.envelopes GROUP BY ALL"
+      placeholder={example}
       value={sql}
       onChange={({ currentTarget }) => onChange(currentTarget.value)}
     />
