@@ -47,6 +47,7 @@ const runPipeline = async (): Promise<void> => {
       checks: [
         { kind: 'range', column: 'rate', max: 100, onFail: 'quarantine' },
         { kind: 'range', name: 'low rates', column: 'rate', max: 10 },
+        { kind: 'row_count', name: 'enough', min: 50 },
       ],
     });`,
   );
@@ -78,7 +79,10 @@ it('lists every data flow with its last run, those with the worst problems first
       kind: 'pipeline',
       table: 'silver.rates',
       problems: ['checks', 'quarantine'],
-      failingChecks: [{ name: 'low rates' }],
+      failingChecks: [
+        { name: 'low rates', failingRows: 1, figure: null },
+        { name: 'enough', failingRows: 0, figure: '2' },
+      ],
       freshness: { targetHours: 1_000, isLate: false },
       quarantine: { entries: 1 },
     },

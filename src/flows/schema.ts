@@ -90,7 +90,13 @@ const flowSchema = z
       .nullable()
       .describe('Null unless it is a pipeline whose definition the API can read.'),
     failingChecks: z.array(
-      z.object({ name: z.string(), outcome: z.string(), severity: z.enum(['critical', 'warning', 'info']) }),
+      z.object({
+        name: z.string(),
+        outcome: z.string(),
+        severity: z.enum(['critical', 'warning', 'info']),
+        failingRows: count,
+        figure: z.string().nullable().describe('What a `row_count` or `freshness` check found.'),
+      }),
     ),
     missingWindows: count.describe('Holes in the ledger.'),
     quarantine: z.object({ table: z.string(), entries: count, newestAt: z.string() }).nullable(),

@@ -23,7 +23,7 @@ export const pipelineHealth = async (db: Db, pipeline: Pipeline, now: Date) => {
       isLate: target !== null && hours > target,
       staleTables: [...new Set(tables.filter(({ stale }) => stale).map(({ table }) => table))],
     },
-    failingChecks: checks.map(({ name, outcome, severity }) => ({ name, outcome, severity })),
+    failingChecks: checks.map(({ failsStatus: _, ...check }) => check),
     missingWindows: (await findHoles(db, { pipeline: pipeline.name })).length,
   };
 };

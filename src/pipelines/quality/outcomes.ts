@@ -64,7 +64,9 @@ export const dueChecks = async (db: Db, pipeline: Pipeline): Promise<Check[]> =>
   return due;
 };
 
-export type FailingCheck = Pick<CheckResult, 'name' | 'outcome'> & {
+export type FailingCheck = Pick<CheckResult, 'name' | 'outcome' | 'failingRows'> & {
+  /** What a `row_count` or `freshness` check found. */
+  readonly figure: string | null;
   readonly severity: NonNullable<Check['severity']>;
   /** Whether it fails `pipeline status --check`: only if it declares a severity above `info`. */
   readonly failsStatus: boolean;
@@ -73,15 +75,23 @@ export type FailingCheck = Pick<CheckResult, 'name' | 'outcome'> & {
 /** The checks that have a severity, and that failed or could not run the last time. */
 export const failingChecks = async (db: Db, { name, checks = [] }: Pipeline): Promise<FailingCheck[]> => {
   if (checks.length === 0) return [];
-  const { rows } = await db.query<{ check_hash: string; outcome: CheckResult['outcome'] }>(
-    `SELECT check_hash, outcome FROM pipeline_checks WHERE pipeline = $1 AND outcome <> 'pass'`,
+  const { rows } = await db.query<
+    Pick<FailingCheck, 'outcome' | 'failingRows'> & { hash: string; shown: string | null }
+  >(
+    `SELECT check_hash AS hash, outcome, failing_rows::float8 AS "failingRows", shown
+     FROM pipeline_checks WHERE pipeline = $1 AND outcome <> 'pass'`,
     [name],
   );
 
   return checks.flatMap((check) => {
-    const outcome = rows.find((row) => row.check_hash === checkHash(check))?.outcome;
+    const found = rows.find(({ hash }) => hash === checkHash(check));
     const severity = check.severity ?? (warns(check) ? 'warning' : undefined);
+    if (!found || !severity) return [];
+
+    const { outcome, failingRows, shown } = found;
     const failsStatus = (check.severity ?? 'info') !== 'info';
-    return outcome && severity ? [{ name: checkName(check), outcome, severity, failsStatus }] : [];
+    // Other checks record values of rows, which not everybody who sees a pipeline may read.
+    const figure = check.kind === 'row_count' || check.kind === 'freshness' ? shown : null;
+    return [{ name: checkName(check), outcome, severity, failsStatus, failingRows, figure }];
   });
 };

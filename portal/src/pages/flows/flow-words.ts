@@ -157,3 +157,19 @@ const sources: Record<string, string> = {
 /** Names a run's source briefly: a file without its folder, or a pipeline's cadence. */
 export const sourceWords = (source: string): string =>
   sources[source] ?? source.split('/').findLast(Boolean) ?? source;
+
+/** Says what a failed check found. */
+export const checkWords = ({
+  outcome,
+  failingRows,
+  figure,
+}: Pick<DataFlow['failingChecks'][number], 'outcome' | 'failingRows' | 'figure'>): string | undefined => {
+  if (outcome === 'error') return 'não pôde ser executada';
+  if (failingRows > 0) return counted(failingRows, 'linha reprovada', 'linhas reprovadas');
+  if (figure === null) return undefined;
+  if (figure === 'nothing') return 'nenhum valor encontrado';
+
+  return /^\d+$/.test(figure)
+    ? `a tabela tem ${counted(Number(figure), 'linha', 'linhas')}`
+    : `o dado mais recente é de ${figure}`;
+};

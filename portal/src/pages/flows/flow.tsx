@@ -14,7 +14,15 @@ import { StateWord, Verdict } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { ClosedTable } from '../lake/closed-table.tsx';
-import { flowKinds, flowState, hoursWords, problemSentences, runStates, sourceWords } from './flow-words.ts';
+import {
+  checkWords,
+  flowKinds,
+  flowState,
+  hoursWords,
+  problemSentences,
+  runStates,
+  sourceWords,
+} from './flow-words.ts';
 import { FlowLink } from './links.tsx';
 import { Quarantine } from './quarantine.tsx';
 import { RunPanel } from './run-panel.tsx';
@@ -71,11 +79,11 @@ export const FlowPage = ({ flow }: { flow: DataFlow }) => {
       {flow.failingChecks.length > 0 && (
         <Section title="Verificações reprovadas">
           <ul className="lines">
-            {flow.failingChecks.map(({ name, outcome, severity }) => (
+            {flow.failingChecks.map(({ name, severity, ...found }) => (
               <li key={name}>
                 <StateWord
                   tone={severity === 'critical' ? 'bad' : severity === 'info' ? 'off' : 'warn'}
-                  detail={outcome === 'error' ? 'não pôde ser executada' : undefined}
+                  detail={checkWords(found)}
                 >
                   {name}
                 </StateWord>
