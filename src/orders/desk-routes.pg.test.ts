@@ -371,6 +371,36 @@ describe('the audit trail', () => {
       expect(order).toEqual({ contractId: 'CT-2026/0042', company: 'Aurora Alimentos S.A.' });
   });
 
+  it("finds a company's orders by its name or punctuated CNPJ, within the caller's areas", async () => {
+    const punctuated = joint.requester.document.replace(/^(..)(...)(...)(....)/, '$1.$2.$3/$4-');
+
+    for (const text of ['aurora alim', punctuated]) {
+      const query = `q=${encodeURIComponent(text)}&limit=200`;
+      const found = await find(query);
+      expect(found.map(({ resource }) => resource)).toContain(joint.orderKey);
+      expect(new Set(found.map(({ company }) => company?.name))).toEqual(new Set(['Aurora Alimentos S.A.']));
+      expect(await find(query, 'CRD02')).toEqual([]);
+    }
+  });
+
+  it.each(['padaria sao joao', '11.444.777/0001-61'])(
+    'finds the proposal of a new company by %s, and names it',
+    async (text) => {
+      const company = { cnpj: '11444777000161', name: 'Padaria São João Ltda.' };
+      const as = await desk.token('*', 'mandates:read mandates:write');
+      await desk.call('POST', '/v1/mandates/changes', {
+        as,
+        body: { records: { companies: [company] }, reason: 'Cadastro.' },
+      });
+
+      const found = await find(`q=${encodeURIComponent(text)}`, '*');
+      expect(found).toContainEqual(expect.objectContaining({ action: 'mandate.propose', company }));
+      expect(
+        found.filter((entry) => entry.company?.cnpj !== company.cnpj && entry.resource !== company.cnpj),
+      ).toEqual([]);
+    },
+  );
+
   it("searches audit entries by person and action, with pagination, within the caller's areas", async () => {
     await desk.db.query(
       `INSERT INTO usuarios_portal (usuario_id, nome, ultima_entrada) VALUES ('area-CRD01', 'Ana Moreira', now())`,

@@ -23,7 +23,9 @@ const words = storableText(200)
   .trim()
   .min(2)
   .optional()
-  .describe('A person, an action prefix, an order, its contract, or another resource.');
+  .describe(
+    'A person, an action prefix, an order, its contract, a company by name or CNPJ, or another resource.',
+  );
 
 /** Records an audit entry for a read of the audit trail. It is called before the read. */
 const recordReading = (

@@ -165,6 +165,10 @@ export const auditSchema = z
           .object({ contractId: z.string().nullable(), company: z.string().nullable() })
           .nullable()
           .describe('A display name for the order concerned.'),
+        company: z
+          .object({ cnpj: z.string(), name: z.string() })
+          .nullable()
+          .describe('The company concerned, also through its order or a change to its record.'),
         requestId: z.string().nullable(),
         detail: z.record(z.string(), z.unknown()),
         sealed: z.boolean().describe('Covered by a signed seal, so tampering is detectable.'),
@@ -193,6 +197,7 @@ export const auditSchema = z
             requestId: null,
             detail: {},
             order: { contractId: 'CT-2026-00123', company: 'Ararim Alimentos S.A.' },
+            company: { cnpj: '11222333000181', name: 'Ararim Alimentos S.A.' },
             sealed: true,
           },
         ],

@@ -33,8 +33,8 @@ export const AuditTrail = ({ wanted }: { wanted: string }) => {
     <>
       <Form send={search} className="actions audit-search">
         <TextInput
-          aria-label="Pessoa, ação ou ordem"
-          placeholder="Pessoa, ação ou ordem"
+          aria-label="Pessoa, empresa, CNPJ ou contrato"
+          placeholder="Pessoa, empresa, CNPJ ou contrato"
           value={text}
           onChange={({ currentTarget }) => setText(currentTarget.value)}
         />
@@ -53,7 +53,11 @@ export const AuditTrail = ({ wanted }: { wanted: string }) => {
           <Table
             items={items}
             keyOf={({ at, requestId, action, resource }) => `${at} ${requestId} ${action} ${resource}`}
-            empty={`Nada no último dia${wanted && ` com “${wanted}”`}.${wanted && ' Procure por outra pessoa, ação, ordem ou contrato.'}`}
+            empty={
+              wanted
+                ? `A busca por “${wanted}” não achou registros nas últimas 24 horas. Ela procura quem agiu, o nome ou o CNPJ da empresa e o número inteiro do contrato.`
+                : 'Nada nas últimas 24 horas.'
+            }
             className="trail stacked"
             columns={columns}
           />
@@ -77,13 +81,17 @@ const columns: readonly Column<Entry>[] = [
   {
     name: 'Em quê',
     className: 'soft',
-    of: ({ by, order, resource }) =>
-      order ? (
-        <Link to="/ordens/$orderKey" params={{ orderKey: resource }}>
-          {order.contractId ?? order.company ?? resource}
-        </Link>
-      ) : (
-        resource !== by && resource
-      ),
+    of: (entry) => <Subject {...entry} />,
   },
 ];
+
+const Subject = ({ by, order, company, resource }: Entry) => {
+  if (order)
+    return (
+      <Link to="/ordens/$orderKey" params={{ orderKey: resource }}>
+        {[order.company, order.contractId].filter(Boolean).join(', ') || resource}
+      </Link>
+    );
+  if (company) return <span title={resource}>{company.name}</span>;
+  return resource !== by && resource;
+};
