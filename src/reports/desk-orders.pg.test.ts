@@ -139,10 +139,10 @@ describe('orders-overview', () => {
     expect(done?.slice(5, 8)).toEqual(['Assinada', '2 de 2', null]);
 
     const signedOn = titles?.indexOf('Assinada em') ?? -1;
-    expect([open?.[signedOn], done?.[signedOn]]).toEqual([
-      null,
-      expect.stringMatching(/^\d\d\/\d\d\/\d{4}$/),
-    ]);
+    expect([open?.[signedOn], done?.[signedOn]]).toEqual([null, expect.any(Date)]);
+
+    const { rows: areas } = await desk.db.query(`SELECT nome_area FROM areas WHERE area_id = 'CRD01'`);
+    expect(done?.[titles?.indexOf('Área') ?? -1]).toBe(areas[0].nome_area);
   });
 
   it('has a Portuguese file name', async () => {

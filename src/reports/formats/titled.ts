@@ -1,11 +1,17 @@
-import { quoteName } from '../../platform/duckdb/session.ts';
+import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { OutputColumn, OutputFile } from '../../platform/files/writers/report-file.ts';
 import type { ReportRequest } from '../contract.ts';
+import { area } from '../kinds/columns.ts';
 import { amount } from '../kinds/outcome.ts';
+import { signedOn } from '../kinds/overview.ts';
 
 type Titled = { readonly column: OutputColumn; readonly sql: string };
 
-const titledColumn = ({ name, title, type }: OutputColumn, { format, options }: ReportRequest): Titled => {
+const titledColumn = (
+  { name, title, type }: OutputColumn,
+  { format, options }: ReportRequest,
+  names: ReadonlyMap<string, string>,
+): Titled => {
   const value = quoteName(name);
   if (name === amount.name) {
     // Excel in Brazil, for which the semicolon is chosen, reads a decimal comma.
@@ -15,6 +21,18 @@ const titledColumn = ({ name, title, type }: OutputColumn, { format, options }: 
       sql: `(${value} // 100) || printf('${point}%02d', ${value} % 100)`,
     };
   }
+  if (name === area.name && names.size > 0) {
+    const cases = [...names].map(([id, words]) => `WHEN ${quoteText(id)} THEN ${quoteText(words)}`);
+    return {
+      column: { name: title, title, type, wraps: true },
+      sql: `CASE ${value} ${cases.join(' ')} ELSE ${value} END`,
+    };
+  }
+  if (name === signedOn.name && format === 'xlsx')
+    return {
+      column: { name: title, title, type, cell: 'date' },
+      sql: `strftime(strptime(${value}, '%d/%m/%Y'), '%Y-%m-%d')`,
+    };
   if (type === 'timestamp' && format === 'csv' && options.timeZone !== 'UTC')
     return {
       column: { name: `${title} (Brasília)`, title, type: 'text' },
@@ -24,15 +42,16 @@ const titledColumn = ({ name, title, type }: OutputColumn, { format, options }: 
 };
 
 /**
- * Returns a spreadsheet's rows as people read them: under their Portuguese titles, with amounts in reais.
+ * Returns a spreadsheet's rows as people read them: under their Portuguese titles, with amounts in reais and areas by name.
  * `sortColumns` are the columns that `file.rows` sorts by.
  */
 export const withTitles = async (
   file: OutputFile,
   request: ReportRequest,
   sortColumns: readonly string[],
+  names: ReadonlyMap<string, string>,
 ): Promise<OutputFile> => {
-  const titled = file.columns.map((column) => titledColumn(column, request));
+  const titled = file.columns.map((column) => titledColumn(column, request, names));
   const list = [...titled.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`), ...sortColumns];
   await file.connection.run(`CREATE TEMP VIEW titled_rows AS SELECT ${list.join(', ')} FROM report_rows`);
 

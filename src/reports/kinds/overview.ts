@@ -15,6 +15,8 @@ const punctuated = `regexp_replace(regexp_replace(o.cliente_requisitante_id,
   '^([0-9A-Z]{2})([0-9A-Z]{3})([0-9A-Z]{3})([0-9A-Z]{4})([0-9]{2})$', '\\1.\\2.\\3/\\4-\\5'),
   '^([0-9]{3})([0-9]{3})([0-9]{3})([0-9]{2})$', '\\1.\\2.\\3-\\4')`;
 
+export const signedOn = text('dia_assinatura', 'Assinada em');
+
 /** The portal's list of orders as a report. */
 export const ordersOverview: ReportKind = {
   name: 'orders-overview',
@@ -38,7 +40,7 @@ export const ordersOverview: ReportKind = {
     reason,
     area,
     created,
-    text('dia_assinatura', 'Assinada em'),
+    signedOn,
     orderId,
   ],
 };

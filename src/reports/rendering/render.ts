@@ -107,7 +107,9 @@ export const produceReport = async (
       !isOfDeskOnly(request) && (request.parameters.orderId === undefined || expectedRows === 0);
     const omits = mayOmit && (await deps.hasUnreadTable?.());
     const coverage = { ...source.coverage, ...(omits && { omitted: ['operational'] as const }) };
-    const names = await readNames(deps.desk, request, file);
+    const isTitled = kind.isList && (request.format === 'csv' || request.format === 'xlsx');
+    const showsNames = isTitled || request.format === 'pdf';
+    const names = await readNames(showsNames ? deps.desk : undefined, request, file);
     const head: ReportHead = {
       title: kind.title,
       asOf,
@@ -117,8 +119,7 @@ export const produceReport = async (
       coverage,
       letterhead: deps.letterhead,
     };
-    const isTitled = kind.isList && (request.format === 'csv' || request.format === 'xlsx');
-    const output = isTitled ? await withTitles(file, request, rows.order) : file;
+    const output = isTitled ? await withTitles(file, request, rows.order, names) : file;
     const written = await writeHashed(partial, () => write(output, request, head));
     signal.throwIfAborted();
     if (written.rows !== expectedRows)
@@ -160,10 +161,10 @@ const onPaper = (kind: ReportKind): ReportKind => ({
  */
 const readNames = async (
   desk: ProduceDeps['desk'],
-  { format, parameters }: ProduceInput['request'],
+  { parameters }: ProduceInput['request'],
   { connection, columns }: Pick<OutputFile, 'connection' | 'columns'>,
 ): Promise<ReadonlyMap<string, string>> => {
-  if (!desk || format !== 'pdf') return new Map();
+  if (!desk) return new Map();
   const requesters = columns.some(({ name }) => name === requester.name)
     ? await allRows(
         connection,
