@@ -70,14 +70,22 @@ const currentPage = (): Draft<unknown>['page'] => ({
   href: window.location.pathname + window.location.search,
 });
 
+const always = (): boolean => true;
+const never = (): boolean => false;
+
 /**
  * Form state that survives a reload, back navigation or session expiry until the tab is closed. Starts from
- * the draft saved under `name`, or else from `initial`. Call `forget` after submitting.
+ * the draft saved under `name`, or else from `initial`. Call `forget` after submitting. Closing the tab
+ * asks for confirmation only while `isToSend` holds for the state.
  *
  * `keyOf` returns a request's Idempotency-Key. The key stays the same while the request does, so a double
  * click, or a retry after a lost response and a reload, gets the first attempt's result.
  */
-export const useDraft = <State>(name: string, initial: () => State, isToSend = true) => {
+export const useDraft = <State>(
+  name: string,
+  initial: () => State,
+  isToSend: (state: State) => boolean = always,
+) => {
   const by = useDesk().person.id;
   const [before] = useState(() => draftsOf(by).forms[name] as Draft<State> | undefined);
   const [state, setNow] = useState<State>(() => before?.state ?? initial());
@@ -86,8 +94,8 @@ export const useDraft = <State>(name: string, initial: () => State, isToSend = t
   const page = useRef(before?.page);
   const save = useCallback(
     (draft: Draft<State> | undefined): void => {
-      if (isToSend) page.current ??= currentPage();
-      storeDraft(by, name, draft && { ...draft, page: page.current });
+      page.current ??= currentPage();
+      storeDraft(by, name, draft && { ...draft, page: isToSend(draft.state) ? page.current : undefined });
     },
     [by, name, isToSend],
   );
@@ -120,4 +128,4 @@ export const useDraft = <State>(name: string, initial: () => State, isToSend = t
 };
 
 /** Like `useDraft`, for input that is no loss, such as a query or a report's filters. Closing the tab drops it without a warning. */
-export const useScratch = <State>(name: string, initial: () => State) => useDraft(name, initial, false);
+export const useScratch = <State>(name: string, initial: () => State) => useDraft(name, initial, never);

@@ -100,6 +100,8 @@ export const followUpTests = (): void => {
     await as('Ana Moreira', '/ordens/nova');
     await page.getByLabel('Contrato (opcional)').waitFor();
     expect(await warnsOnClose()).toBe(false);
+    await page.getByLabel('CNPJ').fill(demo('joint').company.cnpj);
+    expect(await warnsOnClose()).toBe(false);
     await page.getByLabel('Contrato (opcional)').fill('CCB 78');
 
     await go('/hoje');

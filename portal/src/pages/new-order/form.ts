@@ -85,6 +85,11 @@ export const emptyOrder = (areaId: string): NewOrderState => ({
   clauses: {},
 });
 
+/** Whether the form holds more than the company, act and amount that a look at who can sign takes. */
+export const isMoreThanSimulation = (state: NewOrderState): boolean =>
+  Boolean(state.contractId || state.contract || state.requester.civil || state.carried) ||
+  state.guarantors.length + state.representatives.length > 0;
+
 /**
  * Finds the newest order that the form would duplicate: one that is open or decided, has the same requester,
  * act and amount, and is not for a different contract.

@@ -17,7 +17,7 @@ import { useContractFile } from './contract-file.tsx';
 import { useCopy } from './copy.ts';
 import { DeclaredSigning } from './declared.tsx';
 import { ActFields, AreaField, CompanyFields, MoreFields, Part, SignatureFields } from './fields.tsx';
-import { declaresSigning, emptyOrder, filledIn, type NewOrderState } from './form.ts';
+import { declaresSigning, emptyOrder, filledIn, isMoreThanSimulation, type NewOrderState } from './form.ts';
 import { Guarantors } from './guarantors.tsx';
 import { useSimulation } from './simulation.ts';
 import { SimulationPanel } from './simulation-panel.tsx';
@@ -33,10 +33,14 @@ export const NewOrderPage = () => {
 
 const NewOrder = ({ draftName }: { draftName: string }) => {
   const { cnpj, como, refazer } = route.useSearch();
-  const draft = useDraft<NewOrderState>(draftName, () => ({
-    ...emptyOrder(''),
-    requester: { id: 0, type: 'company', document: cnpj ?? '' },
-  }));
+  const draft = useDraft<NewOrderState>(
+    draftName,
+    () => ({
+      ...emptyOrder(''),
+      requester: { id: 0, type: 'company', document: cnpj ?? '' },
+    }),
+    isMoreThanSimulation,
+  );
   const { state } = draft;
   const company = useCompany(state.requester.document);
   const mine = useApiQuery('GET /v1/orders', { query: { mine: 'true', limit: 1 } });
