@@ -997,6 +997,7 @@ export type AuditPage = {
     resource: string;
     areaId: string | null;
     order: { contractId: string | null; company: string | null } | null;
+    company: { cnpj: string; name: string } | null;
     requestId: string | null;
     detail: Record<string, unknown>;
     sealed: boolean;
@@ -2077,7 +2078,13 @@ export type DataFlow = {
     isLate: boolean;
     staleTables: string[];
   } | null;
-  failingChecks: { name: string; outcome: string; severity: 'critical' | 'warning' | 'info' }[];
+  failingChecks: {
+    name: string;
+    outcome: string;
+    severity: 'critical' | 'warning' | 'info';
+    failingRows: number;
+    figure: string | null;
+  }[];
   missingWindows: number;
   quarantine: { table: string; entries: number; newestAt: string } | null;
 };
@@ -2681,7 +2688,13 @@ export type MandatePreview = {
     lost: string[][];
   }[];
   isWhole: boolean;
-  findings: { severity: 'error' | 'warning' | 'info'; code: string; field: string; message: string }[];
+  findings: {
+    severity: 'error' | 'warning' | 'info';
+    code: string;
+    field: string;
+    power?: string;
+    message: string;
+  }[];
   represents: string[];
 };
 
