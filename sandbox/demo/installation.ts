@@ -10,7 +10,8 @@ import type { DemoPorts } from './ports.ts';
 import { copyExamples, type Demo } from './run-command.ts';
 
 /** The variables that the demo inherits. Any other could lead it to a real database, store or mail server. */
-const inherited = /^(PATH|HOME|USER|TMPDIR|TZ|LANG|LC_\w+|(DY)?LD_\w+|NODE_(OPTIONS|COMPILE_CACHE))$/;
+const inherited =
+  /^(PATH|HOME|USER|TMPDIR|TZ|LANG|LC_\w+|(DY)?LD_\w+|LASTRO_POSTGRES_BIN|NODE_(OPTIONS|COMPILE_CACHE))$/;
 
 /** Opens the consolidated payments to analysts, as an administrator would. Returns the policy file. */
 export const writePolicies = async (folder: string): Promise<string> => {
