@@ -83,9 +83,8 @@ describe('retryWhileInProgress', () => {
       if (left-- > 0) throw running();
       return 'placed';
     });
-    await vi.runAllTimersAsync();
+    await vi.advanceTimersByTimeAsync(2_000);
     expect(await answer).toBe('placed');
-    vi.useRealTimers();
   });
 
   it('does not retry a request that fails with a 500 instead of 409 request-in-progress', async () => {

@@ -86,7 +86,6 @@ describe('batch time and memory limits', () => {
     memory = 1_100e6;
     vi.advanceTimersByTime(200);
     watch.stop();
-    vi.useRealTimers();
     expect(String(watch.signal.reason)).toMatch(/memory 1100 MB exceeds the limit of 1000 MB/);
     expect(notices).toHaveLength(2);
   });

@@ -141,9 +141,13 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
   const guarded = wrap(retried, breaker);
 
   let halfOpenAt = 0;
+  let isClosed = false;
   let probe: NodeJS.Timeout | undefined;
   const armProbe = (): void => {
     clearTimeout(probe);
+    // A call or probe that was in flight at `close` can still open the breaker.
+    if (isClosed) return;
+
     // Add up to 20% jitter, so that processes do not all probe at once. A failed probe reopens the breaker,
     // which schedules the next probe.
     const later = halfOpenAfterMs * (1 + Math.random() / 5);
@@ -185,6 +189,9 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
       }
     },
     state: () => stateNames[breaker.state],
-    close: () => clearTimeout(probe),
+    close: () => {
+      isClosed = true;
+      clearTimeout(probe);
+    },
   };
 };
