@@ -20,6 +20,7 @@ export const slowFiles: readonly string[] = [
   'src/consolidate/domains/refresh.pg.test.ts',
   'src/consolidate/shared-batches.pg.test.ts',
   'src/consolidate/webhook-domains.pg.test.ts',
+  'src/entry/command-line.pg.test.ts',
   'src/entry/commands/completion.test.ts',
   'src/entry/commands/quarantine/quarantine.pg.test.ts',
   'src/entry/commands/schema.pg.test.ts',

@@ -1,7 +1,8 @@
 import { Command, CommanderError } from 'commander';
-import { expectedError } from '../platform/cli/errors.ts';
+import { ExpectedError, expectedError } from '../platform/cli/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/cli/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
+import { ObjectNotFoundError } from '../platform/store/store.ts';
 import { version } from '../platform/version.ts';
 import { firstError } from '../shared/errors.ts';
 import { type OpenCliContext, openCliContext } from './commands/context.ts';
@@ -44,6 +45,15 @@ const publishChanges = async (context: OpenCliContext): Promise<void> => {
   if (await hasUnpublishedEntries(pool)) await publishOrWarn(context);
 };
 
+/** Explains a missing object that no command handled, which usually means that the store is not the database's. */
+const missingObject = (error: unknown): ExpectedError | undefined =>
+  error instanceof ObjectNotFoundError
+    ? new ExpectedError(
+        `${error.message}. Check OBJECT_STORE. If the database was restored or moved, put its object store back too.`,
+        1,
+      )
+    : undefined;
+
 /** Runs one command line and returns its exit code: 0 success, 1 failure or a negative result, 2 invalid usage. */
 export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string[]): Promise<number> => {
   const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv;
@@ -69,7 +79,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
   } catch (failure) {
     const error = firstError(failure);
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    const known = expectedError(error);
+    const known = expectedError(error) ?? missingObject(error);
     if (known) {
       proc.stderr.write(`lastro: ${known.message}\n`);
       return known.exitCode;
