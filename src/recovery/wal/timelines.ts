@@ -117,8 +117,11 @@ export const listTimelines = ({ histories, ends }: StoredWal): Timeline[] =>
     });
 
 /** Formats a timeline as one line of output. */
-export const timelineText = ({ timeline, startedAt, lastWrittenAt }: Timeline): string =>
-  `timeline ${timeline}: ${startedAt ? `started ${startedAt.toISOString()}, ` : ''}last written ${lastWrittenAt?.toISOString() ?? 'never'}`;
+export const timelineText = ({ timeline, startedAt, lastWrittenAt }: Timeline): string => {
+  const started = startedAt ? `started ${startedAt.toISOString()}, ` : '';
+  const written = lastWrittenAt ? `last written ${lastWrittenAt.toISOString()}` : 'no streamed WAL';
+  return `timeline ${timeline}: ${started}${written}`;
+};
 
 /**
  * The timeline to restore: the requested one, or the newest that had started at the time `at`.
