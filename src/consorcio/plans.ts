@@ -1,3 +1,4 @@
+import { withoutAccents } from '../shared/accents.ts';
 import { dividedRound } from '../shared/decimal.ts';
 import { instalmentsOf, newDebt, type Terms } from './instalments.ts';
 
@@ -32,7 +33,7 @@ export type PlanCriteria = {
 };
 
 /** Folds case and accents like the legacy database's `CI_AI` collation, so that `Imóvel` equals `IMOVEL`. */
-const plain = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().trim();
+const plain = (text: string): string => withoutAccents(text).toLowerCase().trim();
 
 /** Returns a plan's first instalment in cents, including insurance. */
 const firstInstalment = (plan: Plan, percentual: bigint | undefined): bigint => {

@@ -1,13 +1,11 @@
 import { erasedText } from '../platform/privacy/redact.ts';
+import { foldText } from '../shared/accents.ts';
 import { cpfPattern } from '../shared/cpf-mentions.ts';
 import type { Company } from './model/schema.ts';
 
-const fold = (text: string): string =>
-  text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ');
-
 /** A text's words in lower case and without accents, each between spaces. */
 export const wordsOf = (text: string): string =>
-  ` ${fold(text)
+  ` ${foldText(text)
     .replace(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()} `;
 

@@ -1,3 +1,5 @@
+import { foldText } from '../../shared/accents.ts';
+
 /**
  * The classification of a sensitive column. `lastro model new`, definition validation and the promotion gate
  * all use it.
@@ -71,9 +73,7 @@ const sexOrMaritalStatus =
 
 /** Whether a column's distinct values state a person's sex or marital status, whatever the column is called. */
 export const hasProtectedValues = (values: readonly string[]): boolean => {
-  const words = values.map((value) =>
-    value.normalize('NFD').replace(/\p{M}/gu, '').replaceAll('_', ' ').trim().toLowerCase(),
-  );
+  const words = values.map((value) => foldText(value.replaceAll('_', ' ')));
   const stating = words.filter((word) => sexOrMaritalStatus.test(word)).length;
   return words.toSorted().join() === 'f,m' || (stating >= 2 && stating >= words.length / 2);
 };

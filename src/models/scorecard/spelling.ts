@@ -1,6 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { cleanText, readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { foldText } from '../../shared/accents.ts';
 import { readNumber } from '../../shared/written/number.ts';
 import { type Characteristic, namedCategories, type Person, pointsOf, type Scorecard } from './scorecard.ts';
 
@@ -8,8 +9,7 @@ import { type Characteristic, namedCategories, type Person, pointsOf, type Score
  * Normalises a category's case, accents and whitespace. Training merges texts that normalise alike; '' is a
  * missing value.
  */
-export const fold = (text: string): string =>
-  cleanText(text).normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().replaceAll(/\s+/g, ' ').trim();
+export const fold = (text: string): string => foldText(cleanText(text));
 
 /** Returns SQL that lower-cases a text, strips its accents and trims it. */
 export const foldSql = (text: string): string => `lower(strip_accents(trim(${text})))`;

@@ -1,6 +1,7 @@
+import { foldText } from '../accents.ts';
+
 /** Roles are compared without case, accents and repeated spaces. */
-export const roleId = (role: string): string =>
-  role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ').trim();
+export const roleId = (role: string): string => foldText(role);
 
 /**
  * Returns a role's stem, which is the same for spellings that differ only in gender or number. Short words
