@@ -1,5 +1,5 @@
-import { withoutAccents } from '../shared/accents.ts';
 import { dividedRound } from '../shared/decimal.ts';
+import { withoutAccents } from '../shared/wording/accents.ts';
 import { instalmentsOf, newDebt, type Terms } from './instalments.ts';
 
 /** A consórcio plan: a credit amount that a group offers, with its instalment terms. */

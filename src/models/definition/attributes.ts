@@ -1,4 +1,4 @@
-import { foldText } from '../../shared/accents.ts';
+import { foldText } from '../../shared/wording/accents.ts';
 
 /**
  * The classification of a sensitive column. `lastro model new`, definition validation and the promotion gate

@@ -1,7 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { cleanText, readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { foldText } from '../../shared/accents.ts';
+import { foldText } from '../../shared/wording/accents.ts';
 import { readNumber } from '../../shared/written/number.ts';
 import { type Characteristic, namedCategories, type Person, pointsOf, type Scorecard } from './scorecard.ts';
 

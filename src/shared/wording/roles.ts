@@ -1,4 +1,4 @@
-import { foldText } from '../accents.ts';
+import { foldText } from './accents.ts';
 
 /** Roles are compared without case, accents and repeated spaces. */
 export const roleId = (role: string): string => foldText(role);
