@@ -54,9 +54,10 @@ it.skipIf(missing)(
         'examples,coverage,fuzzing',
         // Examples and schema boundary cases run first, and random cases use the remaining time.
         '--max-time',
-        '120',
+        '180',
+        // With more threads, schemathesis hits a race in Python 3.11's `ast.parse`.
         '--workers',
-        '2',
+        '1',
         '--max-examples',
         '10',
         '--no-shrink',
