@@ -91,10 +91,13 @@ const addedAfterFourthRelease: Restriction[] = [
   },
 ];
 
+const addedAfterFifthRelease: Restriction[] = [];
+
 /** The restrictions that each release is the last to ignore. */
 const ignoredBy: Record<RollbackTarget, Restriction[]> = {
   '0.3.0': addedAfterThirdRelease,
   '0.4.0': addedAfterFourthRelease,
+  '0.5.0': addedAfterFifthRelease,
 };
 
 const maxNamed = 20;

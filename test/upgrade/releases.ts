@@ -11,6 +11,7 @@ export const releases = {
   '0.2.0': 'e161d7634925f7c9ab7b283528c324824c395ab4',
   '0.3.0': 'a8f286ac79c44e3addb8c671b10e67b0e1022fce',
   '0.4.0': '37f50002c133c0cbd7f3a871cdd3b5d42f0d0db4',
+  '0.5.0': 'fa866f8e83bb00bede9d1504d4ec124c3caf365b',
 } as const;
 
 export type Version = keyof typeof releases;
