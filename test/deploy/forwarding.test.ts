@@ -15,7 +15,7 @@ it('the image keeps the entry point, importable files and monitoring folder of r
   };
   const node = (...args: string[]): string =>
     execFileSync(process.execPath, args, { cwd: app, encoding: 'utf8' }).trim();
-  const { modules } = JSON.parse(readFileSync(join(checkout, 'surface/0.3.0/types.json'), 'utf8'));
+  const { modules } = JSON.parse(readFileSync(join(checkout, 'surface/0.4.0/types.json'), 'utf8'));
   const paths = Object.keys(modules).filter((name) => name.startsWith('src/'));
   put('package.json', '{ "type": "module" }');
   put('dist/monitoring/rules.yml', 'groups: []');
