@@ -41,7 +41,7 @@ export const slowFiles: readonly string[] = [
   'src/entry/installation/config-folder.s3.test.ts',
   'src/entry/installation/existing.pg.test.ts',
   'src/entry/installation/first-command.pg.test.ts',
-  'src/entry/rollback.pg.test.ts',
+  'src/entry/downgrade.pg.test.ts',
   'src/entry/start-up.test.ts',
   'src/files/staging/plain-lines.test.ts',
   'src/flows/flows.pg.test.ts',

@@ -7,7 +7,7 @@ import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts'
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
-import { decodeText } from '../../src/platform/files/text-file.ts';
+import { decodeText } from '../../src/platform/io/text-file.ts';
 import { addressOf, type Db } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
 import { type DateFormat, dateFormats } from './scripts/dates.ts';

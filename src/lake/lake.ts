@@ -131,12 +131,12 @@ export {
   writeDataFiles,
 } from './parquet/writer.ts';
 export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
+export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';
-export { exposedByRollback } from './policies/rollback.ts';
 export { hasMasks, mayRead, namedColumns, ownPolicy } from './policies/table-policy.ts';
 export { scan, scanPlan } from './scan.ts';
 export {

@@ -13,8 +13,8 @@ import { openCluster } from './cluster/open-cluster.ts';
 import type { Lake } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { describeMachine, jobLimits } from './limits.ts';
+import { isAnyProtected } from './policies/downgrade.ts';
 import { configuredPolicies } from './policies/policies.ts';
-import { isAnyProtected } from './policies/rollback.ts';
 
 export type ConfiguredLake = {
   readonly lake: Lake;

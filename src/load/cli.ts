@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { addReaderOptions, allReaderOptions } from '../files/reader-options.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { readersOption } from '../platform/cli/readers-option.ts';
-import { addReaderOptions, allReaderOptions } from '../platform/files/reader-options.ts';
 import type { LoadFlags } from './commands/load.ts';
 import { loadQuarantine } from './commands/quarantine-kind.ts';
 import type { AlterFlags } from './commands/table.ts';

@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
-import { FileError } from '../platform/files/file-error.ts';
+import { FileError } from '../platform/io/file-error.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import type { LoadedFile } from './journal.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';

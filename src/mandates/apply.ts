@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import type { Pool } from 'pg';
 import { ExpectedError } from '../platform/cli/errors.ts';
-import { unreadable } from '../platform/files/source.ts';
+import { unreadable } from '../platform/io/source.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
+import { addReaderOptions } from '../files/reader-options.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
-import { addReaderOptions } from '../platform/files/reader-options.ts';
 
 const examples = `
 Examples:

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './cli/errors.ts';
-import { decodeText } from './files/text-file.ts';
+import { decodeText } from './io/text-file.ts';
 
 /** Parses YAML that may hold secrets. @throws Error that quotes none of the text */
 export const parseYaml = (text: string): unknown => {

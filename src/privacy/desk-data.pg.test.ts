@@ -15,7 +15,7 @@ import {
 import { contractPdf, signPdf } from '../../test/services/signed-pdfs.ts';
 import { testAuthority } from '../../test/services/signing-authority.ts';
 import { removeExpiredMandates } from '../mandates/jobs.ts';
-import { openZip } from '../platform/files/zip.ts';
+import { openZip } from '../platform/io/zip.ts';
 
 const authority = testAuthority();
 

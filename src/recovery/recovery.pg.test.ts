@@ -11,10 +11,11 @@ import { checkRecovery } from '../entry/recovery/diagnose.ts';
 import { parseConfig } from '../platform/config.ts';
 import { silentLog } from '../platform/log.ts';
 import { openMetrics } from '../platform/metrics.ts';
+import { isWalCopied } from '../platform/postgres/wal-copy.ts';
 import type { Store } from '../platform/store/store.ts';
 import { listBaseBackups } from './base-backup.ts';
 import { restoreHome } from './restore.ts';
-import { isWalCopied, registerWalMetrics } from './wal/copy.ts';
+import { registerWalMetrics } from './wal/metrics.ts';
 import { superviseWal } from './wal/supervisor.ts';
 
 const opened = new AsyncDisposableStack();

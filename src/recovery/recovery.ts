@@ -8,6 +8,5 @@ export {
 } from './first-start.ts';
 export { enterRegion, openRegion } from './region/enter.ts';
 export { registerStandbyMetrics, setRegionActiveMetric } from './region/metrics.ts';
-export { isWalCopied, registerWalMetrics } from './wal/copy.ts';
-export { receiverName } from './wal/receiver.ts';
+export { registerWalMetrics } from './wal/metrics.ts';
 export { superviseWal } from './wal/supervisor.ts';

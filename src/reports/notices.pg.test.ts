@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startSandbox } from '../../sandbox/sandbox.ts';
 import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
 import { eventsOf, smallReports } from '../../test/services/reports.ts';
-import { ReportTooLargeError } from '../platform/files/writers/too-large.ts';
+import { ReportTooLargeError } from '../platform/io/writers/too-large.ts';
 import { deliverMail } from '../platform/messaging/mail-worker.ts';
 import { openMailer } from '../platform/messaging/smtp.ts';
 import type { ReportView } from './view.ts';

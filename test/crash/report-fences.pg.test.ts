@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { ReportTooLargeError } from '../../src/platform/files/writers/too-large.ts';
+import { ReportTooLargeError } from '../../src/platform/io/writers/too-large.ts';
 import { renewLease } from '../../src/platform/ledger/leases.ts';
 import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { fenceOf } from '../../src/reports/requests/queue.ts';

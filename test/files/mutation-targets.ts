@@ -12,7 +12,7 @@ import { profileTable, rowReader } from '../../src/files/tables/typed-table.ts';
 import { readAvro, writeAvro } from '../../src/lake/iceberg/manifests/avro.ts';
 import { copyTextOf, newReadProgress } from '../../src/migrate/sqlserver/result-set.ts';
 import { decodeMessage } from '../../src/pipelines/cdc/pgoutput.ts';
-import { FileError } from '../../src/platform/files/file-error.ts';
+import { FileError } from '../../src/platform/io/file-error.ts';
 import { readJsonText } from '../../src/shared/json-text.ts';
 import { workbookParts, zipOf } from './workbook.ts';
 

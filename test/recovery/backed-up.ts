@@ -7,11 +7,11 @@ import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { ensureEpoch } from '../../src/platform/postgres/epochs.ts';
 import { migrate } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
+import { isWalCopied } from '../../src/platform/postgres/wal-copy.ts';
 import { recordAudit } from '../../src/platform/security/audit.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import type { Store } from '../../src/platform/store/store.ts';
 import { type StreamWalDeps, streamWal } from '../../src/recovery/stream-wal.ts';
-import { isWalCopied } from '../../src/recovery/wal/copy.ts';
 import { eventually } from '../services/desk.ts';
 import { copyTemplateCluster } from '../services/template-cluster.ts';
 

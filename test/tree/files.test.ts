@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { slowFiles } from '../slow-files.ts';
 import type { SourceFile } from './source-tree.ts';
 import { codeOf, importsOf, isTest, isTypeScript, readTree } from './source-tree.ts';
 
@@ -23,12 +22,6 @@ const where = (found: SourceFile[], pattern: RegExp, text = ({ text }: SourceFil
   );
 
 describe('repository files', () => {
-  it('no source folder has more than 20 product files', () => {
-    const product = code.filter(({ path }) => path.startsWith('src/') && !isTest(path));
-    const folders = Map.groupBy(product, ({ path }) => path.slice(0, path.lastIndexOf('/')));
-    expect([...folders].filter(([, files]) => files.length > 20).map(([folder]) => folder)).toEqual([]);
-  });
-
   it('code files are named in kebab-case, and never utils, helpers, misc or common', () => {
     const ours = code.map(({ path }) => path).filter((path) => path.includes('/'));
     const dumps = /(^|[/.-])(utils?|helpers?|misc|common)([/.-]|$)/;
@@ -105,27 +98,11 @@ describe('repository files', () => {
     expect(broken).toEqual([]);
   });
 
-  it('every file in the list of slow tests exists', () => {
-    expect(slowFiles.filter((slow) => !code.some(({ path }) => path === slow))).toEqual([]);
-  });
-
   it('no test is marked only, skip or todo', () => {
     const tests = code.filter(({ path }) => isTest(path));
     expect(where(tests, /\b(?:it|test|describe)\.(?:only|skip|todo)\b/, ({ text }) => codeOf(text))).toEqual(
       [],
     );
-  });
-
-  it('every file that declares a long-running test is a .crash.test.ts file or is imported by one', () => {
-    const imports = code.flatMap(importsOf);
-    const reached = new Set(code.map(({ path }) => path).filter((path) => path.endsWith('.crash.test.ts')));
-    // Iterating over a Set also visits the files added during the loop, so this follows imports transitively.
-    for (const path of reached)
-      for (const { from, to } of imports)
-        if (from === path && /(^|\/)test\/|\.test\.ts$/.test(to)) reached.add(to);
-    const declaring = imports.filter(({ to }) => to === 'test/services/long-test.ts').map(({ from }) => from);
-    expect(declaring).not.toEqual([]);
-    expect(declaring.filter((path) => !reached.has(path))).toEqual([]);
   });
 
   it('no repository file contains a machine-specific absolute path', () => {

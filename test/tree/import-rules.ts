@@ -38,6 +38,8 @@ export const importViolation = ({ from, to, relative, typeOnly }: Import): strin
   // neither drivers nor worker threads.
   if (source.layer === 'library') return undefined;
   if (!['files', 'lake', 'capability'].includes(target.layer) || isFrontDoor(target)) return undefined;
+  // Commands declare the reader's flags at start-up, which must not load the reader.
+  if (to === 'src/files/reader-options.ts') return undefined;
   if (typeOnly && target.file === 'contract.ts') return undefined;
   if (source.layer === 'entry' && ['http.ts', 'cli.ts', 'jobs.ts'].includes(target.file)) return undefined;
   return `${from} imports ${to}: only src/${target.folder}/${target.folder}.ts may be imported from outside`;

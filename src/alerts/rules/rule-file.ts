@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { alertTypes, severities } from '../contract.ts';
 import { compileQuery, type Lookbacks, maxLookbacks } from '../promql/query.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { type Adoption, assessMapping } from '../adopt/assess.ts';
 import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../../test/recovery/stored-desk.ts';
 import { openDesk } from '../../../test/services/desk.ts';
 import { cpfNumber } from '../../../test/services/document-numbers.ts';
-import { prepareRollback } from '../../entry/rollback.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { parseConfig } from '../../platform/config.ts';
 import type { Counts } from '../journal/runs.ts';

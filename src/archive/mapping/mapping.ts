@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import type { Item } from '../dynamodb/item.ts';
 
 /** The source of a value: an attribute name, a path (`cliente.id`, `campos.0.valor`), or a constant (`=CRD01`). */

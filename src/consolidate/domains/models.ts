@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type Dialect, dialects, type Readers, readersSchema } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 
 /** A test of a SQL model: a SELECT over the model's result that must return no rows. */

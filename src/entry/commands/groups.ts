@@ -134,7 +134,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       load: async () => ({ register: (await import('./service.ts')).registerWorker }),
     },
     runs: { about: 'list, cancel and retry runs', load: () => import('./runs.ts') },
-    schedules: { about: 'list and remove schedules', load: () => import('./schedules/schedules.ts') },
+    schedules: { about: 'list and remove schedules', load: () => import('./schedules.ts') },
     jobs: {
       about: 'show queues and redrive dead jobs',
       load: async () => ({ register: (await import('./operations.ts')).registerJobs }),

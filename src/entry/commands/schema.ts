@@ -72,7 +72,7 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
 type RollbackOptions = { to: RollbackTarget; json?: boolean };
 
 const allowRollback = async (context: CliContext, { to, json }: RollbackOptions): Promise<void> => {
-  const { prepareRollback } = await import('../rollback.ts');
+  const { prepareRollback } = await import('../downgrade.ts');
   const postgres = await openCommandPostgres(context.config(), context.stderr, undefined, {
     mustExist: true,
   });

@@ -3,7 +3,7 @@ import { access, constants, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
-import { decodeText } from '../../platform/files/text-file.ts';
+import { decodeText } from '../../platform/io/text-file.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 import { editDistance } from './misspelt-settings.ts';
 

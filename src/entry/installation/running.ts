@@ -2,7 +2,7 @@ import { isProcessRunning, processExists } from '../../platform/cli/temp-dir.ts'
 import type { Config } from '../../platform/config.ts';
 import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { type Db, openPool } from '../../platform/postgres/pool.ts';
-import { receiverName } from '../../recovery/recovery.ts';
+import { receiverName } from '../../platform/postgres/wal-copy.ts';
 import { readUpRecord, type UpRecord } from '../home-lock.ts';
 import { servesPort } from '../ports.ts';
 

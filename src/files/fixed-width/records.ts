@@ -1,7 +1,7 @@
 import { cleanText } from '../../platform/columns/read.ts';
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
-import { chunksOf, type Source } from '../../platform/files/source.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
+import { chunksOf, type Source } from '../../platform/io/source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
 import { boundsOf, type FixedField, type FixedLayout, fieldsOf, typeOfField } from './layout.ts';

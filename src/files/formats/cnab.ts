@@ -1,6 +1,6 @@
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
-import { headOf, type Source } from '../../platform/files/source.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
+import { headOf, type Source } from '../../platform/io/source.ts';
 import { cnab240Layout, cnab400Layout } from '../fixed-width/cnab-layouts.ts';
 import { layoutAdvice } from '../fixed-width/layout.ts';
 import { openFixedWidth } from '../fixed-width/records.ts';

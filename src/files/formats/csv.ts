@@ -1,6 +1,6 @@
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import { blocksOf, headOf, type Source, tailOf } from '../../platform/files/source.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { blocksOf, headOf, type Source, tailOf } from '../../platform/io/source.ts';
 import { layoutAdvice } from '../fixed-width/layout.ts';
 import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';

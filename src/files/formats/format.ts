@@ -1,4 +1,4 @@
-import type { Source } from '../../platform/files/source.ts';
+import type { Source } from '../../platform/io/source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 
 /** The information from which a file's format is detected. */

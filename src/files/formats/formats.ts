@@ -1,5 +1,5 @@
-import { FileError } from '../../platform/files/file-error.ts';
-import { headOf, type Source } from '../../platform/files/source.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { headOf, type Source } from '../../platform/io/source.ts';
 import { openFixedWidth } from '../fixed-width/records.ts';
 import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';

@@ -1,6 +1,6 @@
 import { parseExact, valueText } from '../../platform/columns/json.ts';
 import { cleanText } from '../../platform/columns/read.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Cell, type Row, tableLimits } from '../tables/rows.ts';
 

@@ -1,6 +1,6 @@
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import { chunksOf, type Source } from '../../platform/files/source.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { chunksOf, type Source } from '../../platform/io/source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Row, tableLimits } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';

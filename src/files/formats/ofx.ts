@@ -1,9 +1,9 @@
 // Bank and card statements. OFX 1 is SGML, in which a value has no closing tag, so both versions are read tag by tag.
 
 import { cleanText } from '../../platform/columns/read.ts';
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import { chunksOf, type Source } from '../../platform/files/source.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { chunksOf, type Source } from '../../platform/io/source.ts';
 import { readNumber } from '../../shared/written/number.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Cell, type Row, tableLimits } from '../tables/rows.ts';

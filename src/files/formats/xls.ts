@@ -1,8 +1,8 @@
 // SheetJS is no longer published on npm, and calamine has no Node binding from its makers. So Lastro reads the
 // values itself, with the number formats, hidden rows and merged cells that its rules need.
 
-import { FileError } from '../../platform/files/file-error.ts';
-import { chunksOf, type Source } from '../../platform/files/source.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { chunksOf, type Source } from '../../platform/io/source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Row, tableLimits } from '../tables/rows.ts';
 import { readStream } from '../xls/compound-file.ts';

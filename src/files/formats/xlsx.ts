@@ -1,7 +1,7 @@
 import { titleKey } from '../../platform/columns/names.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
-import { isZip, openZip } from '../../platform/files/zip.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import type { Source } from '../../platform/io/source.ts';
+import { isZip, openZip } from '../../platform/io/zip.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { readMergedRanges, repeatMerged } from '../xlsx/merged.ts';
 import { sheetRecords } from '../xlsx/records.ts';

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { basename, matchesGlob } from 'node:path';
 import { titleKey } from '../../platform/columns/names.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 
 export type MemberChoice = {
   readonly member?: string;

@@ -5,7 +5,7 @@
 // as the columns inferred from the first batches stay valid.
 
 import { isTemporal } from '../../platform/columns/rule.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { Column } from '../tables/columns.ts';
 import { type CsvDialect, firstRows } from '../tables/csv-records.ts';
 import { addValue, emptyProfile, type Profile } from '../tables/profile.ts';

@@ -1,4 +1,4 @@
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { Column } from '../tables/columns.ts';
 import type { RowProblem } from '../tables/rows.ts';
 import { type Inspected, type InspectOptions, openInput } from './inspect.ts';

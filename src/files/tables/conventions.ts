@@ -1,7 +1,7 @@
 // The decimal mark and the date order of a column. In order of precedence: an option, the column's own values, what
 // earlier files established, the file's other columns, and its separator.
 
-import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
 import type { DateOrder } from '../../shared/written/date.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
 import type { Evidence, Profile, ValueKind } from './profile.ts';

@@ -2,7 +2,7 @@
 // mode a field that merely starts with a quote swallows the following rows. For valid files the two agree (see the test).
 
 import { cleanText } from '../../platform/columns/read.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { type Cell, type PlainLines, type Row, type RowProblem, tableLimits } from './rows.ts';
 
 export type CsvDialect = {

@@ -2,7 +2,7 @@ import { snakeCase } from '../../platform/columns/names.ts';
 import { isMissing } from '../../platform/columns/read.ts';
 import { type ColumnType, isTemporal } from '../../platform/columns/rule.ts';
 import { hasWord, isPortuguese, namesMoney } from '../../platform/columns/vocabulary.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { type DateOrder, defaultCenturyStart } from '../../shared/written/date.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
 import { type Column, type ColumnOptions, type KnownColumn, optionFor } from './columns.ts';

@@ -1,4 +1,4 @@
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { extentOf, filledCount, findStart, type KnownHeader, type Start } from './header.ts';
 import { cellText, isEmpty, mode, type Row, tableLimits } from './rows.ts';
 import { stackedHeader } from './stacked-header.ts';

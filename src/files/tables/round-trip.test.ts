@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import iconv from 'iconv-lite';
 import { expect, it } from 'vitest';
 import { type WorkbookCell, workbookOf } from '../../../test/files/workbook.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { openCsvSplitter } from './csv-records.ts';
 import { cellText } from './rows.ts';
 import { openTable } from './table.ts';

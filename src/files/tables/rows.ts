@@ -1,4 +1,4 @@
-import type { FileErrorCode } from '../../platform/files/file-error.ts';
+import type { FileErrorCode } from '../../platform/io/file-error.ts';
 
 /** A cell whose type the file states, as workbooks and JSON do. */
 export type TypedCell = {

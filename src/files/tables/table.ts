@@ -1,5 +1,5 @@
-import { FileError } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import type { Source } from '../../platform/io/source.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
 import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';

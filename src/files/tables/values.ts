@@ -1,6 +1,6 @@
 import { isMissing, ruleReader } from '../../platform/columns/read.ts';
 import { type ColumnRule, commonLeniencies } from '../../platform/columns/rule.ts';
-import { quoted } from '../../platform/files/file-error.ts';
+import { quoted } from '../../platform/io/file-error.ts';
 import { isShortenedNumber } from '../../shared/written/number.ts';
 import type { Column } from './columns.ts';
 import { withoutFootnote } from './profile.ts';

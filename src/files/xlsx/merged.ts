@@ -1,5 +1,5 @@
 import { hasWord } from '../../platform/columns/vocabulary.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
 import type { Layout } from '../tables/layout.ts';
 import { type Cell, cellText, type Row, tableLimits } from '../tables/rows.ts';
 import { readingsOf } from '../tables/sums.ts';

@@ -1,4 +1,4 @@
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { type Cell, type Row, tableLimits } from '../tables/rows.ts';
 import { numberCell } from './formats.ts';
 import { isTrue, type Sheet, storedText, type Workbook } from './workbook.ts';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { cleanText } from '../../platform/columns/read.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import type { Zip, ZipEntry } from '../../platform/files/zip.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import type { Zip, ZipEntry } from '../../platform/io/zip.ts';
 import { tableLimits } from '../tables/rows.ts';
 import { type CellFormat, cellFormat } from './formats.ts';
 import { readXml, unescapeText } from './xml.ts';

@@ -1,7 +1,7 @@
 import { Parser } from 'saxen';
-import { openDecoder } from '../../platform/files/encoding.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import type { ZipEntry } from '../../platform/files/zip.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import type { ZipEntry } from '../../platform/io/zip.ts';
 import { tableLimits } from '../tables/rows.ts';
 
 /** Names come without their namespace prefix. Attribute values are still XML-encoded: `decode` resolves entities. */

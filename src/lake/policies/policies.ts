@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { personalSchema } from '../iceberg/governance.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';

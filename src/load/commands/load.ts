@@ -1,10 +1,10 @@
 import { join, resolve } from 'node:path';
+import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { configuredPolicies, openConfiguredLake, openFileCache, parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
-import { type ReaderFlags, readerOptions } from '../../platform/files/reader-options.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
 import { type PersonalFlags, personalOf } from '../personal.ts';

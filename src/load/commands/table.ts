@@ -1,9 +1,9 @@
 import { stringify } from 'yaml';
+import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { table as textTable } from '../../platform/cli/table.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
-import { type ReaderFlags, readerOptions } from '../../platform/files/reader-options.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { alterTable } from '../changes/alter.ts';
 import { dropLoadedTable } from '../changes/drop.ts';
 import { requireLoadedTable } from '../changes/owned-table.ts';

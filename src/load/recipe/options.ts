@@ -1,10 +1,10 @@
 // The options that a recipe remembers, and when a later file overrules them.
 
 import { type DataFile, type InspectOptions, openTable } from '../../files/files.ts';
+import { flagOf, rememberedKeys } from '../../files/reader-options.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import { hasWord } from '../../platform/columns/vocabulary.ts';
-import { flagOf, rememberedKeys } from '../../platform/files/reader-options.ts';
-import { blocksOf, headOf } from '../../platform/files/source.ts';
+import { blocksOf, headOf } from '../../platform/io/source.ts';
 import { codeOf } from '../../shared/errors.ts';
 import type { Recipe } from './recipe.ts';
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { fixedLayoutSchema } from '../../files/files.ts';
+import { columnType, isTimeZone, rememberedOptions } from '../../files/reader-options.ts';
 import {
   currentSchema,
   type Lake,
@@ -8,7 +9,6 @@ import {
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
-import { columnType, isTimeZone, rememberedOptions } from '../../platform/files/reader-options.ts';
 import { readYamlSetting } from '../../platform/yaml-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 

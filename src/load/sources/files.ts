@@ -13,7 +13,7 @@ import {
   unpack,
 } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { blocksOf } from '../../platform/files/source.ts';
+import { blocksOf } from '../../platform/io/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 import { messageOf } from '../../shared/errors.ts';

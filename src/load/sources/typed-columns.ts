@@ -11,7 +11,7 @@ import {
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { decimalDigits } from '../../platform/columns/rule.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { NamedColumn } from '../recipe/recipe.ts';
 import { losesValue } from '../writing/conversions.ts';
 import type { TypedFile } from './typed-files.ts';

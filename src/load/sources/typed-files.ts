@@ -1,7 +1,7 @@
 import { type Column, type DataFile, tableLimits } from '../../files/files.ts';
 import { duckType, icebergType, type PrimitiveType } from '../../lake/lake.ts';
 import { allRows, type DuckSession, literalPath, quoteName } from '../../platform/duckdb/session.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { PostgresFile } from './postgres.ts';
 

@@ -1,7 +1,7 @@
 import type { ColumnType, InspectOptions } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { problemOf, writtenValues } from '../sources/written-values.ts';
 
 /**

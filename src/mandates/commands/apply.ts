@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
+import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
-import { type ReaderFlags, readerOptions } from '../../platform/files/reader-options.ts';
-import { chunksOf } from '../../platform/files/source.ts';
+import { chunksOf } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';

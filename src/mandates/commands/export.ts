@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { produceOutputFile } from '../../platform/files/output-file.ts';
+import { produceOutputFile } from '../../platform/io/output-file.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';

@@ -1,4 +1,4 @@
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 
 /** A piece of a file that parses as a mandates file of its own. Its line n is line `n + offset` of the file. */
 export type Part = {

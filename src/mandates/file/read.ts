@@ -1,5 +1,5 @@
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
-import { openDecoder } from '../../platform/files/encoding.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
 import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';

@@ -1,6 +1,6 @@
 import { type Cell, cellText, isEmpty, type Row } from '../../files/files.ts';
 import { snakeCase, titleKey } from '../../platform/columns/names.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';
 

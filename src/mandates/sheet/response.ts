@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { skipReasons } from '../../files/files.ts';
-import { FileError } from '../../platform/files/file-error.ts';
 import { queryInteger } from '../../platform/http/query-number.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { checkEntry } from '../model/check.ts';
 import type { Company } from '../model/schema.ts';

@@ -8,8 +8,8 @@ import {
   type TableOptions,
   type WholeTable,
 } from '../../files/files.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
+import type { Source } from '../../platform/io/source.ts';
 import { readDate } from '../../shared/written/date.ts';
 import {
   type ColumnChoices,

@@ -1,7 +1,7 @@
 import { formatText, skippedTexts } from '../../files/files.ts';
 import { titleKey } from '../../platform/columns/names.ts';
-import { quoted } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
+import { quoted } from '../../platform/io/file-error.ts';
+import type { Source } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';

@@ -1,4 +1,4 @@
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
 import { roleId, roleStem } from '../../shared/wording/roles.ts';
 import { daysOf, type Term } from '../model/instruments.ts';

@@ -1,5 +1,5 @@
 import { type Cell, type ColumnOptions, cellText, optionFor } from '../../files/files.ts';
-import { quoted } from '../../platform/files/file-error.ts';
+import { quoted } from '../../platform/io/file-error.ts';
 import { decimalText } from '../../shared/decimal.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readDocument } from '../../shared/written/document.ts';

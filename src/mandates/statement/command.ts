@@ -2,8 +2,8 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import type { Config } from '../../platform/config.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import { loadSigningKeys, signingKeysFile } from '../../platform/security/signing-keys.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';

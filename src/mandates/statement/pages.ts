@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
-import { colours, margins, openSheet, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
+import { colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { statementFile } from '../../quorum/quorum.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import type { Section, Statement } from './content.ts';

@@ -7,7 +7,7 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
-import { openZip } from '../../platform/files/zip.ts';
+import { openZip } from '../../platform/io/zip.ts';
 import { loadCommands } from '../../quorum/cli.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { ChangeView, CompanyView } from '../view/schema.ts';

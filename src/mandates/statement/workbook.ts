@@ -1,4 +1,4 @@
-import { textTableFile } from '../../platform/files/writers/text-table.ts';
+import { textTableFile } from '../../platform/io/writers/text-table.ts';
 import type { Statement } from './content.ts';
 
 const titles = [

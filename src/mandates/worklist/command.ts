@@ -1,6 +1,6 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { formatOf } from '../commands/options.ts';

@@ -45,6 +45,6 @@ export const exportWorkList = async (workList: WorkList, format: 'csv' | 'xlsx')
     }
   }
   // Imported lazily, because it loads DuckDB.
-  const { textTableFile } = await import('../../platform/files/writers/text-table.ts');
+  const { textTableFile } = await import('../../platform/io/writers/text-table.ts');
   return textTableFile(format, ['Lista', 'Dia', 'CNPJ', 'Empresa', 'O quê', 'Depois'], rows());
 };

@@ -1,4 +1,4 @@
-import { produceOutputFile } from '../../platform/files/output-file.ts';
+import { produceOutputFile } from '../../platform/io/output-file.ts';
 
 /**
  * Checks the path of `--out` before work that is long or cannot be undone. Nothing is written to it.

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { assess } from '../assess/assess.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';

@@ -1,6 +1,6 @@
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { cutOver } from '../switch/cutover.ts';
 import { confirmReturn, rollBack } from '../switch/rollback.ts';

@@ -1,7 +1,7 @@
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import {
   loadSigningKeys,

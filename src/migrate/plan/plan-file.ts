@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 
 const planColumn = z.strictObject({

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readTextFile } from '../../platform/files/text-file.ts';
+import { readTextFile } from '../../platform/io/text-file.ts';
 
 /**
  * The files that `plan` writes to `ddl/`, in execution order. Keys and indexes would slow the load, so they

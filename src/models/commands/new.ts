@@ -4,7 +4,7 @@ import { isTableName } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { type Proposal, type ProposalOptions, proposeModel } from '../definition/propose.ts';
 import { exampleDefinition, exampleVariables, proposedDefinition } from '../definition/scaffold.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isTableName } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { installationSecret } from '../../platform/security/installation-secrets.ts';

@@ -1,5 +1,5 @@
 import { decodeJwt } from 'jose';
-import { colours, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
+import { colours, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import { systemNames } from '../../shared/wording/history.ts';
 import type { OrderView, PartyView } from '../view/view.ts';

@@ -1,13 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import type { ReferenceData } from '../../partners/partners.ts';
-import {
-  type Cell,
-  colours,
-  margins,
-  openSheet,
-  type Sheet,
-} from '../../platform/files/writers/pdf-sheet.ts';
+import { type Cell, colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';

@@ -1,4 +1,4 @@
-import { colours, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
+import { colours, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import type { Doubt } from '../../signed-pdf/contract.ts';
 import { hierarchyOf, revocationCaveat } from '../../signed-pdf/signed-pdf.ts';

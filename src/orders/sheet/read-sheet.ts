@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Cell, isEmpty, openTable, type Row } from '../../files/files.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
 import { amountCell, decimalMarkOf, documentCell, plainCell } from './cells.ts';
 import { columnsInOrder, findColumns, noColumns } from './columns.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { skipReasons } from '../../files/files.ts';
-import { fileErrorCodes } from '../../platform/files/file-error.ts';
+import { fileErrorCodes } from '../../platform/io/file-error.ts';
 
 export const maxSheetRows = 100;
 export const maxSheetBytes = 5 * 1024 * 1024;

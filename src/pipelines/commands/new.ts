@@ -4,7 +4,7 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
-import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { openTransport } from '../extract/http.ts';
 import { probeApi } from '../sample/probe.ts';
 import { definitionFor, literal, type Proposal, propose, readSample } from '../sample/propose.ts';

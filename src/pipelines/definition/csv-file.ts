@@ -1,11 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { TypedOptions } from '../../files/files.ts';
-import { FileError } from '../../platform/files/file-error.ts';
-import type { RememberedOptions } from '../../platform/files/reader-options.ts';
-import { unreadable } from '../../platform/files/source.ts';
+import type { RememberedOptions } from '../../files/reader-options.ts';
+import { FileError } from '../../platform/io/file-error.ts';
+import { unreadable } from '../../platform/io/source.ts';
 import { PaginationLostError } from '../extract/pagination.ts';
-import { readColumns, recordsOf } from './csv-records.ts';
+import { readColumns, recordsOf } from './csv-to-json.ts';
 import type { CustomSource, Silver, SourcePage } from './declaration.ts';
 
 export type CsvFileOptions = Pick<

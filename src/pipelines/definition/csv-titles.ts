@@ -1,5 +1,5 @@
 import { columnName, distinctNames, titleKey } from '../../platform/columns/names.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 
 /** A silver column, and the field of a record that it reads. */

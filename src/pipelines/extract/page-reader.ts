@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
-import { FileError } from '../../platform/files/file-error.ts';
+import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { BaseUrl, CustomSource, HttpSource, Secret } from '../definition/declaration.ts';
 import {

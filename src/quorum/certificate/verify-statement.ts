@@ -1,4 +1,4 @@
-import { isZip } from '../../platform/files/zip.ts';
+import { isZip } from '../../platform/io/zip.ts';
 import { type PublicJwks, verifyJws } from '../../platform/security/signing-keys.ts';
 import { certificateHash, checkIssuedPdf } from '../../signed-pdf/signed-pdf.ts';
 import { attachmentOf } from './pdf-attachments.ts';

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { asUtf8, decodeText } from '../../platform/files/text-file.ts';
+import { asUtf8, decodeText } from '../../platform/io/text-file.ts';
 import { linesOf } from '../../shared/lines.ts';
 import type { QuorumInput, Violation } from '../contract.ts';
 import { parseInstant } from '../input/instant.ts';

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
-import { isZip } from '../../platform/files/zip.ts';
+import { isZip } from '../../platform/io/zip.ts';
 import {
   loadSigningKeys,
   type PublicJwks,

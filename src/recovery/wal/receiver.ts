@@ -7,17 +7,12 @@ import {
   type Wire,
   withReplication,
 } from '../../platform/postgres/replication-protocol.ts';
+import { receiverName } from '../../platform/postgres/wal-copy.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { listWal, putPart, putSegment, removeParts, type WalArchive } from './archive.ts';
 import { closeWhenIdle } from './idle-timeout.ts';
 import { parseHistory, type Segment, segmentOf, segmentSizeOf } from './segments.ts';
 import { claimTimeline } from './timelines.ts';
-
-/**
- * Name of the WAL receiver and its replication slot. The slot retains WAL that is not stored yet, up to a
- * limit.
- */
-export const receiverName = 'lastro_wal';
 
 /** Maximum bytes received but not yet stored. Beyond it the stream is paused. */
 const maxWaiting = 64 * 1024 ** 2;

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../test/services/desk.ts';
 import { testDatabase } from '../../../test/services/postgres.ts';
-import { isWalCopied } from './copy.ts';
+import { isWalCopied } from '../../platform/postgres/wal-copy.ts';
 import { superviseWal } from './supervisor.ts';
 
 it('the supervisor does not query the WAL position if there is no WAL receiver, because Aurora rejects that call', async () => {

@@ -1,8 +1,7 @@
 import { openPool, prepared } from '../../platform/postgres/pool.ts';
+import { isWalCopied, receiverName } from '../../platform/postgres/wal-copy.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { type Region, renewLease } from '../region/records.ts';
-import { isWalCopied } from './copy.ts';
-import { receiverName } from './receiver.ts';
 
 /** Advisory lock key. Only the process that holds the lock changes the server's settings. */
 const supervisorKey = 5_278_000_011;

@@ -1,5 +1,5 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import type { OutputColumn, OutputFile } from '../../platform/files/writers/report-file.ts';
+import type { OutputColumn, OutputFile } from '../../platform/io/writers/report-file.ts';
 import type { ReportRequest } from '../contract.ts';
 import { area } from '../kinds/columns.ts';
 import { amount } from '../kinds/outcome.ts';

@@ -1,6 +1,6 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
-import { ReportTooLargeError } from '../../platform/files/writers/too-large.ts';
+import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
 
 /** A flattened JSON member: its column name, its PDF heading and its JSON pointer. */

@@ -3,7 +3,7 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { predicateSql } from '../../lake/lake.ts';
 import { maskListSql, maskSql, suspectSql } from '../../platform/duckdb/mask-sql.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import type { OutputColumn } from '../../platform/files/writers/report-file.ts';
+import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import type { Each, KindColumn, ReportKind } from '../kinds/kind.ts';
 import { listFilterSql } from '../kinds/list-filter.ts';

@@ -7,11 +7,11 @@ import { openReportLake, type ReportLake } from '../../../test/services/report-l
 import { expectedRows, type SourceRow } from '../../../test/services/report-oracle.ts';
 import { reportPdfSuite } from '../../../test/services/report-pdf-suite.ts';
 import { everyType, reportSuite } from '../../../test/services/report-suite.ts';
-import { writeCsv, writeJson, writeNdjson } from '../../platform/files/writers/copy-formats.ts';
-import type { OutputFile } from '../../platform/files/writers/report-file.ts';
-import { writeXlsx, xlsxRowLimit } from '../../platform/files/writers/xlsx.ts';
+import { writeCsv, writeJson, writeNdjson } from '../../platform/io/writers/copy-formats.ts';
+import type { OutputFile } from '../../platform/io/writers/report-file.ts';
+import { writeXlsx, xlsxRowLimit } from '../../platform/io/writers/xlsx.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
-import { type ReportHead, writePdf } from '../formats/pdf/pdf.ts';
+import { type ReportHead, writePdf } from '../formats/pdf.ts';
 import { produceReport } from '../reports.ts';
 
 let fixture: ReportLake;

@@ -7,9 +7,9 @@ import { reasonWords, stateFilterShape } from '../../orders/orders.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, openDuckDb, quoteName } from '../../platform/duckdb/session.ts';
-import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/files/writers/copy-formats.ts';
-import type { OutputFile } from '../../platform/files/writers/report-file.ts';
-import { writeXlsx } from '../../platform/files/writers/xlsx.ts';
+import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/io/writers/copy-formats.ts';
+import type { OutputFile } from '../../platform/io/writers/report-file.ts';
+import { writeXlsx } from '../../platform/io/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -22,7 +22,7 @@ import type {
   ReportFormat,
 } from '../contract.ts';
 import { ReportDeniedError } from '../errors.ts';
-import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf/pdf.ts';
+import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf.ts';
 import { withTitles } from '../formats/titled.ts';
 import { requester } from '../kinds/columns.ts';
 import type { ReportKind } from '../kinds/kind.ts';

@@ -1,8 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { chunksOf, type Source } from '../../platform/files/source.ts';
-import { isZip, openZip } from '../../platform/files/zip.ts';
+import { chunksOf, type Source } from '../../platform/io/source.ts';
+import { isZip, openZip } from '../../platform/io/zip.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { TrustStore } from '../contract.ts';
 import { readable } from '../refusal.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Loading, startLoading } from '../../../../test/files/loading.ts';
 import { readTable } from '../../../files/files.ts';
-import { openZip } from '../../../platform/files/zip.ts';
+import { openZip } from '../../../platform/io/zip.ts';
 
 let t: Loading;
 let sales: string;

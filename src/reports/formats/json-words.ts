@@ -1,4 +1,4 @@
-import { timeInBrazil } from '../../../shared/brazil-time.ts';
+import { timeInBrazil } from '../../shared/brazil-time.ts';
 
 type Json = string | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 

@@ -1,4 +1,4 @@
-import type { OutputColumn } from '../../rendering/query.ts';
+import type { OutputColumn } from '../rendering/query.ts';
 
 export type Layout = ReturnType<typeof layoutFor>;
 

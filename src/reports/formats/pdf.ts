@@ -1,12 +1,12 @@
 import { open } from 'node:fs/promises';
-import { allRows, quoteName } from '../../../platform/duckdb/session.ts';
-import { type OutputFile, rowTexts } from '../../../platform/files/writers/report-file.ts';
-import { ReportTooLargeError } from '../../../platform/files/writers/too-large.ts';
-import { timeInBrazil } from '../../../shared/brazil-time.ts';
-import type { Coverage, DocumentNumber, Letterhead } from '../../contract.ts';
-import { area, requester } from '../../kinds/columns.ts';
-import { statusWords } from '../../kinds/words.ts';
-import type { OutputColumn } from '../../rendering/query.ts';
+import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { type OutputFile, rowTexts } from '../../platform/io/writers/report-file.ts';
+import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
+import { timeInBrazil } from '../../shared/brazil-time.ts';
+import type { Coverage, DocumentNumber, Letterhead } from '../contract.ts';
+import { area, requester } from '../kinds/columns.ts';
+import { statusWords } from '../kinds/words.ts';
+import type { OutputColumn } from '../rendering/query.ts';
 import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
 

@@ -15,8 +15,8 @@ import {
 import { ruleReader } from '../../platform/columns/read.ts';
 import { orderOfFormat } from '../../platform/columns/read-date.ts';
 import type { ColumnRule } from '../../platform/columns/rule.ts';
-import { FileError, quoted } from '../../platform/files/file-error.ts';
-import type { Source } from '../../platform/files/source.ts';
+import { FileError, quoted } from '../../platform/io/file-error.ts';
+import type { Source } from '../../platform/io/source.ts';
 import { isShortenedNumber, readNumber } from '../../shared/written/number.ts';
 import { silverRule } from './column-rules.ts';
 import { type Declared, matchTitles, type Where } from './csv-titles.ts';

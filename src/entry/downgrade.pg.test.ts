@@ -11,7 +11,7 @@ import { migrate, readMigrations } from '../platform/postgres/migrations.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
-import { prepareRollback } from './rollback.ts';
+import { prepareRollback } from './downgrade.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {

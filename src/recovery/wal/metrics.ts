@@ -1,7 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
-import { receiverName } from './receiver.ts';
+import { receiverName } from '../../platform/postgres/wal-copy.ts';
 
 /** Registers the metrics of WAL replication. They are absent if `lastro backup` never ran. */
 export const registerWalMetrics = (deps: GaugeDeps): void => {
@@ -33,25 +31,4 @@ export const registerWalMetrics = (deps: GaugeDeps): void => {
     },
     'SELECT (backup_lost_at IS NOT NULL)::int AS value FROM recovery_state',
   );
-};
-
-/**
- * Whether all commits so far are in the backup store, waiting up to `timeoutMs` for the receiver. Also true
- * if WAL streaming is not set up. Call it before an irreversible step.
- */
-export const isWalCopied = async (db: Db, timeoutMs = 5_000): Promise<boolean> => {
-  const { rows } = await db.query<{ lsn: string }>(
-    'SELECT pg_current_wal_flush_lsn()::text AS lsn FROM pg_replication_slots WHERE slot_name = $1',
-    [receiverName],
-  );
-  const upTo = rows[0]?.lsn;
-  if (upTo === undefined) return true;
-  for (const end = performance.now() + timeoutMs; ; await sleep(20)) {
-    const { rowCount } = await db.query(
-      'SELECT FROM pg_replication_slots WHERE slot_name = $1 AND restart_lsn >= $2::pg_lsn',
-      [receiverName, upTo],
-    );
-    if (rowCount === 1) return true;
-    if (performance.now() > end) return false;
-  }
 };

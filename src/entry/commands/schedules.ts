@@ -1,18 +1,18 @@
 import { Argument, Option } from 'commander';
 import { CronExpressionParser } from 'cron-parser';
-import { consolidateRun } from '../../../consolidate/jobs.ts';
-import { loadPipelineSchedules } from '../../../pipelines/cli.ts';
-import { pipelineRun } from '../../../pipelines/jobs.ts';
-import { type CliContext, type RegisterCommands, writeOutput } from '../../../platform/cli/context.ts';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
-import { jsonOption } from '../../../platform/cli/json-option.ts';
-import type { Schedule } from '../../../platform/cli/schedule.ts';
-import { printableTable } from '../../../platform/cli/table.ts';
-import { unscheduleRun } from '../../../platform/jobs/run-kinds.ts';
-import { listRuns, runOrigin } from '../../../platform/jobs/runs.ts';
-import type { Db } from '../../../platform/postgres/pool.ts';
-import { loadReportSchedules } from '../../../reports/cli.ts';
-import { withJobs } from '../operations.ts';
+import { consolidateRun } from '../../consolidate/jobs.ts';
+import { loadPipelineSchedules } from '../../pipelines/cli.ts';
+import { pipelineRun } from '../../pipelines/jobs.ts';
+import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { jsonOption } from '../../platform/cli/json-option.ts';
+import type { Schedule } from '../../platform/cli/schedule.ts';
+import { printableTable } from '../../platform/cli/table.ts';
+import { unscheduleRun } from '../../platform/jobs/run-kinds.ts';
+import { listRuns, runOrigin } from '../../platform/jobs/runs.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { loadReportSchedules } from '../../reports/cli.ts';
+import { withJobs } from './operations.ts';
 
 /**
  * The kinds of schedule. If `lastro schedules remove` cannot remove a kind, its value tells the user how that

@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
-import type { DateOrder } from '../../shared/written/date.ts';
-import type { DecimalMark } from '../../shared/written/number.ts';
-import { integerOption } from '../cli/numbers.ts';
-import type { ColumnType } from '../columns/rule.ts';
+import { integerOption } from '../platform/cli/numbers.ts';
+import type { ColumnType } from '../platform/columns/rule.ts';
+import type { DateOrder } from '../shared/written/date.ts';
+import type { DecimalMark } from '../shared/written/number.ts';
 
 type PerColumn<Value> = Readonly<Record<string, Value>>;
 
