@@ -1,34 +1,15 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { skippedTestsReporter } from './test/services/skipped-tests-reporter.ts';
-import { slowFiles } from './test/slow-files.ts';
+import { leftOutReporter } from './test/services/left-out-reporter.ts';
+import { suiteNamed } from './test/services/suites.ts';
 
-// A test's file name says what it needs: `x.test.ts` nothing, `x.pg.test.ts` PostgreSQL (embedded),
-// `x.s3.test.ts` the local S3 stand-in. `x.crash.test.ts` (long), `x.peers.test.ts` (needs other
-// programs) and `x.package.test.ts` (installs the package) have their own commands.
-const everyday = [
-  'src/**/*.test.ts',
-  'sandbox/**/*.test.ts',
-  'test/**/*.test.ts',
-  'bench/**/*.test.ts',
-  'portal/**/*.test.ts',
-];
-const separateSuites = ['crash', 'peers', 'package'];
-const filesOf = (name: string): string => `**/*.${name}.test.ts`;
+const name = process.env.LASTRO_TEST_SUITE ?? 'everyday';
+const suite = suiteNamed(name);
+const isEveryday = !['crash', 'peers', 'package'].includes(name);
 
-// `quick` and `slow` divide the everyday files between them. Without a suite, Vitest runs any of them by name.
-const suite = process.env.LASTRO_TEST_SUITE ?? 'everyday';
-const candidates = suite === 'slow' ? [...slowFiles] : everyday;
-const include = separateSuites.includes(suite) ? [filesOf(suite)] : candidates;
-const excludedKinds: Record<string, string[]> = {
-  everyday: separateSuites,
-  quick: separateSuites,
-  slow: separateSuites,
-  unit: [...separateSuites, 'pg', 's3', 'chromium'],
-};
-const excluded = excludedKinds[suite];
-const localReporters = suite === 'quick' ? [skippedTestsReporter, 'dot'] : ['default'];
+const localReporter = name === 'quick' ? 'dot' : 'default';
+const reporter = process.env.CI === 'true' ? 'verbose' : localReporter;
 
 // Share Node's compile cache, so that the test files and the many Lastro processes that they spawn start
 // faster.
@@ -47,23 +28,23 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    include,
-    exclude: [
-      '**/node_modules/**',
-      ...(excluded ?? []).map(filesOf),
-      ...(suite === 'quick' ? slowFiles : []),
+    include: suite.files,
+    tags: [
+      { name: 'slow', description: "Takes two seconds or more, and is not its capability's end-to-end test" },
+      { name: 'long', description: 'A long variation of a scenario that a quicker test covers' },
     ],
-    globalSetup: [suite === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
-    setupFiles: excluded ? ['test/services/file-setup.ts'] : [],
+    ...(suite.tagsFilter && { tagsFilter: [suite.tagsFilter] }),
+    globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
+    setupFiles: isEveryday ? ['test/services/file-setup.ts'] : [],
     // Far longer than any test needs, so that the timeout catches hung tests but not slow runs on a busy
     // machine.
-    testTimeout: excluded ? 180_000 : 1_800_000,
-    hookTimeout: suite === 'package' ? 1_200_000 : 180_000,
+    testTimeout: isEveryday ? 180_000 : 1_800_000,
+    hookTimeout: name === 'package' ? 1_200_000 : 180_000,
     // The default `expect.poll` timeout of one second is too short for a busy machine.
     expect: { poll: { timeout: 60_000 } },
     // Tests spend half of their time waiting, so three workers keep two processors busy. The package tests
     // run in one worker, because they share their installations.
-    maxWorkers: suite === 'package' ? 1 : 3,
+    maxWorkers: name === 'package' ? 1 : 3,
     sequence: { sequencer: LongestFirst },
     // Tests allocate many short-lived objects, so a larger V8 young generation saves a tenth of the CPU time.
     execArgv: ['--max-semi-space-size=64'],
@@ -79,7 +60,7 @@ export default defineConfig({
       reporter: ['text-summary', 'html', 'json', 'json-summary'],
       reportOnFailure: true,
     },
-    reporters: process.env.CI === 'true' ? ['verbose'] : localReporters,
-    silent: suite === 'quick' ? 'passed-only' : false,
+    reporters: name === 'everyday' ? [reporter] : [leftOutReporter(suite), reporter],
+    silent: name === 'quick' ? 'passed-only' : false,
   },
 });

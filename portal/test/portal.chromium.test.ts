@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { chromiumMissing } from '../../test/services/chromium.ts';
 import { avoidMidnight } from '../../test/services/midnight.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/desk.ts';

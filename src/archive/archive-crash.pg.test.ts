@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, it } from 'vitest';
 import { crashSeed } from '../../test/crash/archive-crash.ts';
 

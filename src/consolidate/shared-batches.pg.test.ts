@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { type ConsolidateFixture, eachTestConsolidates } from '../../test/services/consolidate.ts';
 import type { TestDatabase } from '../../test/services/postgres.ts';

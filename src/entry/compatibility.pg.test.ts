@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
 import { runCommand } from '../../test/services/command-line.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { random } from '../../test/crash/dying.ts';
 import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../test/crash/migration.ts';

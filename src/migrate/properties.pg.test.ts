@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migration-properties.ts';
 

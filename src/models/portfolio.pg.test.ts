@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import giro from '../../examples/models/giro-pj.ts';
 import { type CreditLake, openCreditPortfolio } from '../../test/models/credit-lake.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import type { IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Handler, json, row, type ScriptedApi, scriptedApi } from '../../test/services/scripted-api.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, it } from 'vitest';
 import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { trace } from '@opentelemetry/api';
 import { describe, expect, it } from 'vitest';
 import { startCollector } from '../../test/services/collector.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -5,7 +6,6 @@ import { openBackedUp, type Server, startReceiver } from '../../test/recovery/ba
 import { runCommandLine } from '../../test/recovery/installation.ts';
 import { openAlertWatch } from '../../test/services/alert-watch.ts';
 import { eventually } from '../../test/services/desk.ts';
-import { longTest } from '../../test/services/long-test.ts';
 import { startTcpProxy } from '../../test/services/tcp-proxy.ts';
 import { checkRecovery } from '../entry/recovery/diagnose.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -111,7 +111,7 @@ describe('a database whose WAL is streamed', () => {
     expect(lostSeconds).toBeLessThan((Date.now() - started) / 1_000);
   });
 
-  longTest('takes a new base backup and alerts when its backups are deleted', async () => {
+  it('takes a new base backup and alerts when its backups are deleted', { tags: ['long'] }, async () => {
     const receiver = startReceiver(store, env, { checkIntervalMs: 100 });
     opened.defer(receiver.stop);
     await server.untilCopied();

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { readSheet } from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, demo, openDesk, orderOf } from '../../test/services/desk.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { cancelRun, listRuns, type Run } from '../../src/platform/jobs/runs.ts';
 import { retryReport } from '../../src/reports/jobs.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { it } from 'vitest';
 import { workOnHomes } from '../services/homes.ts';
 

@@ -161,16 +161,17 @@ describe('npm start', () => {
     expect(await processesNaming(home)).toEqual([]);
   });
 
-  if (process.env['LASTRO_TEST_SUITE'] === 'crash')
-    it('`npm start` decides the orders left pending by an earlier Ctrl-C, and shuts down fully when npm receives SIGTERM', async () => {
-      const third = await begin();
-      await third.place(20);
-      expect(await third.kill('SIGTERM')).toBe(0);
-      expect(third.stderr()).toContain('lastro: stopped');
-      expect(await processesNaming(home)).toEqual([]);
-      const fourth = await begin();
-      expect(await fourth.kill('SIGTERM')).toBe(0);
-    });
+  it('`npm start` decides the orders left pending by an earlier Ctrl-C, and shuts down fully when npm receives SIGTERM', {
+    tags: ['long'],
+  }, async () => {
+    const third = await begin();
+    await third.place(20);
+    expect(await third.kill('SIGTERM')).toBe(0);
+    expect(third.stderr()).toContain('lastro: stopped');
+    expect(await processesNaming(home)).toEqual([]);
+    const fourth = await begin();
+    expect(await fourth.kill('SIGTERM')).toBe(0);
+  });
 });
 
 describe('npm start errors', () => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';

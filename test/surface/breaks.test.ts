@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { type Schema, schemaBreaks } from './schema-breaks.ts';
 import { parts, readSurfaceFile } from './surface.ts';

@@ -1,7 +1,6 @@
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { demo } from '../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
@@ -34,7 +33,9 @@ export const approve = async (change: string): Promise<void> => {
 };
 
 export const companyTests = (): void => {
-  longTest('stores a company once a second person approves it, and shows who may sign for it', async () => {
+  it('stores a company once a second person approves it, and shows who may sign for it', {
+    tags: ['long'],
+  }, async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(1));
@@ -72,59 +73,57 @@ export const companyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  longTest(
-    'the company form dismisses by default a representative whose term has ended, and warns that a free-text clause sends orders to review',
-    async () => {
-      await as('Ana Moreira', '/empresas/nova');
-      await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
-      await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
-      await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
-      await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
-      await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
-      await box('Representante 1').getByLabel('Até').fill('31/01/2020');
-      expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
-      await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
-      await bySeats('Regra 1', 'diretor');
-      await verdict('Otávio Lins ganha poder de assinar').waitFor();
-      await button('Regra').click();
-      await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
-      await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
-      await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
-      expect(await inaccessible()).toEqual([]);
-    },
-  );
+  it('the company form dismisses by default a representative whose term has ended, and warns that a free-text clause sends orders to review', {
+    tags: ['long'],
+  }, async () => {
+    await as('Ana Moreira', '/empresas/nova');
+    await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
+    await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
+    await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
+    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
+    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
+    await box('Representante 1').getByLabel('Até').fill('31/01/2020');
+    expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
+    await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
+    await bySeats('Regra 1', 'diretor');
+    await verdict('Otávio Lins ganha poder de assinar').waitFor();
+    await button('Regra').click();
+    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
+    await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
+    await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
+    expect(await inaccessible()).toEqual([]);
+  });
 
-  longTest(
-    'registers a company from a spreadsheet, after which its representative can sign in and upload a document for the bank to check',
-    async () => {
-      const { cnpj } = demo('joint').company;
-      await as('Ana Moreira', '/empresas/planilha');
-      const open = (cpf: string) =>
-        page.locator('input[type=file]').setInputFiles({
-          name: 'a.csv',
-          mimeType: 'text/csv',
-          buffer: Buffer.from(
-            `CNPJ;Empresa;CPF;Nome;Cargo;Teto\n${cnpj};Própria Ltda;${cpf};Davi Pacheco;sócio;900\n`,
-          ),
-        });
-      const readAsCeiling = () =>
-        page.getByLabel('A coluna “Teto” parece conter uma alçada').selectOption('Como Alçada');
-      await open('1');
-      await readAsCeiling();
-      await page.getByText('Linha 2, CPF: Informe um CPF válido').waitFor();
-      await open(cpfNumber(2));
-      await readAsCeiling();
-      await page.getByText(/^Davi Pacheco .* sócio/).waitFor();
-      await approve(await propose());
+  it('registers a company from a spreadsheet, after which its representative can sign in and upload a document for the bank to check', {
+    tags: ['long'],
+  }, async () => {
+    const { cnpj } = demo('joint').company;
+    await as('Ana Moreira', '/empresas/planilha');
+    const open = (cpf: string) =>
+      page.locator('input[type=file]').setInputFiles({
+        name: 'a.csv',
+        mimeType: 'text/csv',
+        buffer: Buffer.from(
+          `CNPJ;Empresa;CPF;Nome;Cargo;Teto\n${cnpj};Própria Ltda;${cpf};Davi Pacheco;sócio;900\n`,
+        ),
+      });
+    const readAsCeiling = () =>
+      page.getByLabel('A coluna “Teto” parece conter uma alçada').selectOption('Como Alçada');
+    await open('1');
+    await readAsCeiling();
+    await page.getByText('Linha 2, CPF: Informe um CPF válido').waitFor();
+    await open(cpfNumber(2));
+    await readAsCeiling();
+    await page.getByText(/^Davi Pacheco .* sócio/).waitFor();
+    await approve(await propose());
 
-      await as('Davi Pacheco', '/empresas');
-      await heading('Própria Ltda').waitFor();
-      expect(await link('Propor alteração').count()).toBe(0);
-      await page.locator('input[type=file]').setInputFiles(pdf('procuração.pdf'));
-      await page.getByText('O banco confere o documento').waitFor();
-      await link('procuração.pdf').waitFor();
-      await go(`/empresas/${cnpjNumber(1)}`);
-      await page.getByText('Esta empresa não está cadastrada').waitFor();
-    },
-  );
+    await as('Davi Pacheco', '/empresas');
+    await heading('Própria Ltda').waitFor();
+    expect(await link('Propor alteração').count()).toBe(0);
+    await page.locator('input[type=file]').setInputFiles(pdf('procuração.pdf'));
+    await page.getByText('O banco confere o documento').waitFor();
+    await link('procuração.pdf').waitFor();
+    await go(`/empresas/${cnpjNumber(1)}`);
+    await page.getByText('Esta empresa não está cadastrada').waitFor();
+  });
 };

@@ -7,7 +7,6 @@ import { trainModel } from '../../../src/models/training/train.ts';
 import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { creditLake, creditTables } from '../../../test/models/credit-lake.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { openMigrationFixture } from '../../../test/services/sqlserver.ts';
 import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
 
@@ -56,7 +55,9 @@ const askForReview = async (): Promise<void> => {
 };
 
 export const dataTests = (): void => {
-  longTest('lets a user answer a credit review, promote a model version and roll it back', async () => {
+  it('lets a user answer a credit review, promote a model version and roll it back', {
+    tags: ['long'],
+  }, async () => {
     await trainTwo();
     await askForReview();
     await as('Renata Prado', '/modelos');

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
 import { orderOf } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, go, heading, overflowOnPhone, page } from './fixture.ts';
 
 export const failureTests = (): void => {
-  longTest('resumes live updates after the event stream responds with 503', async () => {
+  it('resumes live updates after the event stream responds with 503', { tags: ['long'] }, async () => {
     await page.route('**/v1/events*', (route) => route.fulfill({ status: 503 }), { times: 1 });
     await as('Ana Moreira', '/ordens');
     await page.getByText(/^Sem conexão/).waitFor();
@@ -46,7 +45,7 @@ export const failureTests = (): void => {
     await button('Reenviar as paradas').waitFor();
   });
 
-  longTest('fits a very long company name on a phone', async () => {
+  it('fits a very long company name on a phone', { tags: ['long'] }, async () => {
     const name = `Companhia${'Interestadual'.repeat(12)} de Participações`;
     const { orderKey } = await desk.decide(orderOf('joint'));
     await page.route(/\/v1\/(orders|search)/, async (route) => {

@@ -2,7 +2,6 @@ import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { answerReservedActs, approve, box } from './companies.ts';
 import { as, button, inaccessible, page, verdict } from './fixture.ts';
 import { pdf } from './records.ts';
@@ -113,32 +112,31 @@ export const instrumentTests = (): void => {
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
   });
 
-  longTest(
-    'replaces a company officer in one step, and attaches the meeting minutes that appoint the successor',
-    async () => {
-      await as('Ana Moreira', companyPage);
-      await button('Substituir Helena Prado (gerente geral)').click();
-      await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
-      await dialog().getByLabel('CPF').fill(cpfNumber(438));
-      const isNew = dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
-      await isNew.click();
-      expect(await dialog().getByLabel('Instrumento em que consta').inputValue()).toBe('');
-      await isNew.click();
-      await dialog().getByLabel('Data do documento').fill('05/03/2025');
-      await dialog().locator('input[type=file]').first().setInputFiles(pdf('ata.pdf'));
-      await dialog().getByRole('option', { name: 'ata.pdf', selected: true }).waitFor({ state: 'attached' });
-      await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await proposeAndApprove();
-      await page
-        .getByRole('row', { name: /^Ata de 05\/03\/2025.*Rita Sales$/ })
-        .getByRole('link')
-        .waitFor();
-      await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
-      await page
-        .getByRole('row', { name: /^Helena Prado/ })
-        .getByText('Revogada em')
-        .waitFor();
-    },
-  );
+  it('replaces a company officer in one step, and attaches the meeting minutes that appoint the successor', {
+    tags: ['long'],
+  }, async () => {
+    await as('Ana Moreira', companyPage);
+    await button('Substituir Helena Prado (gerente geral)').click();
+    await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
+    await dialog().getByLabel('CPF').fill(cpfNumber(438));
+    const isNew = dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
+    await isNew.click();
+    expect(await dialog().getByLabel('Instrumento em que consta').inputValue()).toBe('');
+    await isNew.click();
+    await dialog().getByLabel('Data do documento').fill('05/03/2025');
+    await dialog().locator('input[type=file]').first().setInputFiles(pdf('ata.pdf'));
+    await dialog().getByRole('option', { name: 'ata.pdf', selected: true }).waitFor({ state: 'attached' });
+    await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await proposeAndApprove();
+    await page
+      .getByRole('row', { name: /^Ata de 05\/03\/2025.*Rita Sales$/ })
+      .getByRole('link')
+      .waitFor();
+    await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^Helena Prado/ })
+      .getByText('Revogada em')
+      .waitFor();
+  });
 };

@@ -1,7 +1,6 @@
 import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { eventually, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, heading, inaccessible, link, page, verdict, visitSignedOut } from './fixture.ts';
 
 /**
@@ -107,55 +106,54 @@ export const orderByKeyboardTests = (): void => {
 };
 
 export const dutyByKeyboardTests = (): void => {
-  longTest(
-    'supports reviewing an order, requesting a report, acknowledging an alert and redriving dead jobs by keyboard only',
-    async () => {
-      await desk.until((await desk.place(orderOf('other_reservation'))).orderKey, isWaiting);
-      const hook = `${desk.sandbox.url}/sandbox/webhooks/teclado?status=410&times=1`;
-      await desk.decide(orderOf('alone', { callbackUrl: hook }));
-      const alert = {
-        status: 'firing',
-        labels: { alertname: 'disco', severity: 'warning' },
-        annotations: { summary: 'O disco enche' },
-        startsAt: new Date().toISOString(),
-      };
-      await desk.call('POST', '/v1/alerts/alertmanager', {
-        as: await desk.token('CRD01', 'ops:write'),
-        body: { version: '4', alerts: [alert] },
-      });
-      await as('Renata Prado', '/ordens');
+  it('supports reviewing an order, requesting a report, acknowledging an alert and redriving dead jobs by keyboard only', {
+    tags: ['long'],
+  }, async () => {
+    await desk.until((await desk.place(orderOf('other_reservation'))).orderKey, isWaiting);
+    const hook = `${desk.sandbox.url}/sandbox/webhooks/teclado?status=410&times=1`;
+    await desk.decide(orderOf('alone', { callbackUrl: hook }));
+    const alert = {
+      status: 'firing',
+      labels: { alertname: 'disco', severity: 'warning' },
+      annotations: { summary: 'O disco enche' },
+      startsAt: new Date().toISOString(),
+    };
+    await desk.call('POST', '/v1/alerts/alertmanager', {
+      as: await desk.token('CRD01', 'ops:write'),
+      body: { version: '4', alerts: [alert] },
+    });
+    await as('Renata Prado', '/ordens');
 
-      await press(link(/^Revisão/));
-      await press(link(/^Indústria Química Serra Azul/).first());
-      await choose(/^Não: foi autorizada/);
-      await write('Documento que comprova', 'Ata de 10/11/2026');
-      await write('Justificativa', 'O conselho autorizou.');
-      const reviewed = page.waitForResponse((answer) => answer.url().endsWith('/review'));
-      await page.keyboard.press('Control+Enter');
-      expect((await reviewed).status()).toBe(202);
+    await press(link(/^Revisão/));
+    await press(link(/^Indústria Química Serra Azul/).first());
+    await choose(/^Não: foi autorizada/);
+    await write('Documento que comprova', 'Ata de 10/11/2026');
+    await write('Justificativa', 'O conselho autorizou.');
+    const reviewed = page.waitForResponse((answer) => answer.url().endsWith('/review'));
+    await page.keyboard.press('Control+Enter');
+    expect((await reviewed).status()).toBe(202);
 
-      await open('Relatórios');
-      await press(link(/^De uma área/));
-      await page.getByLabel('Para que os dados são necessários').waitFor();
-      await expect.poll(focused).toMatch(/^SELECT/);
-      await page.keyboard.type('Crédito a');
-      await write('Para que os dados são necessários', 'Conferência do mês');
-      await page.keyboard.press('Control+Enter');
-      await page
-        .getByText(/^Pronto, \d+ linhas?/)
-        .first()
-        .waitFor();
-      await expect.poll(focused).not.toMatch(/^BODY/);
+    await open('Relatórios');
+    await press(link(/^De uma área/));
+    await page.getByLabel('Para que os dados são necessários').waitFor();
+    await expect.poll(focused).toMatch(/^SELECT/);
+    await page.keyboard.type('Crédito a');
+    await write('Para que os dados são necessários', 'Conferência do mês');
+    await page.keyboard.press('Control+Enter');
+    await page
+      .getByText(/^Pronto, \d+ linhas?/)
+      .first()
+      .waitFor();
+    await expect.poll(focused).not.toMatch(/^BODY/);
 
-      await open('Operação');
-      await press(button('Assumir').first());
-      await button('Desfazer').waitFor();
-      await press(button('Reenviar 1 parada de Entrega de resultados'));
-      await button('Reenviar 1 parada de Entrega de resultados').waitFor({ state: 'detached' });
-      await expect.poll(focused).not.toMatch(/^BODY/);
-      await eventually('the message to arrive', async () =>
-        ((await (await fetch(hook.split('?')[0] ?? '')).json()) as unknown[]).length > 1 ? true : undefined,
-      );
-    },
-  );
+    await open('Operação');
+    await press(button('Assumir').first());
+    await button('Desfazer').waitFor();
+    await press(button('Reenviar 1 parada de Entrega de resultados'));
+    await button('Reenviar 1 parada de Entrega de resultados').waitFor({ state: 'detached' });
+    await expect.poll(focused).not.toMatch(/^BODY/);
+    await eventually('the message to arrive', async () =>
+      ((await (await fetch(hook.split('?')[0] ?? '')).json()) as unknown[]).length > 1 ? true : undefined,
+    );
+  });
 };

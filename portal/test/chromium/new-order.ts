@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { demo } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 const choose = async (group: string, name: string): Promise<void> =>
@@ -111,46 +110,45 @@ export const newOrderTests = (): void => {
     await verdict('Carlos e Débora assinam em conjunto').waitFor();
   });
 
-  longTest(
-    'keeps the form through a reload, session expiry, a failed simulation and a lost response, and creates one order',
-    async () => {
-      await as('Ana Moreira', '/ordens/nova');
-      await fillOrder('12ABC34501DE35');
-      await page.reload();
-      await verdict(/Ana Beatriz Moraes assina/).waitFor();
-      const failSimulation = (status: number, type: string) =>
-        page.route('**/v1/orders/simulate', (route) =>
-          route.fulfill({
-            status,
-            contentType: 'application/problem+json',
-            body: JSON.stringify({ type: `/problems/${type}` }),
-          }),
-        );
-      await failSimulation(401, 'unauthenticated');
-      await page.getByLabel('Valor').fill('130.000,00');
-      await page.getByRole('dialog', { name: 'Entre de novo para continuar' }).waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await page.unroute('**/v1/orders/simulate');
-      await button('Entrar').click();
-      await page.getByRole('dialog').waitFor({ state: 'detached' });
-      await verdict(/Ana Beatriz Moraes assina/).waitFor();
-      expect(await page.getByLabel('CNPJ').inputValue()).toBe('12ABC34501DE35');
-      expect(await page.getByLabel('Valor').inputValue()).toBe('130.000,00');
+  it('keeps the form through a reload, session expiry, a failed simulation and a lost response, and creates one order', {
+    tags: ['long'],
+  }, async () => {
+    await as('Ana Moreira', '/ordens/nova');
+    await fillOrder('12ABC34501DE35');
+    await page.reload();
+    await verdict(/Ana Beatriz Moraes assina/).waitFor();
+    const failSimulation = (status: number, type: string) =>
+      page.route('**/v1/orders/simulate', (route) =>
+        route.fulfill({
+          status,
+          contentType: 'application/problem+json',
+          body: JSON.stringify({ type: `/problems/${type}` }),
+        }),
+      );
+    await failSimulation(401, 'unauthenticated');
+    await page.getByLabel('Valor').fill('130.000,00');
+    await page.getByRole('dialog', { name: 'Entre de novo para continuar' }).waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await page.unroute('**/v1/orders/simulate');
+    await button('Entrar').click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await verdict(/Ana Beatriz Moraes assina/).waitFor();
+    expect(await page.getByLabel('CNPJ').inputValue()).toBe('12ABC34501DE35');
+    expect(await page.getByLabel('Valor').inputValue()).toBe('130.000,00');
 
-      await failSimulation(503, 'partner-unavailable');
-      await page.getByLabel('Valor').fill('135.000,00');
-      await page.getByText('É uma falha técnica, não uma recusa.').waitFor();
-      const before = await orders();
-      await page.route('**/v1/orders', async (route) => {
-        await route.fetch();
-        await route.abort();
-      });
-      await button('Criar ordem Ctrl ↵').click();
-      await page.getByText('Sem resposta do Lastro').waitFor();
-      await page.unroute('**/v1/orders');
-      await button('Criar ordem Ctrl ↵').click();
-      await heading('Aurora Alimentos S.A.').waitFor();
-      expect(await orders()).toBe(before + 1);
-    },
-  );
+    await failSimulation(503, 'partner-unavailable');
+    await page.getByLabel('Valor').fill('135.000,00');
+    await page.getByText('É uma falha técnica, não uma recusa.').waitFor();
+    const before = await orders();
+    await page.route('**/v1/orders', async (route) => {
+      await route.fetch();
+      await route.abort();
+    });
+    await button('Criar ordem Ctrl ↵').click();
+    await page.getByText('Sem resposta do Lastro').waitFor();
+    await page.unroute('**/v1/orders');
+    await button('Criar ordem Ctrl ↵').click();
+    await heading('Aurora Alimentos S.A.').waitFor();
+    expect(await orders()).toBe(before + 1);
+  });
 };

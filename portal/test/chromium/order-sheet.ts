@@ -1,7 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { demo } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { as, button, desk, inaccessible, link, page } from './fixture.ts';
 
 const orders = async (): Promise<number> => (await desk.db.query('SELECT 1 FROM envelopes')).rowCount ?? 0;
@@ -65,24 +64,23 @@ export const orderSheetTests = (): void => {
     expect(await orders()).toBe(before + 2);
   });
 
-  longTest(
-    'lets the user choose the worksheet and column mapping of an uploaded order spreadsheet, and warns about duplicate rows',
-    async () => {
-      await openSheet();
-      await openFile('aba-oculta.xlsx');
-      await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();
-      expect(await page.getByLabel('Contrato da linha 1').inputValue()).toBe('DEZ-1');
-      await page.getByLabel('Aba', { exact: true }).selectOption('Novembro');
-      await button('Criar 2 ordens').waitFor();
-      await page.getByLabel('Coluna de Contrato').selectOption('');
-      await page.getByText('Colunas que não foram usadas: Contrato.').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await openFile('linha-repetida.csv');
-      await page.getByText('Igual à linha 3').waitFor();
-      await page.getByText('Confira antes de criar').waitFor();
-      await openFile('contrato-cientifico.csv');
-      await page.getByText('A planilha encurtou este número').first().waitFor();
-      await page.getByText('2 linhas precisam de correção').waitFor();
-    },
-  );
+  it('lets the user choose the worksheet and column mapping of an uploaded order spreadsheet, and warns about duplicate rows', {
+    tags: ['long'],
+  }, async () => {
+    await openSheet();
+    await openFile('aba-oculta.xlsx');
+    await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();
+    expect(await page.getByLabel('Contrato da linha 1').inputValue()).toBe('DEZ-1');
+    await page.getByLabel('Aba', { exact: true }).selectOption('Novembro');
+    await button('Criar 2 ordens').waitFor();
+    await page.getByLabel('Coluna de Contrato').selectOption('');
+    await page.getByText('Colunas que não foram usadas: Contrato.').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await openFile('linha-repetida.csv');
+    await page.getByText('Igual à linha 3').waitFor();
+    await page.getByText('Confira antes de criar').waitFor();
+    await openFile('contrato-cientifico.csv');
+    await page.getByText('A planilha encurtou este número').first().waitFor();
+    await page.getByText('2 linhas precisam de correção').waitFor();
+  });
 };

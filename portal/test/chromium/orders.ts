@@ -3,9 +3,9 @@ import { sandboxCases } from '../../../sandbox/cases.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
 import { isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { expectedCombinations, randomOrder } from '../../../test/services/presented.ts';
 import { notified } from '../../../test/services/signing.ts';
+import { isCrashSuite } from '../../../test/services/times.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 /** Returns the signer combinations shown on the page, and the people marked as signers. */
@@ -52,13 +52,12 @@ const decisionTests = (): void => {
   it("shows exactly the signer combinations in the order's quorum decision", {
     timeout: 600_000,
   }, async () => {
-    const isLong = process.env['LASTRO_TEST_SUITE'] === 'crash';
     const sample =
       /16 with both|gives a fiança|membership has expired|not sign together|whom the order names|majority of the/;
     await as('Ana Moreira', '/ordens');
     await link('Aurora Alimentos S.A.').first().waitFor();
     for (const { name, request, expect: end } of sandboxCases())
-      if (!('status' in end) && (isLong || sample.test(name)))
+      if (!('status' in end) && (isCrashSuite || sample.test(name)))
         await expectSigners(await desk.decide(request), request);
     const random = newRandom(31);
     for (let shown = 0; shown < (isLong ? 25 : 2); ) {
@@ -109,45 +108,42 @@ const decisionTests = (): void => {
 };
 
 export const orderTests = (): void => {
-  longTest(
-    'finds a company by name, previews its order from the list and opens it, by keyboard',
-    async () => {
-      await desk.decide(orderOf('joint', { contractId: 'CT-1' }));
-      await as('Ana Moreira', '/ordens');
-      await link('Aurora Alimentos S.A.').first().waitFor();
-      await page.keyboard.press('Control+K');
-      await page.getByRole('dialog').getByRole('textbox').waitFor();
-      await page.keyboard.type('aurora');
-      await page.getByRole('dialog').getByText('12.ABC.345/01DE-35').first().waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await page.keyboard.press('Enter');
-      await button('Retirar filtro: “12ABC34501DE35”').waitFor();
-      await page.keyboard.press('j');
-      await page.keyboard.press('Space');
-      await verdict(/Ana Beatriz Moraes assina/).waitFor();
-      expect(await inaccessible()).toEqual([]);
-      // Closing the preview returns the focus to the row.
-      await button('Fechar').press('Enter');
-      await expect
-        .poll(() => page.evaluate(() => document.activeElement?.hasAttribute('data-row')))
-        .toBe(true);
-      await page.keyboard.press('Space');
-      const look = page.getByRole('complementary', { name: 'Visão rápida' });
-      await look.waitFor();
-      await page.keyboard.press('Escape');
-      await look.waitFor({ state: 'detached' });
-      await page.keyboard.press('Enter');
-      await heading('Aurora Alimentos S.A.').waitFor();
-      await page.goBack();
-      await button('Retirar filtro: “12ABC34501DE35”').waitFor();
-      await page.keyboard.press('Shift+?');
-      const keys = page.getByRole('dialog', { name: 'Atalhos do teclado' });
-      await keys.waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await page.keyboard.press('Escape');
-      await keys.waitFor({ state: 'detached' });
-    },
-  );
+  it('finds a company by name, previews its order from the list and opens it, by keyboard', {
+    tags: ['long'],
+  }, async () => {
+    await desk.decide(orderOf('joint', { contractId: 'CT-1' }));
+    await as('Ana Moreira', '/ordens');
+    await link('Aurora Alimentos S.A.').first().waitFor();
+    await page.keyboard.press('Control+K');
+    await page.getByRole('dialog').getByRole('textbox').waitFor();
+    await page.keyboard.type('aurora');
+    await page.getByRole('dialog').getByText('12.ABC.345/01DE-35').first().waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await page.keyboard.press('Enter');
+    await button('Retirar filtro: “12ABC34501DE35”').waitFor();
+    await page.keyboard.press('j');
+    await page.keyboard.press('Space');
+    await verdict(/Ana Beatriz Moraes assina/).waitFor();
+    expect(await inaccessible()).toEqual([]);
+    // Closing the preview returns the focus to the row.
+    await button('Fechar').press('Enter');
+    await expect.poll(() => page.evaluate(() => document.activeElement?.hasAttribute('data-row'))).toBe(true);
+    await page.keyboard.press('Space');
+    const look = page.getByRole('complementary', { name: 'Visão rápida' });
+    await look.waitFor();
+    await page.keyboard.press('Escape');
+    await look.waitFor({ state: 'detached' });
+    await page.keyboard.press('Enter');
+    await heading('Aurora Alimentos S.A.').waitFor();
+    await page.goBack();
+    await button('Retirar filtro: “12ABC34501DE35”').waitFor();
+    await page.keyboard.press('Shift+?');
+    const keys = page.getByRole('dialog', { name: 'Atalhos do teclado' });
+    await keys.waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await page.keyboard.press('Escape');
+    await keys.waitFor({ state: 'detached' });
+  });
 
   it('shows no signers if a rule forbids the act', async () => {
     const { orderKey } = await desk.decide(orderOf('forbidden'));

@@ -1,5 +1,4 @@
-import { expect } from 'vitest';
-import { longTest } from '../../../test/services/long-test.ts';
+import { expect, it } from 'vitest';
 import { as, go, inaccessible, page } from './fixture.ts';
 
 /** The pages that no other test checks, each with a text that appears once it has loaded. */
@@ -15,7 +14,9 @@ const pages: readonly (readonly [path: string, text: string])[] = [
 ];
 
 export const pageTests = (): void => {
-  longTest('has no accessibility violations on the pages that no other test opens', async () => {
+  it('has no accessibility violations on the pages that no other test opens', {
+    tags: ['long'],
+  }, async () => {
     await as('Renata Prado');
     const found: Record<string, string[]> = {};
     for (const [path, text] of pages) {

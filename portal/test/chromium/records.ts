@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { cpfNumber } from '../../../test/services/document-numbers.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, desk, go, heading, inaccessible, link, page } from './fixture.ts';
 
@@ -32,58 +31,57 @@ const stored = async (key: string): Promise<unknown> => {
 };
 
 export const recordTests = (): void => {
-  longTest(
-    "stores an individual with a spouse, a legal assistant and an attached file, and later records the person's death",
-    async () => {
-      const [cpf, spouse, assistant] = [cpfNumber(21), cpfNumber(22), cpfNumber(23)];
-      await as('Renata Prado', '/cadastros?aba=pessoas');
-      await link('Nova pessoa').click();
-      await field('Nome').fill('Marta Queiroz');
-      await field('CPF').fill(cpf);
-      await field('CPF do cônjuge').fill(spouse);
-      await page.getByLabel('Motivo').fill('Certidão de casamento.');
-      await field('Nascimento').pressSequentially('31041980');
-      await page.keyboard.press('Enter');
-      await page.getByText('Esta data não existe.').waitFor();
-      await field('Nascimento').fill('1980-04-03');
-      expect(await field('Nascimento').inputValue()).toBe('03/04/1980');
-      await page.keyboard.press('Enter');
-      await page.getByText('Só quem é casado tem cônjuge').first().waitFor();
-      await field('Estado civil').selectOption('Casado(a)');
-      await field('Capacidade civil').selectOption('Assina com um assistente');
-      await button('Adicionar assistente').click();
-      await field('CPF do assistente 1').fill(assistant);
-      await page.locator('input[type=file]').setInputFiles(pdf('certidão.pdf'));
-      await link('certidão.pdf').waitFor();
-      await link('Documento 1').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await approve(await propose('Certidão de casamento.'));
-      const [download] = await Promise.all([page.waitForEvent('download'), link('Documento 1').click()]);
-      expect(download.suggestedFilename()).toBe('certidão.pdf');
-      expect(await inaccessible()).toEqual([]);
-      const record = await stored(cpf);
-      expect(record).toMatchObject({
-        born: '1980-04-03',
-        spouse,
-        capacity: 'assisted',
-        assistants: [assistant],
-      });
+  it("stores an individual with a spouse, a legal assistant and an attached file, and later records the person's death", {
+    tags: ['long'],
+  }, async () => {
+    const [cpf, spouse, assistant] = [cpfNumber(21), cpfNumber(22), cpfNumber(23)];
+    await as('Renata Prado', '/cadastros?aba=pessoas');
+    await link('Nova pessoa').click();
+    await field('Nome').fill('Marta Queiroz');
+    await field('CPF').fill(cpf);
+    await field('CPF do cônjuge').fill(spouse);
+    await page.getByLabel('Motivo').fill('Certidão de casamento.');
+    await field('Nascimento').pressSequentially('31041980');
+    await page.keyboard.press('Enter');
+    await page.getByText('Esta data não existe.').waitFor();
+    await field('Nascimento').fill('1980-04-03');
+    expect(await field('Nascimento').inputValue()).toBe('03/04/1980');
+    await page.keyboard.press('Enter');
+    await page.getByText('Só quem é casado tem cônjuge').first().waitFor();
+    await field('Estado civil').selectOption('Casado(a)');
+    await field('Capacidade civil').selectOption('Assina com um assistente');
+    await button('Adicionar assistente').click();
+    await field('CPF do assistente 1').fill(assistant);
+    await page.locator('input[type=file]').setInputFiles(pdf('certidão.pdf'));
+    await link('certidão.pdf').waitFor();
+    await link('Documento 1').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await approve(await propose('Certidão de casamento.'));
+    const [download] = await Promise.all([page.waitForEvent('download'), link('Documento 1').click()]);
+    expect(download.suggestedFilename()).toBe('certidão.pdf');
+    expect(await inaccessible()).toEqual([]);
+    const record = await stored(cpf);
+    expect(record).toMatchObject({
+      born: '1980-04-03',
+      spouse,
+      capacity: 'assisted',
+      assistants: [assistant],
+    });
 
-      await go('/cadastros?aba=pessoas');
-      await page.getByLabel('Buscar pessoa').fill('marta');
-      await link('Marta Queiroz').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await link('Marta Queiroz').click();
-      await heading('Marta Queiroz').waitFor();
-      expect(page.url()).not.toContain(cpf);
-      await field('Faleceu').selectOption('Sim');
-      const change = await propose('Certidão de óbito.');
-      await as('Renata Prado', change);
-      await button('Aprovar alteração').click();
-      await page.getByText('Aprovada por Renata Prado').waitFor();
-      expect(await stored(cpf)).toEqual({ ...(record as object), deceased: true });
-    },
-  );
+    await go('/cadastros?aba=pessoas');
+    await page.getByLabel('Buscar pessoa').fill('marta');
+    await link('Marta Queiroz').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await link('Marta Queiroz').click();
+    await heading('Marta Queiroz').waitFor();
+    expect(page.url()).not.toContain(cpf);
+    await field('Faleceu').selectOption('Sim');
+    const change = await propose('Certidão de óbito.');
+    await as('Renata Prado', change);
+    await button('Aprovar alteração').click();
+    await page.getByText('Aprovada por Renata Prado').waitFor();
+    expect(await stored(cpf)).toEqual({ ...(record as object), deceased: true });
+  });
 
   it('stores an approved edit to a built-in signing power', async () => {
     await as('Renata Prado', '/cadastros?aba=atos');

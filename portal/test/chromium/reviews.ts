@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { demo, isDecided, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, desk, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
@@ -53,34 +52,33 @@ export const reviewTests = (): void => {
     await page.getByText('Outra pessoa precisa revisar esta ordem').waitFor();
   });
 
-  longTest(
-    "a reviewer's answer also decides later orders of the same contract, up to an amount limit that a second person approves",
-    async () => {
-      const place = async (amountCents: number) => {
-        const { orderKey } = await desk.place(
-          orderOf('other_reservation', { contractId: 'CT-77', amountCents }),
-        );
-        return desk.until(orderKey, (order) => isWaiting(order) || isDecided(order));
-      };
-      const { orderKey } = await place(10_000);
-      await as('Bruno Tavares', `/revisao/${orderKey}`);
-      await page.getByRole('radio', { name: /^Não: foi autorizada/ }).click();
-      await page.getByLabel('Justificativa').fill('A ata autoriza até mil reais.');
-      await page.getByLabel('Documento que comprova').fill('Ata de 11/11/2026');
-      await page.getByRole('switch', { name: 'Valer para as próximas ordens' }).check();
-      expect(await page.getByRole('switch', { name: 'Só para este contrato' }).isChecked()).toBe(true);
-      await page.getByLabel('Teto por ordem').fill('1.000,00');
-      await page.getByText('Outra pessoa precisa aprovar este teto').waitFor();
-      await page.getByRole('button', { name: /^Concluir/ }).click();
-      await desk.until(orderKey, isDecided);
+  it("a reviewer's answer also decides later orders of the same contract, up to an amount limit that a second person approves", {
+    tags: ['long'],
+  }, async () => {
+    const place = async (amountCents: number) => {
+      const { orderKey } = await desk.place(
+        orderOf('other_reservation', { contractId: 'CT-77', amountCents }),
+      );
+      return desk.until(orderKey, (order) => isWaiting(order) || isDecided(order));
+    };
+    const { orderKey } = await place(10_000);
+    await as('Bruno Tavares', `/revisao/${orderKey}`);
+    await page.getByRole('radio', { name: /^Não: foi autorizada/ }).click();
+    await page.getByLabel('Justificativa').fill('A ata autoriza até mil reais.');
+    await page.getByLabel('Documento que comprova').fill('Ata de 11/11/2026');
+    await page.getByRole('switch', { name: 'Valer para as próximas ordens' }).check();
+    expect(await page.getByRole('switch', { name: 'Só para este contrato' }).isChecked()).toBe(true);
+    await page.getByLabel('Teto por ordem').fill('1.000,00');
+    await page.getByText('Outra pessoa precisa aprovar este teto').waitFor();
+    await page.getByRole('button', { name: /^Concluir/ }).click();
+    await desk.until(orderKey, isDecided);
 
-      await as('Renata Prado', '/revisao');
-      await button('Aprovar teto').click();
-      await page.getByRole('dialog').getByText('A ata autoriza até mil reais.').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await page.getByRole('dialog').getByRole('button', { name: 'Aprovar' }).click();
-      await button('Aprovar teto').waitFor({ state: 'detached' });
-      expect((await place(100_000)).verdict).toBe('quorum');
-    },
-  );
+    await as('Renata Prado', '/revisao');
+    await button('Aprovar teto').click();
+    await page.getByRole('dialog').getByText('A ata autoriza até mil reais.').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await page.getByRole('dialog').getByRole('button', { name: 'Aprovar' }).click();
+    await button('Aprovar teto').waitFor({ state: 'detached' });
+    expect((await place(100_000)).verdict).toBe('quorum');
+  });
 };

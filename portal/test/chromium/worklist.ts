@@ -1,9 +1,8 @@
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
 import { dayInBrazil } from '../../../src/shared/brazil-time.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { date } from '../../src/format.ts';
 import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
 
@@ -53,43 +52,42 @@ const downloaded = async (label: string): Promise<string> => {
 };
 
 export const workListTests = (): void => {
-  longTest(
-    "navigates from the work list to a company, views a past day and downloads that day's statement of powers",
-    async () => {
-      const options = { pool: desk.db, env: { LASTRO_HOME: desk.home } };
-      await runCommand(register, ['mandates', 'apply', '-'], {
-        ...options,
-        stdin: JSON.stringify({ companies: [company] }),
-      });
-      await runCommand(register, ['mandates', 'worklist'], options);
-      await as('Ana Moreira', '/empresas');
-      await link('Pendências').click();
-      await page.getByRole('row', { name: /Marta Viana.*Há atos sem quórum/ }).waitFor();
-      expect(await inaccessible()).toEqual([]);
-      expect(await downloaded('Exportar CSV')).toBe(`pendencias-${inDays(0)}.csv`);
-      await button('Receber por e-mail').click();
-      await page.getByRole('dialog').getByLabel('E-mail').waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await button('Fechar').click();
+  it("navigates from the work list to a company, views a past day and downloads that day's statement of powers", {
+    tags: ['long'],
+  }, async () => {
+    const options = { pool: desk.db, env: { LASTRO_HOME: desk.home } };
+    await runCommand(register, ['mandates', 'apply', '-'], {
+      ...options,
+      stdin: JSON.stringify({ companies: [company] }),
+    });
+    await runCommand(register, ['mandates', 'worklist'], options);
+    await as('Ana Moreira', '/empresas');
+    await link('Pendências').click();
+    await page.getByRole('row', { name: /Marta Viana.*Há atos sem quórum/ }).waitFor();
+    expect(await inaccessible()).toEqual([]);
+    expect(await downloaded('Exportar CSV')).toBe(`pendencias-${inDays(0)}.csv`);
+    await button('Receber por e-mail').click();
+    await page.getByRole('dialog').getByLabel('E-mail').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await button('Fechar').click();
 
-      await link(company.name).click();
-      await heading(company.name).waitFor();
-      await page.getByRole('row', { name: /^Olga Brito.*Revogada em/ }).waitFor();
-      expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
-      expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(2);
-      expect(await inaccessible()).toEqual([]);
+    await link(company.name).click();
+    await heading(company.name).waitFor();
+    await page.getByRole('row', { name: /^Olga Brito.*Revogada em/ }).waitFor();
+    expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
+    expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(2);
+    expect(await inaccessible()).toEqual([]);
 
-      await page.getByLabel('Ver como estava em').fill(date(inDays(-30)));
-      await page
-        .getByRole('row', { name: /ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/ })
-        .waitFor();
-      expect(await inaccessible()).toEqual([]);
-      await button('Declaração de poderes').click();
-      expect(await downloaded('Baixar PDF')).toBe(`poderes-${cnpj}-${inDays(-30)}.pdf`);
-      expect(await inaccessible()).toEqual([]);
-      await button('Fechar').click();
-      await page.getByLabel('Leitura').selectOption('Como estava no cadastro');
-      await page.getByText(`Não havia cadastro em ${date(inDays(-30))}`).waitFor();
-    },
-  );
+    await page.getByLabel('Ver como estava em').fill(date(inDays(-30)));
+    await page
+      .getByRole('row', { name: /ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/ })
+      .waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await button('Declaração de poderes').click();
+    expect(await downloaded('Baixar PDF')).toBe(`poderes-${cnpj}-${inDays(-30)}.pdf`);
+    expect(await inaccessible()).toEqual([]);
+    await button('Fechar').click();
+    await page.getByLabel('Leitura').selectOption('Como estava no cadastro');
+    await page.getByText(`Não havia cadastro em ${date(inDays(-30))}`).waitFor();
+  });
 };

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ageOrders, archiveDesk, bodyRows } from '../../../test/archive/desk-archive.ts';
 import { doomedAt, expireLeases } from '../../../test/crash/dying.ts';

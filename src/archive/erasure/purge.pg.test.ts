@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it, onTestFinished } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { order } from '../../../test/archive/test-archive.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { type ConsolidateFixture, eachTestConsolidates } from '../../../test/services/consolidate.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';

@@ -1,6 +1,6 @@
+// @module-tag slow
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { longTest } from '../../../test/services/long-test.ts';
 import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { definePipeline, type PipelineDeclaration } from '../../pipelines/pipelines.ts';
@@ -68,67 +68,66 @@ const textOf = async (name: string): Promise<string> => {
   return JSON.stringify([rows, await fixture.rows(`bronze.${name}`, 'decode(corpo), fatia, endereco')]);
 };
 
-longTest(
-  "an erasure also removes the person's row versions in which the CPF is null, and keeps other people's versions of the same rows",
-  async () => {
-    const cpf = '52998224725';
-    const contas = pipeline(
-      'contas',
-      {},
-      {
-        silver: {
-          columns: { ...columns, id: { type: 'long', from: 'conta.numero' }, saldo: { type: 'long' } },
-          key: ['id'],
-          budget: { rows: 5 },
-        },
+it("an erasure also removes the person's row versions in which the CPF is null, and keeps other people's versions of the same rows", {
+  tags: ['long'],
+}, async () => {
+  const cpf = '52998224725';
+  const contas = pipeline(
+    'contas',
+    {},
+    {
+      silver: {
+        columns: { ...columns, id: { type: 'long', from: 'conta.numero' }, saldo: { type: 'long' } },
+        key: ['id'],
+        budget: { rows: 5 },
       },
-    );
-    const row = (numero: number, cpf: string | null, nome: string, saldo: unknown = 1) => ({
-      conta: { numero },
-      cpf,
-      nome,
-      saldo,
-    });
-    const days = [
-      [
-        row(1, null, 'Ana Solteira'),
-        row(2, cpf, 'Ana'),
-        row(3, cpf, 'Ana'),
-        row(4, null, 'Bento'),
-        row(5, other, 'Davi'),
-      ],
-      [
-        row(1, null, 'Ana Solteira', 'x'),
-        row(2, cpf, 'Ana'),
-        row(3, cpf, 'Ana'),
-        row(4, null, 'Bento'),
-        row(5, other, 'Davi'),
-      ],
-      [
-        row(1, cpf, 'Ana'),
-        row(2, null, 'Ana'),
-        row(3, null, 'Caio'),
-        row(4, null, 'Bento'),
-        row(5, cpf, 'Ana'),
-      ],
-    ];
-    for (const [day, records] of days.entries()) {
-      responses.set('/contas', records);
-      fixture.setClock(`2024-01-1${day}T02:00:00Z`);
-      await fixture.run(contas);
-    }
-    const before = await textOf('contas');
-    await erase(cpf, true);
-    expect(await textOf('contas')).toBe(before);
+    },
+  );
+  const row = (numero: number, cpf: string | null, nome: string, saldo: unknown = 1) => ({
+    conta: { numero },
+    cpf,
+    nome,
+    saldo,
+  });
+  const days = [
+    [
+      row(1, null, 'Ana Solteira'),
+      row(2, cpf, 'Ana'),
+      row(3, cpf, 'Ana'),
+      row(4, null, 'Bento'),
+      row(5, other, 'Davi'),
+    ],
+    [
+      row(1, null, 'Ana Solteira', 'x'),
+      row(2, cpf, 'Ana'),
+      row(3, cpf, 'Ana'),
+      row(4, null, 'Bento'),
+      row(5, other, 'Davi'),
+    ],
+    [
+      row(1, cpf, 'Ana'),
+      row(2, null, 'Ana'),
+      row(3, null, 'Caio'),
+      row(4, null, 'Bento'),
+      row(5, cpf, 'Ana'),
+    ],
+  ];
+  for (const [day, records] of days.entries()) {
+    responses.set('/contas', records);
+    fixture.setClock(`2024-01-1${day}T02:00:00Z`);
+    await fixture.run(contas);
+  }
+  const before = await textOf('contas');
+  await erase(cpf, true);
+  expect(await textOf('contas')).toBe(before);
 
-    expect((await erase(cpf)).remaining).toEqual([]);
-    expect(await textOf('contas')).not.toContain('Ana');
-    expect(await fixture.rows('silver.contas_historico', 'nome')).toEqual([{ nome: 'Davi' }]);
-    await fixture.run(contas, { rebuild: true });
-    expect(await textOf('contas')).not.toContain('Ana');
-    expect(await fixture.rows('silver.contas', 'nome')).toEqual([{ nome: 'Bento' }, { nome: 'Caio' }]);
-  },
-);
+  expect((await erase(cpf)).remaining).toEqual([]);
+  expect(await textOf('contas')).not.toContain('Ana');
+  expect(await fixture.rows('silver.contas_historico', 'nome')).toEqual([{ nome: 'Davi' }]);
+  await fixture.run(contas, { rebuild: true });
+  expect(await textOf('contas')).not.toContain('Ana');
+  expect(await fixture.rows('silver.contas', 'nome')).toEqual([{ nome: 'Bento' }, { nome: 'Caio' }]);
+});
 
 it('an erasure removes a person from a stored API response that lists people, and from the follow-up requests made for that person', async () => {
   const cpf = '11144477735';

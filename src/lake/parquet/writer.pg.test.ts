@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';

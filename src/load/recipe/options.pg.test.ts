@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
 import { workbookWith, zipOf } from '../../../test/files/workbook.ts';

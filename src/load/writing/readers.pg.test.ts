@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Loading, startLoading } from '../../../test/files/loading.ts';
 import { loadTable, openConfiguredLake } from '../../lake/lake.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { eventually } from '../../../test/services/desk.ts';
 import { cnpjNumber } from '../../../test/services/document-numbers.ts';

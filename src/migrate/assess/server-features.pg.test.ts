@@ -1,6 +1,6 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { withMigration } from '../../../test/services/sqlserver.ts';
 
 const accounts = `
@@ -59,8 +59,9 @@ CREATE VIEW dbo.vFilha AS SELECT Id FROM dbo.Conta WHERE Pai IS NOT NULL`,
     },
   ));
 
-longTest(
+it(
   'a cutover reads a memory-optimized table outside a snapshot, and keeps every digit of a sql_variant',
+  { tags: ['long'] },
   () =>
     withCutover(
       `ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON

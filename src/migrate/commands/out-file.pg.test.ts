@@ -2,19 +2,21 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { readMigration } from '../view.ts';
 
 const source = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY); INSERT INTO dbo.Conta VALUES (1)';
 
-longTest('cutover --out writes the certificate when it is run again after --switch failed', () =>
-  withCutover(source, async ({ plan, target, cutover }) => {
-    const out = join(plan, 'certificate.jws');
-    await expect(cutover('--switch', 'exit 3', '--out', out)).rejects.toThrow('failed with 3');
-    expect(await cutover('--out', out)).toBeNull();
-    const migration = await readMigration(target.pool, 'p');
-    expect(await readFile(out, 'utf8')).toBe(`${migration?.certificate?.jws}\n`);
-  }),
+it(
+  'cutover --out writes the certificate when it is run again after --switch failed',
+  { tags: ['long'] },
+  () =>
+    withCutover(source, async ({ plan, target, cutover }) => {
+      const out = join(plan, 'certificate.jws');
+      await expect(cutover('--switch', 'exit 3', '--out', out)).rejects.toThrow('failed with 3');
+      expect(await cutover('--out', out)).toBeNull();
+      const migration = await readMigration(target.pool, 'p');
+      expect(await readFile(out, 'utf8')).toBe(`${migration?.certificate?.jws}\n`);
+    }),
 );
 
 it('cutover and validate refuse an --out that cannot be written before they begin', () =>

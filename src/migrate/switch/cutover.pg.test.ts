@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -5,7 +6,6 @@ import { describe, expect, it } from 'vitest';
 import { StandInError } from '../../../sandbox/sqlserver/errors.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { withCutover } from '../../../test/services/cutover.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { register } from '../cli.ts';
 import { readMigration } from '../view.ts';
 
@@ -100,8 +100,9 @@ describe('the freeze', () => {
       await expect(cutover()).rejects.toThrow(/dbo.Cobranca changed .* THE TARGET LACKS THOSE WRITES/);
     }));
 
-  longTest(
+  it(
     'scans no tables or views during the freeze, even if the source changed during the comparison',
+    { tags: ['long'] },
     () =>
       withCutover(
         `${snapshots}\nGO\n${tracked}`,
@@ -134,8 +135,9 @@ describe('the freeze', () => {
     }));
 });
 
-longTest(
+it(
   'retries queries after a deadlock, and copies a row whose primary key changed only in letter case',
+  { tags: ['long'] },
   () =>
     withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
       await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -5,7 +6,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/cutover.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { openMigrationFrom } from '../../../test/services/sqlserver.ts';
 
 const script = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY)';
@@ -20,8 +20,9 @@ it('a cutover rejects an empty hook, and reports the original error if the thaw 
     );
   }));
 
-longTest(
+it(
   'another installation is locked out until a killed cutover has thawed the source',
+  { tags: ['long'] },
   () =>
     withCutover(script, async ({ plan, env, target, server }) => {
       const marks = join(plan, '..', 'marks');

@@ -1,9 +1,9 @@
+// @module-tag slow
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openCrashFixture, runAndDie } from '../../../test/crash/migration.ts';
 import { withCutover } from '../../../test/services/cutover.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { type StandInFixture, withMigration } from '../../../test/services/sqlserver.ts';
 import { readPlanFiles } from '../plan/plan-folder.ts';
@@ -75,8 +75,9 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt p.outra.');
     }));
 
-  longTest(
+  it(
     "a rollback pointed at the wrong target database is refused, and leaves the migration's recorded state unchanged",
+    { tags: ['long'] },
     () =>
       withCutover(source, async ({ migrate, plan, target, cutover }) => {
         const other = await testDatabase();
@@ -119,8 +120,9 @@ describe('rollback of the copy', () => {
       }),
   );
 
-  longTest(
+  it(
     "after a target table is dropped by hand, a rollback and a new run recreate it, even if the plan's DDL also creates helper objects",
+    { tags: ['long'] },
     () =>
       withPlan(async ({ migrate, plan, target }) => {
         await writeFile(
@@ -171,13 +173,16 @@ describe('rollback of the copy', () => {
     }));
 });
 
-longTest("refuses a rollback while another table's default uses the sequence of an identity", () =>
-  withCutover('CREATE TABLE dbo.Conta (Id int IDENTITY PRIMARY KEY)', async ({ migrate, plan, target }) => {
-    await target.pool.query("CREATE TABLE public.nota (numero int DEFAULT nextval('p.conta_id_seq'))");
-    await expect(migrate('rollback', plan)).rejects.toThrow('column numero of table nota');
-    await target.pool.query('DROP TABLE public.nota');
-    expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta'] });
-  }),
+it(
+  "refuses a rollback while another table's default uses the sequence of an identity",
+  { tags: ['long'] },
+  () =>
+    withCutover('CREATE TABLE dbo.Conta (Id int IDENTITY PRIMARY KEY)', async ({ migrate, plan, target }) => {
+      await target.pool.query("CREATE TABLE public.nota (numero int DEFAULT nextval('p.conta_id_seq'))");
+      await expect(migrate('rollback', plan)).rejects.toThrow('column numero of table nota');
+      await target.pool.query('DROP TABLE public.nota');
+      expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta'] });
+    }),
 );
 
 it('a rollback with --out fails and removes nothing if no cutover has taken place', () =>
@@ -190,8 +195,9 @@ it('a rollback with --out fails and removes nothing if no cutover has taken plac
     expect(await readdir(plan)).not.toContain('changes.sql');
   }));
 
-longTest(
+it(
   'rolling back an interrupted cutover rehearsal refuses to make the source writable again once another target database is in production',
+  { tags: ['long'] },
   () =>
     withCutover(source, async ({ migrate, plan, target, cutover }) => {
       const production = await testDatabase();
@@ -203,8 +209,9 @@ longTest(
     }),
 );
 
-longTest(
+it(
   "confirming that SQL Server has the target's changes (`rollback --returned`) tolerates rounded times, but not a missing target table",
+  { tags: ['long'] },
   () =>
     withCutover(
       `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);

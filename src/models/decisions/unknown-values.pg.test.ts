@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';

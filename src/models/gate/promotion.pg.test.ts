@@ -1,10 +1,10 @@
+// @module-tag slow
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 
 let desk: Awaited<ReturnType<typeof openModelDesk>>;
@@ -233,32 +233,31 @@ describe('versions of one model', () => {
     );
   });
 
-  longTest(
-    'training reports that a score cut-off admits more risk after defaults rise, and a cut-off set as a probability survives a promotion',
-    async () => {
-      await desk.load('c.ano', dated(applicants(6_000, { seed: 3, shift: 1 }), 12));
-      const [now, before] = [
-        ...(await train(all, { from: 500 }, '2025-06-30')).matchAll(
-          /from 560 points, a default probability of up to ([\d.]+)/g,
-        ),
-      ];
-      expect(Number(now[1])).toBeGreaterThan(1.8 * Number(before[1]));
-      const { cutOffs } = (await desk.model('show', 'governo', '3')).evaluation;
-      const pooled = (await desk.model('show', 'governo', '1')).evaluation.cutOffs;
-      const rateAt530 = (rows) => rows.find(({ score }) => score === 530).defaultRate;
-      expect(rateAt530(cutOffs)).toBeGreaterThan(1.8 * rateAt530(pooled));
-      expect((await post('cut-off', { cutOff: 1, maxProbability: 0.1 })).status).toBe(422);
-      const first = await desk.model('cut-off', 'governo', '16%', '--reason', 'x');
-      const third = await desk.model('promote', 'governo', '3', '--reason', 'x');
-      expect(third.cutOff).toBeGreaterThan(first.cutOff + 15);
-      for (const { maxProbability } of [first, third])
-        expect(maxProbability).toSatisfy((chance) => chance > 0.15 && chance <= 0.16);
-      await expect(change('promote', '1')).rejects.toThrow('worse than the champion');
-      expect(await train(all, { maxProbability: 0.1 }, '2025-06-30')).toMatch(
-        /it approves from \d+ points, a default probability of up to (9\.\d|10\.0) %/,
-      );
-    },
-  );
+  test('training reports that a score cut-off admits more risk after defaults rise, and a cut-off set as a probability survives a promotion', {
+    tags: ['long'],
+  }, async () => {
+    await desk.load('c.ano', dated(applicants(6_000, { seed: 3, shift: 1 }), 12));
+    const [now, before] = [
+      ...(await train(all, { from: 500 }, '2025-06-30')).matchAll(
+        /from 560 points, a default probability of up to ([\d.]+)/g,
+      ),
+    ];
+    expect(Number(now[1])).toBeGreaterThan(1.8 * Number(before[1]));
+    const { cutOffs } = (await desk.model('show', 'governo', '3')).evaluation;
+    const pooled = (await desk.model('show', 'governo', '1')).evaluation.cutOffs;
+    const rateAt530 = (rows) => rows.find(({ score }) => score === 530).defaultRate;
+    expect(rateAt530(cutOffs)).toBeGreaterThan(1.8 * rateAt530(pooled));
+    expect((await post('cut-off', { cutOff: 1, maxProbability: 0.1 })).status).toBe(422);
+    const first = await desk.model('cut-off', 'governo', '16%', '--reason', 'x');
+    const third = await desk.model('promote', 'governo', '3', '--reason', 'x');
+    expect(third.cutOff).toBeGreaterThan(first.cutOff + 15);
+    for (const { maxProbability } of [first, third])
+      expect(maxProbability).toSatisfy((chance) => chance > 0.15 && chance <= 0.16);
+    await expect(change('promote', '1')).rejects.toThrow('worse than the champion');
+    expect(await train(all, { maxProbability: 0.1 }, '2025-06-30')).toMatch(
+      /it approves from \d+ points, a default probability of up to (9\.\d|10\.0) %/,
+    );
+  });
 });
 
 test('cut-offs stored by release 0.3 are attributed to the versions that used them', async () => {

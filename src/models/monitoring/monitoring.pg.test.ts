@@ -1,8 +1,8 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { portfolioModel } from '../../../test/models/synthetic-portfolio.ts';
 import { openAlertWatch } from '../../../test/services/alert-watch.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { openMetrics } from '../../platform/metrics.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
@@ -77,28 +77,27 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   expect(third.objections).toEqual([]);
 });
 
-longTest(
-  'raises a quality alert and blocks retraining for a renamed category, even if training had rare categories',
-  async () => {
-    const columns =
-      "nota, CASE WHEN dia >= DATE '2025-10-01' AND setor = 'comercio' THEN 'varejo' ELSE setor END AS setor";
-    await champion(
-      portfolioModel(
-        'novas',
-        { nota: 'number', setor: 'category' },
-        { columns, bad: 'mau_choque', groups: undefined },
-      ),
-      '2024-12-01',
-    );
-    const { report, retrain } = await desk.model('monitor', 'novas', '--as-of', '2025-12-31');
-    expect(report.drift.find(({ variable }) => variable === 'setor').unknown).toBeCloseTo(0.4, 1);
-    expect(report.alerts).toContainEqual(expect.objectContaining({ name: 'quality', subject: 'setor' }));
-    expect(report.alerts).toContainEqual(
-      expect.objectContaining({ name: 'default_rate', severity: 'critical' }),
-    );
-    expect(retrain).toBeNull();
-  },
-);
+test('raises a quality alert and blocks retraining for a renamed category, even if training had rare categories', {
+  tags: ['long'],
+}, async () => {
+  const columns =
+    "nota, CASE WHEN dia >= DATE '2025-10-01' AND setor = 'comercio' THEN 'varejo' ELSE setor END AS setor";
+  await champion(
+    portfolioModel(
+      'novas',
+      { nota: 'number', setor: 'category' },
+      { columns, bad: 'mau_choque', groups: undefined },
+    ),
+    '2024-12-01',
+  );
+  const { report, retrain } = await desk.model('monitor', 'novas', '--as-of', '2025-12-31');
+  expect(report.drift.find(({ variable }) => variable === 'setor').unknown).toBeCloseTo(0.4, 1);
+  expect(report.alerts).toContainEqual(expect.objectContaining({ name: 'quality', subject: 'setor' }));
+  expect(report.alerts).toContainEqual(
+    expect.objectContaining({ name: 'default_rate', severity: 'critical' }),
+  );
+  expect(retrain).toBeNull();
+});
 
 describe('live decisions', () => {
   beforeAll(() =>
@@ -186,7 +185,9 @@ describe('live decisions', () => {
     },
   );
 
-  longTest('applies and audits a changed cut-off, while earlier decisions keep their own', async () => {
+  test('applies and audits a changed cut-off, while earlier decisions keep their own', {
+    tags: ['long'],
+  }, async () => {
     const person = { nota: 680, setor: 'servicos', vencido: null };
     const before = await desk.apply('vivo', person);
     await desk.model('cut-off', 'vivo', String(before.score + 1), '--reason', 'Comitê');
@@ -212,47 +213,46 @@ describe('live decisions', () => {
   });
 });
 
-longTest(
-  'a change to a model that requires two-person approval takes effect only after a second person approves',
-  async () => {
-    const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
-    await desk.define(declaration);
-    await desk.model('train', 'dupla', '--as-of', '2025-06-01');
-    const as = (by) => ({ by, reason: `by ${by}`, at: new Date() });
-    const promote = async (number, by) => {
-      const version = await findVersion(desk.db, 'dupla', String(number));
-      return transaction(desk.db, (tx) => requestPromotion(desk.parts.orders, tx, version, as(by)));
-    };
-    const cutOff = (score, by) => transaction(desk.db, (tx) => requestCutOff(tx, 'dupla', score, as(by)));
-    const post = (token) =>
-      desk.call('POST', '/v1/models/dupla/promote', { as: token, body: { version: 1, reason: 'x' } });
+test('a change to a model that requires two-person approval takes effect only after a second person approves', {
+  tags: ['long'],
+}, async () => {
+  const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
+  await desk.define(declaration);
+  await desk.model('train', 'dupla', '--as-of', '2025-06-01');
+  const as = (by) => ({ by, reason: `by ${by}`, at: new Date() });
+  const promote = async (number, by) => {
+    const version = await findVersion(desk.db, 'dupla', String(number));
+    return transaction(desk.db, (tx) => requestPromotion(desk.parts.orders, tx, version, as(by)));
+  };
+  const cutOff = (score, by) => transaction(desk.db, (tx) => requestCutOff(tx, 'dupla', score, as(by)));
+  const post = (token) =>
+    desk.call('POST', '/v1/models/dupla/promote', { as: token, body: { version: 1, reason: 'x' } });
 
-    expect(await desk.model('promote', 'dupla', '1', '--reason', 'x')).toEqual({
-      model: 'dupla',
-      status: 'requested',
-    });
-    expect((await desk.model('promote', 'dupla', '1', '--reason', 'again')).status).toBe('requested');
-    expect((await post(await desk.token('CRD01', 'models:write'))).body).toMatchObject({
-      champion: { number: 1 },
-      pending: [],
-    });
-    expect((await desk.model('show', 'dupla')).history[0].reason).toMatch(/requested by .*: again/);
+  expect(await desk.model('promote', 'dupla', '1', '--reason', 'x')).toEqual({
+    model: 'dupla',
+    status: 'requested',
+  });
+  expect((await desk.model('promote', 'dupla', '1', '--reason', 'again')).status).toBe('requested');
+  expect((await post(await desk.token('CRD01', 'models:write'))).body).toMatchObject({
+    champion: { number: 1 },
+    pending: [],
+  });
+  expect((await desk.model('show', 'dupla')).history[0].reason).toMatch(/requested by .*: again/);
 
-    expect([await cutOff(500, 'ana'), await cutOff(510, 'bia'), await cutOff(510, 'ana')]).toEqual([
-      'requested',
-      'requested',
-      'applied',
-    ]);
+  expect([await cutOff(500, 'ana'), await cutOff(510, 'bia'), await cutOff(510, 'ana')]).toEqual([
+    'requested',
+    'requested',
+    'applied',
+  ]);
 
-    // Removing the two-person rule from the definition does not bypass it.
-    await desk.define({
-      ...portfolioModel('dupla', { nota: 'number', restricao: 'number' }),
-      promote: 'gate',
-    });
-    expect(await desk.model('train', 'dupla', '--as-of', '2025-12-01')).toMatchObject({
-      objections: [],
-      role: 'challenger',
-    });
-    expect([await promote(2, 'ana'), await promote(2, 'bia')]).toEqual(['requested', 'applied']);
-  },
-);
+  // Removing the two-person rule from the definition does not bypass it.
+  await desk.define({
+    ...portfolioModel('dupla', { nota: 'number', restricao: 'number' }),
+    promote: 'gate',
+  });
+  expect(await desk.model('train', 'dupla', '--as-of', '2025-12-01')).toMatchObject({
+    objections: [],
+    role: 'challenger',
+  });
+  expect([await promote(2, 'ana'), await promote(2, 'bia')]).toEqual(['requested', 'applied']);
+});

@@ -1,9 +1,9 @@
+// @module-tag slow
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { portfolioModel } from '../../../test/models/synthetic-portfolio.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openModelDeps } from '../dependencies.ts';
@@ -82,7 +82,7 @@ describe('a scorecard with a declared special code', () => {
     );
   });
 
-  longTest('reproduces a version byte for byte', async () => {
+  test('reproduces a version byte for byte', { tags: ['long'] }, async () => {
     expect((await desk.model('reproduce', 'raros', '1')).found).toBe(version.versionId);
   });
 
@@ -181,42 +181,41 @@ describe('a scorecard with a declared special code', () => {
   });
 });
 
-longTest(
-  'training detects an undeclared special code, honours manual bins and trends, and does not use protected attributes',
-  async () => {
-    const { binsOf, artefact } = await train(
-      portfolioModel(
-        'manual',
-        {
-          dias_sem_atraso: 'number',
-          nota: { kind: 'number', bins: [500, 600, 700] },
-          setor: { kind: 'category', bins: [['comercio', 'servicos'], ['industria']] },
-          vencido: { kind: 'number', trend: 'falling' },
-          idade: { kind: 'number', protected: true, bins: [30] },
-        },
-        { columns: 'dias_sem_atraso, nota, setor, vencido, 18 + id % 50 AS idade', outOfTimeMonths: 6 },
-      ),
-    );
-    expect(binsOf('dias_sem_atraso').at(-2).special).toBe(9999);
-    expect(binsOf('nota').map(({ upTo }) => upTo)).toEqual([500, 600, 700, null, undefined]);
-    expect(binsOf('setor').map(({ values }) => values)).toEqual([
-      ['comercio', 'servicos'],
-      ['industria'],
-      [null],
-      undefined,
-    ]);
-    // The definition declares a falling default rate for this variable, but the rate rises, so only one bin
-    // remains besides the bin of missing values.
-    expect(binsOf('vencido')).toHaveLength(2);
-    expect([binsOf('idade'), artefact.periods.trainedUntil]).toEqual([undefined, '2025-06-01']);
-    await desk.model('promote', 'manual', '1', '--reason', 'first');
-    const { report } = await desk.model('monitor', 'manual', '--as-of', asOf);
-    expect(report.groups.filter(({ group }) => group === 'idade').map(({ value }) => value)).toEqual([
-      '> 30',
-      '≤ 30',
-    ]);
-  },
-);
+test('training detects an undeclared special code, honours manual bins and trends, and does not use protected attributes', {
+  tags: ['long'],
+}, async () => {
+  const { binsOf, artefact } = await train(
+    portfolioModel(
+      'manual',
+      {
+        dias_sem_atraso: 'number',
+        nota: { kind: 'number', bins: [500, 600, 700] },
+        setor: { kind: 'category', bins: [['comercio', 'servicos'], ['industria']] },
+        vencido: { kind: 'number', trend: 'falling' },
+        idade: { kind: 'number', protected: true, bins: [30] },
+      },
+      { columns: 'dias_sem_atraso, nota, setor, vencido, 18 + id % 50 AS idade', outOfTimeMonths: 6 },
+    ),
+  );
+  expect(binsOf('dias_sem_atraso').at(-2).special).toBe(9999);
+  expect(binsOf('nota').map(({ upTo }) => upTo)).toEqual([500, 600, 700, null, undefined]);
+  expect(binsOf('setor').map(({ values }) => values)).toEqual([
+    ['comercio', 'servicos'],
+    ['industria'],
+    [null],
+    undefined,
+  ]);
+  // The definition declares a falling default rate for this variable, but the rate rises, so only one bin
+  // remains besides the bin of missing values.
+  expect(binsOf('vencido')).toHaveLength(2);
+  expect([binsOf('idade'), artefact.periods.trainedUntil]).toEqual([undefined, '2025-06-01']);
+  await desk.model('promote', 'manual', '1', '--reason', 'first');
+  const { report } = await desk.model('monitor', 'manual', '--as-of', asOf);
+  expect(report.groups.filter(({ group }) => group === 'idade').map(({ value }) => value)).toEqual([
+    '> 30',
+    '≤ 30',
+  ]);
+});
 
 test.each([
   [1, 'raros', numbers, '1ff20d1ff57b58b4dd341a0cb294e9a595ffd25e0233c24dc9142dc4ff46f5d4'],
@@ -279,7 +278,9 @@ describe('the `lastro model new` command', () => {
     expect(report.alerts).toEqual([]);
   });
 
-  longTest('proposes a model for a table without dates or ids, whose target is coded 1 and 2', async () => {
+  test('proposes a model for a table without dates or ids, whose target is coded 1 and 2', {
+    tags: ['long'],
+  }, async () => {
     const rows = Array.from(
       { length: 3_000 },
       (_, at) => `${at % 50},${at % 2},Pessoa ${at},${(at * 37) % 101 < 40 - (at % 50) / 2 ? 2 : 1}`,

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startMailSink } from '../../../sandbox/mail.ts';
 import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases } from '../../../sandbox/cases.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
@@ -10,6 +11,7 @@ import {
   randomOrder,
 } from '../../../test/services/presented.ts';
 import { notified } from '../../../test/services/signing.ts';
+import { isCrashSuite, times } from '../../../test/services/times.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: Desk;
@@ -18,7 +20,6 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-const isLong = process.env.LASTRO_TEST_SUITE === 'crash';
 const cases = sandboxCases().filter((one) => !('status' in one.expect));
 const ofCase = (name: string): Promise<OrderView> =>
   desk.decide(cases.find((one) => one.name.startsWith(name))?.request ?? {});
@@ -147,7 +148,7 @@ describe('signers in the presentation, PDF and notifications', () => {
   it.each(cases.map((one, index) => ({ ...one, index })))(
     'the presentation, PDF and notifications name exactly the signer combinations of the decision: $name',
     async ({ request, index }) => {
-      await checkRenderers(await desk.decide(request), request, isLong || index % 6 === 0);
+      await checkRenderers(await desk.decide(request), request, isCrashSuite || index % 6 === 0);
     },
   );
 
@@ -156,13 +157,13 @@ describe('signers in the presentation, PDF and notifications', () => {
   }, async () => {
     const random = newRandom(30);
     let withQuorum = 0;
-    while (withQuorum < (isLong ? 60 : 6)) {
+    while (withQuorum < times(6, 60)) {
       const request = randomOrder(random);
       const placed = await desk.call('POST', '/v1/orders', { body: request });
       // Some random cases have no people or no rules, which an order cannot declare.
       if (placed.status === 422) continue;
       const order = await desk.until(placed.body.orderKey, (one) => isDecided(one) || isWaiting(one));
-      await checkRenderers(order, request, isLong || order.verdict === 'quorum');
+      await checkRenderers(order, request, isCrashSuite || order.verdict === 'quorum');
       if (order.verdict === 'quorum') withQuorum += 1;
     }
   });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { cnpjOf } from '../../../sandbox/documents.ts';
 import { newRandom } from '../../../test/quorum/random.ts';

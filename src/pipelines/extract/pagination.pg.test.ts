@@ -1,5 +1,5 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { longTest } from '../../../test/services/long-test.ts';
 import {
   jsonResponse,
   type PipelineFixture,
@@ -353,24 +353,23 @@ describe('a list whose further pages cannot be requested', () => {
   });
   const stuck = { pagination: { kind: 'page', size: 10 } } as const;
 
-  longTest(
-    "if a paginated source's request has no page number, rows missing from the response stay in silver until pagination is declared as none",
-    async () => {
-      const pipeline = make(stuck);
-      const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
-      api = () => jsonResponse({ data: ids(8) });
-      await run(pipeline);
-      api = () => jsonResponse({ data: ids(5) });
-      expect(await run(pipeline, 3)).toMatchObject({
-        report: { removed: 0, notices: [expect.stringContaining('the request has no {page}')] },
-      });
-      const whole = make({ pagination: { kind: 'none' } }, { name: pipeline.name });
-      await fixture.run(whole, { rebuild: true });
-      expect(await rows()).toBe(8);
-      await run(whole, 4);
-      expect(await rows()).toBe(5);
-    },
-  );
+  it("if a paginated source's request has no page number, rows missing from the response stay in silver until pagination is declared as none", {
+    tags: ['long'],
+  }, async () => {
+    const pipeline = make(stuck);
+    const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
+    api = () => jsonResponse({ data: ids(8) });
+    await run(pipeline);
+    api = () => jsonResponse({ data: ids(5) });
+    expect(await run(pipeline, 3)).toMatchObject({
+      report: { removed: 0, notices: [expect.stringContaining('the request has no {page}')] },
+    });
+    const whole = make({ pagination: { kind: 'none' } }, { name: pipeline.name });
+    await fixture.run(whole, { rebuild: true });
+    expect(await rows()).toBe(8);
+    await run(whole, 4);
+    expect(await rows()).toBe(5);
+  });
 
   it('a list declared as a single response removes no rows if it links to a next page', async () => {
     const pipeline = make({ pagination: { kind: 'none' } });

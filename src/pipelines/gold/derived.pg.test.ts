@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';

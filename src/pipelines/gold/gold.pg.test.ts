@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changingTable, record } from '../../../test/services/changing-table.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +7,6 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Sandbox, startSandbox } from '../../../sandbox/sandbox.ts';
 import { startGateway } from '../../../test/services/gateway.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
@@ -130,49 +130,48 @@ describe('Banco Central, SGS', () => {
     expect(Number(find(selic, 'mes', '2021-12-01')?.['acumulada_no_ano'])).toBeCloseTo(4.39, 2);
   });
 
-  longTest(
-    'the Banco Central SGS pipeline treats a 404 as an empty date range, and keeps the history of a restated value',
-    async () => {
-      // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
-      const first = await run(sgs, '2020-01-02T05:00:00Z');
-      expect(reports(first)).toMatchObject([{ state: 'done', calls: 2, records: 1, added: 1 }]);
-      await run(sgs, '2020-01-04T05:00:00Z');
-      sandbox.changes.add({ api: 'sgs', key: '11/2020-01-02', value: '0.017100' });
-      const restated = await run(sgs, '2020-01-07T05:00:00Z');
-      expect(reports(restated)).toMatchObject([{ state: 'done', added: 2, restated: 1 }]);
-      const [old] = await fixture.rows(
-        'silver.bcb_sgs_historico',
-        'serie, data, valor, motivo, valido_desde, valido_ate',
-      );
-      expect(old).toMatchObject({ serie: 11, data: '2020-01-02', valor: '0.017089', motivo: 'atualizada' });
-      expect(String(old?.['valido_desde'])).toMatch(/^2020-01-04 05:00/);
-      expect(String(old?.['valido_ate'])).toMatch(/^2020-01-07 05:00/);
-      const [row] = await fixture.rows('silver.bcb_sgs', 'data, valor');
-      expect(row).toEqual({ data: '2020-01-01', valor: '0.210000' });
-      expect(await fixture.rows('gold.selic_mensal', 'dias_uteis, taxa_mes')).toEqual([
-        { dias_uteis: '3', taxa_mes: '0.051287' },
-      ]);
+  it('the Banco Central SGS pipeline treats a 404 as an empty date range, and keeps the history of a restated value', {
+    tags: ['long'],
+  }, async () => {
+    // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
+    const first = await run(sgs, '2020-01-02T05:00:00Z');
+    expect(reports(first)).toMatchObject([{ state: 'done', calls: 2, records: 1, added: 1 }]);
+    await run(sgs, '2020-01-04T05:00:00Z');
+    sandbox.changes.add({ api: 'sgs', key: '11/2020-01-02', value: '0.017100' });
+    const restated = await run(sgs, '2020-01-07T05:00:00Z');
+    expect(reports(restated)).toMatchObject([{ state: 'done', added: 2, restated: 1 }]);
+    const [old] = await fixture.rows(
+      'silver.bcb_sgs_historico',
+      'serie, data, valor, motivo, valido_desde, valido_ate',
+    );
+    expect(old).toMatchObject({ serie: 11, data: '2020-01-02', valor: '0.017089', motivo: 'atualizada' });
+    expect(String(old?.['valido_desde'])).toMatch(/^2020-01-04 05:00/);
+    expect(String(old?.['valido_ate'])).toMatch(/^2020-01-07 05:00/);
+    const [row] = await fixture.rows('silver.bcb_sgs', 'data, valor');
+    expect(row).toEqual({ data: '2020-01-01', valor: '0.210000' });
+    expect(await fixture.rows('gold.selic_mensal', 'dias_uteis, taxa_mes')).toEqual([
+      { dias_uteis: '3', taxa_mes: '0.051287' },
+    ]);
 
-      // The window fails if a successful response is empty, and also if a value has the wrong type.
-      const before = await fixture.rows('silver.bcb_sgs');
-      sandbox.faults.add({ partner: 'sgs', kind: 'empty' });
-      const empty = await run(sgs, '2020-02-21T05:00:00Z');
-      expect(empty.windows).toMatchObject([
-        { state: 'failed', error: expect.stringContaining('expected at least') as string },
-      ]);
-      sandbox.faults.remove();
-      sandbox.faults.add({ partner: 'sgs', kind: 'type_change' });
-      const typed = await run(sgs, '2020-02-21T05:00:00Z');
-      expect(typed.windows).toMatchObject([
-        { state: 'failed', error: expect.stringContaining('quarantine') as string },
-      ]);
-      expect(await fixture.rows('silver.bcb_sgs')).toEqual(before);
-      sandbox.faults.remove();
-      expect(reports(await run(sgs, '2020-02-21T05:00:00Z'))).toMatchObject([
-        { state: 'done', quarantined: 0 },
-      ]);
-    },
-  );
+    // The window fails if a successful response is empty, and also if a value has the wrong type.
+    const before = await fixture.rows('silver.bcb_sgs');
+    sandbox.faults.add({ partner: 'sgs', kind: 'empty' });
+    const empty = await run(sgs, '2020-02-21T05:00:00Z');
+    expect(empty.windows).toMatchObject([
+      { state: 'failed', error: expect.stringContaining('expected at least') as string },
+    ]);
+    sandbox.faults.remove();
+    sandbox.faults.add({ partner: 'sgs', kind: 'type_change' });
+    const typed = await run(sgs, '2020-02-21T05:00:00Z');
+    expect(typed.windows).toMatchObject([
+      { state: 'failed', error: expect.stringContaining('quarantine') as string },
+    ]);
+    expect(await fixture.rows('silver.bcb_sgs')).toEqual(before);
+    sandbox.faults.remove();
+    expect(reports(await run(sgs, '2020-02-21T05:00:00Z'))).toMatchObject([
+      { state: 'done', quarantined: 0 },
+    ]);
+  });
 });
 
 describe('Banco Central, PTAX', () => {
@@ -206,38 +205,34 @@ describe('Banco Central, PTAX', () => {
     ]);
   });
 
-  longTest(
-    'the PTAX exchange rate pipeline loads a quote published days late, and computes the monthly summary',
-    async () => {
-      const ptax = from(bcbPtax, '2026-06-15');
-      await open(ptax);
-      sandbox.changes.add({ api: 'ptax', key: '2026-06-19', value: null });
-      await run(ptax, '2026-06-21T05:00:00Z');
-      expect(await fixture.rows('silver.bcb_ptax', 'data')).toHaveLength(4);
-      sandbox.changes.clear();
-      const late = await run(ptax, '2026-06-24T05:00:00Z');
-      expect(reports(late)).toMatchObject([{ state: 'done', added: 3, restated: 0 }]);
-      const rows = await fixture.rows(
-        'silver.bcb_ptax',
-        'data, publicada_em::VARCHAR AS publicada_em, venda',
-      );
-      expect(find(rows, 'data', '2026-06-19')).toEqual({
-        data: '2026-06-19',
-        publicada_em: '2026-06-19 16:03:25.555497+00',
-        venda: '5.14420',
-      });
-      const [month] = await fixture.rows('gold.ptax_mensal');
-      const sales = rows.map(({ venda }) => Number(venda));
-      expect(month).toMatchObject({
-        mes: '2026-06-01',
-        dias: '7',
-        venda_media: (sales.reduce((sum, sale) => sum + sale, 0) / 7).toFixed(5),
-        venda_menor: Math.min(...sales).toFixed(5),
-        venda_primeira: rows[0]?.['venda'],
-        venda_ultima: rows.at(-1)?.['venda'],
-      });
-    },
-  );
+  it('the PTAX exchange rate pipeline loads a quote published days late, and computes the monthly summary', {
+    tags: ['long'],
+  }, async () => {
+    const ptax = from(bcbPtax, '2026-06-15');
+    await open(ptax);
+    sandbox.changes.add({ api: 'ptax', key: '2026-06-19', value: null });
+    await run(ptax, '2026-06-21T05:00:00Z');
+    expect(await fixture.rows('silver.bcb_ptax', 'data')).toHaveLength(4);
+    sandbox.changes.clear();
+    const late = await run(ptax, '2026-06-24T05:00:00Z');
+    expect(reports(late)).toMatchObject([{ state: 'done', added: 3, restated: 0 }]);
+    const rows = await fixture.rows('silver.bcb_ptax', 'data, publicada_em::VARCHAR AS publicada_em, venda');
+    expect(find(rows, 'data', '2026-06-19')).toEqual({
+      data: '2026-06-19',
+      publicada_em: '2026-06-19 16:03:25.555497+00',
+      venda: '5.14420',
+    });
+    const [month] = await fixture.rows('gold.ptax_mensal');
+    const sales = rows.map(({ venda }) => Number(venda));
+    expect(month).toMatchObject({
+      mes: '2026-06-01',
+      dias: '7',
+      venda_media: (sales.reduce((sum, sale) => sum + sale, 0) / 7).toFixed(5),
+      venda_menor: Math.min(...sales).toFixed(5),
+      venda_primeira: rows[0]?.['venda'],
+      venda_ultima: rows.at(-1)?.['venda'],
+    });
+  });
 });
 
 describe('IBGE and BrasilAPI', () => {

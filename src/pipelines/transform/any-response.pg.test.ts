@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type AnyResponses, openAnyResponses } from '../../../test/crash/any-response.ts';
 import type { Pipeline } from '../definition/declaration.ts';

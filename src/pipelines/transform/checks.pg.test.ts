@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
 import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';

@@ -1,6 +1,6 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changingTable, randomChanges, record } from '../../../test/services/changing-table.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
@@ -75,7 +75,7 @@ it('records scattered changes to a large data file in one delete file, which a c
   expect(await deletesOf('silver.espalhada')).toEqual([]);
 });
 
-longTest('loses no change when a merge and a compaction overlap, in either order', async () => {
+it('loses no change when a merge and a compaction overlap, in either order', { tags: ['long'] }, async () => {
   const table = changingTable(fixture, 'corrida');
   await table.take(load(large));
   await table.take([record(5, 'b')]);

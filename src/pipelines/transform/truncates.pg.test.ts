@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { newTruncated, truncatesAgree } from '../../../test/crash/pipeline-truncates.ts';
 import { definePipeline } from '../definition/define.ts';

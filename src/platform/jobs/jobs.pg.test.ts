@@ -1,7 +1,7 @@
+// @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { silentLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
@@ -67,7 +67,7 @@ const deadAfter = (count: number, of: Queue<Work>) =>
 const overviewOf = async ({ name }: Queue<Work>) =>
   (await jobs.overview()).find(({ queue }) => queue === name);
 
-longTest('polls all queues with one statement while idle', async () => {
+it('polls all queues with one statement while idle', { tags: ['long'] }, async () => {
   await jobs.work(newQueue(), 64, async () => {});
   await jobs.work(grouped, 16, async () => {});
   const count = async (): Promise<number> => {

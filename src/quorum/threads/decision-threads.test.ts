@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
 import { largeCase } from '../../../test/quorum/large-case.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -16,7 +17,6 @@ import {
 import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
 import { openAlertWatch } from '../../../test/services/alert-watch.ts';
 import { openDesk, orderOf } from '../../../test/services/desk.ts';
-import { longTest } from '../../../test/services/long-test.ts';
 import { archivedOrder } from '../../archive/archive.ts';
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
@@ -317,34 +317,31 @@ describe('restore to before many stream commits', () => {
       )
     )[0];
 
-  longTest(
-    'a table stays readable after a restore within the recovery window, and its old files are deleted once the window has passed',
-    async () => {
-      await open();
-      await streamEvents(site, 40);
-      const restore = await snapshots.take();
-      await streamEvents(site, 30);
-      site.passDays(6);
+  it('a table stays readable after a restore within the recovery window, and its old files are deleted once the window has passed', {
+    tags: ['long'],
+  }, async () => {
+    await open();
+    await streamEvents(site, 40);
+    const restore = await snapshots.take();
+    await streamEvents(site, 30);
+    site.passDays(6);
+    await maintain(site);
+    site.passDays(0.9);
+    await maintain(site);
+    await restore();
+    expect(await events()).toEqual({ n: 40, positions: 40 });
+    expect(await site.lastro('tables')).toMatchObject([{ table: 'bronze.eventos', rows: 40, snapshots: 20 }]);
+    await restored();
+    await streamEvents(site, 2);
+    for (const days of [6, 6, 8]) {
+      site.passDays(days);
       await maintain(site);
-      site.passDays(0.9);
-      await maintain(site);
-      await restore();
-      expect(await events()).toEqual({ n: 40, positions: 40 });
-      expect(await site.lastro('tables')).toMatchObject([
-        { table: 'bronze.eventos', rows: 40, snapshots: 20 },
-      ]);
-      await restored();
-      await streamEvents(site, 2);
-      for (const days of [6, 6, 8]) {
-        site.passDays(days);
-        await maintain(site);
-      }
-      expect(await events()).toEqual({ n: 42, positions: 42 });
-      // Three files remain: one compacted file with the first 40 events, and one for each of the last two
-      // events.
-      expect((await storedKeys(site)).filter((key) => key.endsWith('.parquet'))).toHaveLength(3);
-    },
-  );
+    }
+    expect(await events()).toEqual({ n: 42, positions: 42 });
+    // Three files remain: one compacted file with the first 40 events, and one for each of the last two
+    // events.
+    expect((await storedKeys(site)).filter((key) => key.endsWith('.parquet'))).toHaveLength(3);
+  });
 
   it('reconciliation reports a table whose files are gone, and drops the table only with --accept-loss', async () => {
     await open();

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { archivedRows, order } from '../../../test/archive/test-archive.ts';
 import { type Installation, maintain, openInstallation } from '../../../test/recovery/installation.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
 import { eventsOf, smallReports } from '../../../test/services/reports.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { decideByBruteForce2 } from '../../../../test/quorum/brute-force-2.ts';
@@ -5,7 +6,7 @@ import { compareDeciders, disagreementsOf } from '../../../../test/quorum/compar
 import { newRandom } from '../../../../test/quorum/random.ts';
 import { randomCase } from '../../../../test/quorum/random-case.ts';
 import { randomCase2, withExpiringFacts } from '../../../../test/quorum/random-case-2.ts';
-import { runs } from '../../../../test/services/runs.ts';
+import { runs } from '../../../../test/services/times.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import type { QuorumInput, QuorumOutput } from '../../contract.ts';
 import { decide } from '../engine.ts';

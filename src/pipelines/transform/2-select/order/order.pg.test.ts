@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { silverEqualsTruth } from '../../../../../test/crash/source-truth.ts';
 import {

@@ -1,2 +1,0 @@
-// Runs the tests of server-features.pg.test.ts, including the long ones that `npm test` leaves out.
-import './server-features.pg.test.ts';

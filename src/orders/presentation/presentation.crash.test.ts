@@ -1,2 +1,0 @@
-// Runs `presentation.pg.test.ts` with more random cases, and a PDF for every case.
-import './presentation.pg.test.ts';

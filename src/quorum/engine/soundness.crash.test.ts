@@ -1,2 +1,0 @@
-// Runs the properties of soundness.test.ts with twenty times as many inputs.
-import './soundness.test.ts';
