@@ -7,8 +7,8 @@ import { transaction } from '../platform/postgres/pool.ts';
 import type { Outcome } from './assembly/outcome.ts';
 import { writeOutcomeInBatch } from './assembly/outcome.ts';
 import { insertEvidence } from './evidence.ts';
+import { readSigning, type SigningRow } from './lifecycle/signing-state.ts';
 import { readEvidence } from './signing/source-history.ts';
-import { readSigning, type SigningRow } from './signing/state.ts';
 import { maxSignatures, storeSignatures } from './signing/store-signatures.ts';
 import { loadOrder, markProcessing } from './store.ts';
 

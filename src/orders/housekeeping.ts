@@ -10,10 +10,10 @@ import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
-import { notificationQueue } from './assembly/notification.ts';
 import { applyEvent, type LockedOrder } from './lifecycle/apply-event.ts';
 import { announceOutdated, expireOverdue } from './lifecycle/deadlines.ts';
-import { lifecycleColumns } from './signing/state.ts';
+import { notificationQueue } from './lifecycle/notification-queue.ts';
+import { lifecycleColumns } from './lifecycle/signing-state.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 

@@ -6,7 +6,7 @@ import { deliveryQueue } from '../platform/messaging/outbox.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { arrivalsCron, arrivalsQueue, pollArrivals } from './assembly/arrivals.ts';
 import { type AssemblyDeps, assemble, assemblyQueue, largeAssemblyQueue } from './assembly/assembly.ts';
-import { type NotificationDeps, notificationQueue } from './assembly/notification.ts';
+import type { NotificationDeps } from './assembly/notification.ts';
 import { watchChanges } from './changes/follow.ts';
 import {
   type HousekeepingDeps,
@@ -17,6 +17,7 @@ import {
   retentionQueue,
   runHousekeeping,
 } from './housekeeping.ts';
+import { notificationQueue } from './lifecycle/notification-queue.ts';
 import { watchOrders } from './order-metrics.ts';
 import { runNotificationJob } from './signing/notify.ts';
 

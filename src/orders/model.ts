@@ -118,6 +118,17 @@ export type PartyDecision = {
   output: QuorumOutput;
 };
 
+/** A party's decision as it is stored. */
+export type StoredParty = Party &
+  Pick<PartyDecision, 'name' | 'verdict' | 'failureReason' | 'input'> & {
+    role: PartyRole;
+    certificate: string | null;
+    output: QuorumOutput;
+    people: PartyDecision['participants'];
+    /** The result of checking the reported signatures; null if there are none. */
+    checked: { sufficient: boolean; completions: string[][] } | null;
+  };
+
 export type OrderDecision = {
   verdict: Verdict;
   failureReason: FailureReason | null;

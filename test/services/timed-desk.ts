@@ -1,6 +1,6 @@
 import { type AssemblyJob, assemble } from '../../src/orders/assembly/assembly.ts';
-import type { NotificationJob } from '../../src/orders/assembly/notification.ts';
 import type { Reader } from '../../src/orders/callers.ts';
+import type { NotificationJob } from '../../src/orders/lifecycle/notification-queue.ts';
 import { placeOrder } from '../../src/orders/orders.ts';
 import { runNotificationJob } from '../../src/orders/signing/notify.ts';
 import type { Notification } from '../../src/partners/partners.ts';

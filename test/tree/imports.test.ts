@@ -24,6 +24,16 @@ describe('imports', () => {
     expect(importCycles(files.flatMap(importsOf))).toEqual([]);
   });
 
+  it("an order's life cycle imports none of its sibling folders, which all depend on it", () => {
+    const lifecycle = under('src/orders/lifecycle').filter(({ path }) => !isTest(path));
+    const siblings = lifecycle
+      .flatMap(importsOf)
+      .filter(({ to }) => /^src\/orders\/(?!lifecycle\/).+\//.test(to));
+
+    expect(lifecycle).not.toEqual([]);
+    expect(siblings.map(({ from, to }) => `${from}: ${to}`)).toEqual([]);
+  });
+
   it('product code imports only production dependencies', () => {
     const product = [...under('src'), ...under('sandbox')].filter(({ path }) => !isTest(path));
     const foreign = product

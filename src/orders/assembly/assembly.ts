@@ -10,6 +10,7 @@ import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
 import { insertEvidence } from '../evidence.ts';
+import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
 import { type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
@@ -23,7 +24,6 @@ import {
   recordedEvidence,
 } from './facts.ts';
 import { insertUses } from './limit-charges.ts';
-import type { OrderMessage } from './messages.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { deleteParties, effectsOf, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
 import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';

@@ -1,44 +1,19 @@
 import type { Pool } from 'pg';
 import type { Notification, Partners } from '../../partners/partners.ts';
-import type { JobContext, Jobs, Queue } from '../../platform/jobs/jobs.ts';
+import type { JobContext, Jobs } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
 import { insertEvidence } from '../evidence.ts';
-import type { FailureReason, OpenOrder, OrderDecision } from '../model.ts';
+import { type NotificationJob, notificationQueue, type Reminder } from '../lifecycle/notification-queue.ts';
+import type { FailureReason, OpenOrder, OrderDecision, StoredParty } from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
-import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
+import { partiesAsStored, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
-
-/**
- * A reminder: a repeated request to sign, or a notice of what prevents a quorum. `round` numbers an order's
- * reminders from 1.
- */
-export type Reminder = { round: number; template: Notice['template']; people: string[] };
-
-export type NotificationJob = {
-  orderKey: string;
-  requestId: string;
-  reminder?: Reminder;
-  /** Notifies the signers that their signature is no longer wanted. */
-  ended?: 'order_withdrawn' | 'order_expired';
-};
 
 /** The round number of the final notice, sent when an order is withdrawn or expires. */
 const endRound = -1;
-
-/**
- * Queue of jobs that ask people to sign an order with quorum, or tell the ordering bank department (area)
- * that its order was refused.
- */
-export const notificationQueue: Queue<NotificationJob> = {
-  name: 'notification',
-  retryLimit: 40,
-  retryDelaySeconds: 5,
-  retryDelayMaxSeconds: 900,
-  expireInSeconds: 300,
-};
 
 export type NotificationDeps = {
   db: Pool;

@@ -3,6 +3,7 @@ import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
 import { searchWords } from '../../shared/search-words.ts';
 import { upsertCompaniesSql } from '../companies.ts';
+import { messageOf, type OrderMessage } from '../lifecycle/messages.ts';
 import { inState, type OrderEvent, type Transition, transition } from '../lifecycle/transitions.ts';
 import {
   type FailureReason,
@@ -13,7 +14,6 @@ import {
   personType,
   toStatusEnvelope,
 } from '../model.ts';
-import { messageOf, type OrderMessage } from './messages.ts';
 
 /** The result of one assembly attempt: a final status, or a wait. */
 export type Outcome = {

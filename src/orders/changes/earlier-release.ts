@@ -4,10 +4,10 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, recordedEvidence } from '../assembly/facts.ts';
 import { readUses } from '../assembly/period-limits.ts';
+import { type SignatureQuestion, type SigningRow, upgradeFactPrefix } from '../lifecycle/signing-state.ts';
 import { decidingParty, type OrderDecision } from '../model.ts';
 import type { CheckDeps } from '../signing/check-signatures.ts';
 import { type HistoryDeps, readEvidence } from '../signing/source-history.ts';
-import { type SignatureQuestion, type SigningRow, upgradeFactPrefix } from '../signing/state.ts';
 import type { LoadedOrder } from '../store.ts';
 
 /**

@@ -1,10 +1,9 @@
 import { type OutboxDeps, postMessage } from '../../platform/messaging/outbox.ts';
 import { prepared, type Tx } from '../../platform/postgres/pool.ts';
-import { releaseLimits } from '../assembly/limit-charges.ts';
-import { messageOf } from '../assembly/messages.ts';
-import { notificationQueue } from '../assembly/notification.ts';
-import type { Actor } from '../model.ts';
-import type { OrderRequest } from '../request/request.ts';
+import type { Actor, OpenOrder } from '../model.ts';
+import { messageOf } from './messages.ts';
+import { notificationQueue } from './notification-queue.ts';
+import { releaseLimits } from './release-limits.ts';
 import type { OrderState } from './states.ts';
 import { type Lifecycle, type OrderEvent, transition } from './transitions.ts';
 
@@ -52,7 +51,7 @@ const storeSql = prepared(
    SELECT area_id AS "areaId", pedido AS request, (parametros->>'notifyParticipants')::boolean AS notifies FROM envelope`,
 );
 
-type Stored = { areaId: string; request: OrderRequest; notifies: boolean };
+type Stored = Pick<OpenOrder, 'areaId' | 'request'> & { notifies: boolean };
 
 /**
  * Applies an event to an order that `tx` has locked. It stores the next state with `updatedAt`, the timeline entry,

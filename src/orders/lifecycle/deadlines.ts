@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import { batch } from '../../platform/postgres/batches.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
-import { lifecycleColumns } from '../signing/state.ts';
 import { applyEvent, type LifecycleDeps, type LockedOrder } from './apply-event.ts';
+import { lifecycleColumns } from './signing-state.ts';
 
 type Deps = LifecycleDeps & { db: Pool };
 

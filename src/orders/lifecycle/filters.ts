@@ -1,6 +1,6 @@
 import type { Verdict } from '../../quorum/contract.ts';
 import { type FailureReason, type OrderStatus, toStatusEnvelope, type WaitReason } from '../model.ts';
-import type { HoldReason, SigningState } from '../signing/state.ts';
+import type { HoldReason, SigningState } from './signing-state.ts';
 import type { OrderState } from './states.ts';
 
 export type StateFilter = {

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../quorum/contract.ts';
-import type { StoredHold } from '../signing/state.ts';
+import type { StoredHold } from './signing-state.ts';
 
 /** What triggered the recheck of a decided order. */
 export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'request';

@@ -1,8 +1,7 @@
 import type { Verdict } from '../../quorum/contract.ts';
-import { decisionFields } from '../assembly/messages.ts';
-import type { OrderDecision } from '../model.ts';
-import type { StoredHold, WithdrawalCause } from '../signing/state.ts';
-import type { StoredParty } from '../view/stored-parties.ts';
+import type { OrderDecision, StoredParty } from '../model.ts';
+import { decisionFields } from './messages.ts';
+import type { StoredHold, WithdrawalCause } from './signing-state.ts';
 import { type OrderState, openStates, undecidedStates } from './states.ts';
 
 /** An order's state, with the details that transitions depend on. */

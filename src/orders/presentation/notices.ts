@@ -2,8 +2,8 @@ import type { Notification } from '../../partners/partners.ts';
 import type { Presentation } from '../../quorum/quorum.ts';
 import { fillSigningUrl } from '../../shared/signing-url.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
+import type { StoredParty } from '../model.ts';
 import { decidingParty, type OpenOrder } from '../model.ts';
-import type { StoredParty } from '../view/stored-parties.ts';
 import { orderWordings } from './wording.ts';
 
 const words = orderWordings['pt-BR'];

@@ -1,5 +1,6 @@
 import type { Verdict } from '../../quorum/contract.ts';
 import { withSingleStops } from '../../shared/written/sentence.ts';
+import { upgradeFactPrefix } from '../lifecycle/signing-state.ts';
 import {
   decidingParty,
   type FailureReason,
@@ -8,7 +9,6 @@ import {
   type WaitReason,
 } from '../model.ts';
 import type { Signing } from '../signing/schema.ts';
-import { upgradeFactPrefix } from '../signing/state.ts';
 import type { OrderPresentation, PartyPresentation } from './schema.ts';
 import type { OrderWording } from './wording.ts';
 

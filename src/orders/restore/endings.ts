@@ -7,8 +7,8 @@ import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
 import { readActing } from '../assembly/limit-charges.ts';
 import { applyEvent, type LifecycleDeps } from '../lifecycle/apply-event.ts';
+import { readSigning, withdrawalCauses } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
-import { readSigning, withdrawalCauses } from '../signing/state.ts';
 
 /** The recovery journal entry that records how an order ended. People are identified by their opaque ids. */
 export const endedEntry = z.object({

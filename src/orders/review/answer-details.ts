@@ -3,7 +3,8 @@ import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.t
 import type { OpenCeiling } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { maskEmail } from '../../shared/mask.ts';
-import { type StoredParty, storedPartiesSql } from '../view/stored-parties.ts';
+import type { StoredParty } from '../model.ts';
+import { storedPartiesSql } from '../view/stored-parties.ts';
 import { alternativeSchema, type Resolution } from './review.ts';
 
 /** Whom a stored review answer concerns, and who may sign under it. People and groups are given by name. */

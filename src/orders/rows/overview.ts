@@ -1,7 +1,7 @@
+import type { HoldReason } from '../lifecycle/signing-state.ts';
 import type { OrderState } from '../lifecycle/states.ts';
 import type { FailureReason, WaitReason } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
-import type { HoldReason } from '../signing/state.ts';
 import { type ProgressRow, progressOf, progressSql } from '../view/progress.ts';
 import { type Column, computed, selected } from './column.ts';
 

@@ -8,6 +8,7 @@ import { decideOrder } from '../assembly/decision.ts';
 import type { OrderFacts, PartyFacts } from '../assembly/facts.ts';
 import type { SignedAct } from '../assembly/limit-charges.ts';
 import { limitedCompanies, readUses } from '../assembly/period-limits.ts';
+import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifecycle/signing-state.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import { withConditionalSigners } from '../review/conditional-signers.ts';
@@ -15,7 +16,6 @@ import type { LoadedOrder } from '../store.ts';
 import { type Moment, momentsOfDay } from './paper-days.ts';
 import type { Reading } from './powers.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
-import type { ConditionalSigners, SignatureQuestion, SigningRow } from './state.ts';
 import { checkParty, type PartySufficiency, type RejectionReason, type Sources } from './sufficiency.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };

@@ -4,9 +4,9 @@ import { certify } from '../assembly/certify.ts';
 import type { OrderFacts } from '../assembly/facts.ts';
 import { insertUses } from '../assembly/limit-charges.ts';
 import { replaceParties } from '../assembly/outcome.ts';
-import type { Actor, OrderDecision } from '../model.ts';
+import type { Actor, OrderDecision, StoredParty } from '../model.ts';
 import { loadInputs } from '../store.ts';
-import { partiesAsStored, type StoredParty } from '../view/stored-parties.ts';
+import { partiesAsStored } from '../view/stored-parties.ts';
 import type { Checked } from './check-signatures.ts';
 
 type Deps = Pick<AssemblyDeps, 'keys'>;

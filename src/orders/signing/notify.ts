@@ -1,7 +1,8 @@
 import type { JobContext } from '../../platform/jobs/jobs.ts';
-import { type NotificationDeps, type NotificationJob, notifyParticipants } from '../assembly/notification.ts';
+import { type NotificationDeps, notifyParticipants } from '../assembly/notification.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
 import { withoutDeparted } from '../changes/departed.ts';
+import type { NotificationJob } from '../lifecycle/notification-queue.ts';
 import { type RevalidationDeps, revalidate } from './revalidation.ts';
 
 /**

@@ -23,10 +23,10 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { actorOf, readerOf } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
+import { recordEvent } from '../lifecycle/record-event.ts';
+import { assertAwaiting, readSigning } from '../lifecycle/signing-state.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { orderKeyParams } from '../view/schema.ts';
-import { recordEvent } from './close.ts';
-import { assertAwaiting, readSigning } from './state.ts';
 
 export type PaperDeps = DecidingDeps & { store: Store };
 

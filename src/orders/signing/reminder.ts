@@ -1,6 +1,5 @@
 import { recallOrder } from '../../archive/archive.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { notificationQueue } from '../assembly/notification.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
 import { withoutDeparted } from '../changes/departed.ts';
@@ -8,11 +7,12 @@ import { needsReplay } from '../changes/earlier-release.ts';
 import { checkEarlierDecision } from '../changes/upgrade.ts';
 import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import { notificationQueue } from '../lifecycle/notification-queue.ts';
+import { recordEvent } from '../lifecycle/record-event.ts';
+import { assertAwaiting, assertNotHeld, readSigning } from '../lifecycle/signing-state.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { type OrderView, remindedPeople } from '../view/view.ts';
-import { recordEvent } from './close.ts';
 import { revalidate } from './revalidation.ts';
-import { assertAwaiting, assertNotHeld, readSigning } from './state.ts';
 
 /** Minimum time between an order's last notification and a reminder, however many people request one. */
 const pauseMinutes = 10;

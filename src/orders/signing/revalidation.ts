@@ -12,6 +12,7 @@ import { appendEvidence } from '../evidence.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
 import { type Cause, causes } from '../lifecycle/recheck-rules.ts';
+import { isOutdated, isOverdue, readSigning, type SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import { partnerUnavailableProblem, unconfirmedProblem } from '../request/check-order.ts';
 import { type LoadedOrder, loadOrder } from '../store.ts';
@@ -19,7 +20,6 @@ import { type ReportedSignature, readSignatures } from './check-signatures.ts';
 import { finishRecheck, retryRecheck } from './recheck-queue.ts';
 import { settleOpen, settleSigned } from './settle.ts';
 import { readEvidence } from './source-history.ts';
-import { isOutdated, isOverdue, readSigning, type SigningRow } from './state.ts';
 
 export type RevalidationDeps = Pick<
   AssemblyDeps,

@@ -1,8 +1,7 @@
 import { z } from 'zod';
-
+import { holdReasons, signingStates, withdrawalCauses } from '../lifecycle/signing-state.ts';
 import { orderStates } from '../lifecycle/states.ts';
 import { failureReasons, waitCauses } from '../model.ts';
-import { holdReasons, signingStates, withdrawalCauses } from './state.ts';
 import { rejectionReasons } from './sufficiency.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');

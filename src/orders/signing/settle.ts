@@ -7,6 +7,7 @@ import { chargeSigners, peopleOverLimit } from '../assembly/limit-charges.ts';
 import { type Replay, upgradeReviewOf } from '../changes/earlier-release.ts';
 import { applyEvent, type LifecycleDeps, type LockedOrder } from '../lifecycle/apply-event.ts';
 import { type Cause, causes, planRecheck, type RecheckPlan } from '../lifecycle/recheck-rules.ts';
+import { type ConditionalSigners, isOutdated, type SignatureQuestion } from '../lifecycle/signing-state.ts';
 import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
 import { type CheckDeps, checkSignatures, type SignatureCheck, storeCheck } from './check-signatures.ts';
 import {
@@ -17,7 +18,6 @@ import {
   updateContacts,
 } from './decisions.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
-import { type ConditionalSigners, isOutdated, type SignatureQuestion } from './state.ts';
 
 export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 

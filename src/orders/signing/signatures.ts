@@ -9,13 +9,13 @@ import { startOfDay } from '../../shared/local-days.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import { assertAwaiting, readSigning, type SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { dropMistypedDays, problemOfDay } from './paper-days.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
-import { assertAwaiting, readSigning, type SigningRow } from './state.ts';
 import { checkWithinMs, maxSignatures, storeSignatures } from './store-signatures.ts';
 
 /** How far the signing platform's clock may be off. */

@@ -1,6 +1,6 @@
 import { type Db, prepared } from '../../platform/postgres/pool.ts';
+import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
-import type { SigningRow } from './state.ts';
 
 export const maxSignatures = 500;
 

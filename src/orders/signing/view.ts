@@ -1,7 +1,7 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
-import type { StoredParty } from '../view/stored-parties.ts';
+import type { SigningState, StoredHold } from '../lifecycle/signing-state.ts';
+import type { StoredParty } from '../model.ts';
 import type { Signing } from './schema.ts';
-import type { SigningState, StoredHold } from './state.ts';
 
 /** Whether signature `a` cites a scan that has no digital signature or seal, or cites no file and has only a day. */
 const onPaperSql = `CASE WHEN a.papel_sha256 IS NULL THEN a.assinada_no_dia IS NOT NULL ELSE NOT EXISTS (

@@ -2,10 +2,10 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
+import { assertAwaiting, readSigning } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { assertAwaiting, readSigning } from './state.ts';
 
 /**
  * Withdraws an order that awaits signatures: its limits are released and its signers are notified. Repeating it

@@ -2,7 +2,7 @@ import { decodeJwt } from 'jose';
 import { type CitedMandate, type MandateProvenance, readProvenance } from '../../mandates/mandates.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
-import type { StoredParty } from './stored-parties.ts';
+import type { StoredParty } from '../model.ts';
 
 export type CitingEvidence = { query: string; sha256: string; citations: CitedMandate[] | null };
 

@@ -1,18 +1,6 @@
-import type { QuorumOutput } from '../../quorum/contract.ts';
 import type { DecisionToExplain } from '../../quorum/quorum.ts';
-import { type OrderDecision, type PartyDecision, type PartyRole, partyRole, personType } from '../model.ts';
-import type { OrderRequest, Party } from '../request/request.ts';
-
-/** A party's decision as it is stored. */
-export type StoredParty = Party &
-  Pick<PartyDecision, 'name' | 'verdict' | 'failureReason' | 'input'> & {
-    role: PartyRole;
-    certificate: string | null;
-    output: QuorumOutput;
-    people: PartyDecision['participants'];
-    /** The result of checking the reported signatures; null if there are none. */
-    checked: { sufficient: boolean; completions: string[][] } | null;
-  };
+import { type OrderDecision, partyRole, personType, type StoredParty } from '../model.ts';
+import type { OrderRequest } from '../request/request.ts';
 
 /** The parties of the order `e`, as a JSON array of `StoredParty`. */
 export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(

@@ -1,8 +1,8 @@
 import type { z } from 'zod';
+import type { SigningState, StoredHold } from '../lifecycle/signing-state.ts';
 import type { OrderState } from '../lifecycle/states.ts';
 import { type FailureReason, fromStatusEnvelope, type WaitReason } from '../model.ts';
 import type { OrderRequest, Party } from '../request/request.ts';
-import type { SigningState, StoredHold } from '../signing/state.ts';
 import { type ProgressRow, progressOf, progressSql } from './progress.ts';
 import type { orderSummarySchema } from './schema.ts';
 

@@ -10,6 +10,7 @@ import {
   type OpenOrder,
   type OrderDecision,
   type OrderTerms,
+  type StoredParty,
   secondsToNextAttempt,
   waitCauses,
 } from '../model.ts';
@@ -22,7 +23,7 @@ import { doubtsOf } from '../review/doubts.ts';
 import { type SigningColumns, signingColumns, signingOf } from '../signing/view.ts';
 import { type CitingEvidence, citingEvidenceSql, readCitedMandates } from './cited-mandates.ts';
 import type { OrderView } from './schema.ts';
-import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from './stored-parties.ts';
+import { partiesAsStored, storedPartiesSql, toPresent } from './stored-parties.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
 /** Explains a party's decision in the reader's language. */

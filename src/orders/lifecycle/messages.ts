@@ -1,6 +1,6 @@
 import { newId } from '../../shared/ids.ts';
-import type { OrderState } from '../lifecycle/states.ts';
 import { decidingParty, type OpenOrder, type OrderDecision } from '../model.ts';
+import type { OrderState } from './states.ts';
 
 /** A message as it is stored and delivered: `body` is the JSON text, the same bytes to every reader. */
 export type OrderMessage = {

@@ -2,8 +2,8 @@ import { type Db, prepared } from '../../platform/postgres/pool.ts';
 import type { Verdict } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { conflict } from '../conflicts.ts';
-import type { OrderState } from '../lifecycle/states.ts';
 import type { FailureReason, WaitCause } from '../model.ts';
+import type { OrderState } from './states.ts';
 
 /** The signing states of an order with a quorum. All but the first are final. */
 export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'expired'] as const;

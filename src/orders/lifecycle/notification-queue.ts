@@ -1,0 +1,28 @@
+import type { Notification } from '../../partners/partners.ts';
+import type { Queue } from '../../platform/jobs/jobs.ts';
+
+/**
+ * A reminder: a repeated request to sign, or a notice of what prevents a quorum. `round` numbers an order's
+ * reminders from 1.
+ */
+export type Reminder = { round: number; template: Notification['template']; people: string[] };
+
+export type NotificationJob = {
+  orderKey: string;
+  requestId: string;
+  reminder?: Reminder;
+  /** Notifies the signers that their signature is no longer wanted. */
+  ended?: 'order_withdrawn' | 'order_expired';
+};
+
+/**
+ * Queue of jobs that ask people to sign an order with quorum, or tell the ordering bank department (area)
+ * that its order was refused.
+ */
+export const notificationQueue: Queue<NotificationJob> = {
+  name: 'notification',
+  retryLimit: 40,
+  retryDelaySeconds: 5,
+  retryDelayMaxSeconds: 900,
+  expireInSeconds: 300,
+};
