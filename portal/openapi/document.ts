@@ -17,6 +17,7 @@ import { openHttp } from '../../src/platform/http/server.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import { deliveryRoutes } from '../../src/platform/messaging/http.ts';
 import { openMetrics } from '../../src/platform/metrics.ts';
+import { privacyRoutes } from '../../src/privacy/http.ts';
 import { quorumRoutes } from '../../src/quorum/http.ts';
 import { reportRoutes } from '../../src/reports/http.ts';
 import type { Document } from './types-of.ts';
@@ -51,6 +52,7 @@ export const openApiDocument = async (): Promise<Document> => {
   await modelRoutes({} as Parameters<typeof modelRoutes>[0])(app);
   await quorumRoutes({} as Parameters<typeof quorumRoutes>[0])(app);
   await reportRoutes({} as Parameters<typeof reportRoutes>[0])(app);
+  await privacyRoutes({} as Parameters<typeof privacyRoutes>[0])(app);
   await signedDocumentRoutes({} as Parameters<typeof signedDocumentRoutes>[0])(app);
   await signatureCheckRoutes({} as Parameters<typeof signatureCheckRoutes>[0])(app);
   await app.ready();

@@ -3390,28 +3390,6 @@ export type ReportKinds = { items: ReportKind[] };
 
 export type DownloadLink = { url: string; expiresInSeconds: number };
 
-export type SubjectReport = {
-  subject: string;
-  purpose: string;
-  generatedAt: string;
-  currentOrders: unknown[];
-  archive: {
-    snapshotId: string | null;
-    orders: unknown[];
-    participantMetadata: unknown[];
-    participantEvents: unknown[];
-  };
-  issuedReports: unknown[];
-  mandates: { record: unknown[]; companies: unknown[]; namedByOthers: number; documents: unknown[] };
-  creditDecisions: unknown[];
-  database: unknown[];
-  store: unknown[];
-  lake: unknown[];
-  notes: string[];
-};
-
-export type SubjectRequest = { document: string; purpose: string };
-
 export type ReportVerification = {
   number: string;
   issuedAt: string;
@@ -3468,6 +3446,28 @@ export type NewReportSchedule = {
     notify?: { email?: string; callbackUrl?: string };
   };
 };
+
+export type SubjectReport = {
+  subject: string;
+  purpose: string;
+  generatedAt: string;
+  currentOrders: unknown[];
+  archive: {
+    snapshotId: string | null;
+    orders: unknown[];
+    participantMetadata: unknown[];
+    participantEvents: unknown[];
+  };
+  issuedReports: unknown[];
+  mandates: { record: unknown[]; companies: unknown[]; namedByOthers: number; documents: unknown[] };
+  creditDecisions: unknown[];
+  database: unknown[];
+  store: unknown[];
+  lake: unknown[];
+  notes: string[];
+};
+
+export type SubjectRequest = { document: string; purpose: string };
 
 export type PdfSignature = {
   status: 'valid' | 'invalid' | 'indeterminate';
@@ -4266,11 +4266,11 @@ export type Api = {
   'POST /v1/reports/{reportId}/cancel': { answer: Report };
   'POST /v1/reports/{reportId}/read': { answer: Report };
   'GET /v1/reports/{reportId}/download': { answer: DownloadLink };
-  'POST /v1/reports/subject': { body: SubjectRequest; answer: SubjectReport };
   'GET /v1/reports/verification/{code}': { answer: ReportVerification };
   'GET /v1/reports/schedules': { answer: ReportSchedules };
   'POST /v1/reports/schedules': { body: NewReportSchedule; answer: ReportSchedule };
   'DELETE /v1/reports/schedules/{scheduleId}': { answer: unknown };
+  'POST /v1/reports/subject': { body: SubjectRequest; answer: SubjectReport };
   'GET /v1/orders/{orderKey}/signed-documents': {
     answer: { contract: MandateDocument | null; items: SignedDocument[] };
   };

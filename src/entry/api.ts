@@ -31,6 +31,7 @@ import { addressOf } from '../platform/postgres/pool.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/security/signing-keys.ts';
 import { version } from '../platform/version.ts';
+import { privacyRoutes } from '../privacy/http.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -105,6 +106,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       publicUrl: parts.reports.publicUrl,
     })(app);
     await reportRoutes(parts.reports)(app);
+    await privacyRoutes(parts.reports)(app);
     await alertRoutes({ ...parts, routes: parts.alerts.routes })(app);
     await deliveryRoutes({ db, jobs: parts.jobs, clock, sendWebhook: parts.senders.sendWebhook })(app);
     await liveRoutes({

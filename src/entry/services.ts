@@ -47,6 +47,7 @@ import type { LinkKeys } from '../platform/store/links.ts';
 import type { OpenedStore } from '../platform/store/store.ts';
 import { measuredStore } from '../platform/store/store-metrics.ts';
 import { startTelemetry } from '../platform/telemetry.ts';
+import type { SubjectDeps } from '../privacy/privacy.ts';
 import { keepJournal } from '../recovery/jobs.ts';
 import { registerWalMetrics } from '../recovery/recovery.ts';
 import type { ReportRoutesDeps } from '../reports/http.ts';
@@ -75,7 +76,7 @@ export type Parts = {
    */
   isWithdrawn: (holder: string) => boolean;
   orders: OrdersDeps;
-  reports: ReportRoutesDeps & { maker: ReportMaker };
+  reports: ReportRoutesDeps & SubjectDeps & { maker: ReportMaker };
   alerts: OpenAlerts;
   /** The keys that sign download links for a directory store. Undefined for S3, which signs its own. */
   links: LinkKeys | undefined;

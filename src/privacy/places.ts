@@ -18,8 +18,8 @@ import {
   reportsOnPerson,
   reportsThatMayContain,
 } from '../reports/reports.ts';
+import { creditDecisions, issuedReports, ordersOf } from './access/held-rows.ts';
 import type { Place, StageInputs } from './contract.ts';
-import { creditDecisions, issuedReports, ordersOf } from './held-rows.ts';
 
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
 

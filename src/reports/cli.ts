@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
-import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
+import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { reportFormats } from './view-schema.ts';
 
@@ -115,15 +115,6 @@ const addQueryCommands = (report: Command, context: CliContext): void => {
     .option(...force)
     .option(...jsonOption)
     .action(async (id, options) => (await load()).downloadCommand(context, id, options));
-  report
-    .command('subject')
-    .description('export all data held on one person as JSON (LGPD, art. 18)')
-    .argument('<cpf>', 'the CPF, or - to read it from standard input and keep it out of the shell history')
-    .requiredOption(...purpose)
-    .option(...out)
-    .option(...force)
-    .option(...alwaysJsonOption)
-    .action(async (cpf, options) => (await load()).subjectCommand(context, cpf, options));
 };
 
 const addRights = (report: Command, context: CliContext): void => {

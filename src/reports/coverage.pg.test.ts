@@ -9,7 +9,7 @@ import { type Desk, demo, openDesk, orderOf } from '../../test/services/desk.ts'
 import { hasPoppler, pagesOf } from '../../test/services/presented.ts';
 import { pdfText } from '../../test/services/report-files.ts';
 import { notified } from '../../test/services/signing.ts';
-import { ordersOf } from '../privacy/held-rows.ts';
+import { ordersOf } from '../privacy/access/held-rows.ts';
 import type { ReportView } from './view.ts';
 
 // Uses only the default configuration of `lastro up`, in which current orders are in the desk's own database.

@@ -4,10 +4,10 @@ import { checkBySchema, checkedByRoute } from '../platform/http/errors.ts';
 import { idempotencyHeader } from '../platform/http/idempotency.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/server.ts';
 import { reportKinds } from './kinds/kinds.ts';
 import { isEnded, isReportId } from './report.ts';
-import { deliveryFields, purposeSchema } from './requests/body.ts';
+import { deliveryFields } from './requests/body.ts';
 import { reportRequestSchema } from './requests/parse.ts';
 import {
   cancelReport,
@@ -21,7 +21,6 @@ import {
 } from './requests/requests.ts';
 import { type Caller, type SubmitDeps, submitReport } from './requests/submit.ts';
 import { scheduleRoutes } from './schedules.ts';
-import { parseSubjectRequest, type SubjectDeps, subjectReport } from './subject/subject.ts';
 import { verificationRoutes } from './verification.ts';
 import { reportView } from './view.ts';
 import {
@@ -31,12 +30,11 @@ import {
   reportPageSchema,
   reportSchema,
   reportStatuses,
-  subjectReportSchema,
 } from './view-schema.ts';
 
 const operation = operationsOf('reports');
 
-export type ReportRoutesDeps = SubmitDeps & OwnerDeps & SubjectDeps;
+export type ReportRoutesDeps = SubmitDeps & OwnerDeps;
 
 const callerOf = (request: FastifyRequest): Caller => ({
   principal: principalOf(request),
@@ -168,41 +166,9 @@ export const reportRoutes =
       },
     );
     addActions(app, deps);
-    addSubject(app, deps);
     verificationRoutes(deps)(app);
     scheduleRoutes(deps)(app);
   };
-
-const subjectBody = z
-  .strictObject({
-    document: z
-      .string()
-      .describe("The person's CPF (11 digits). Sent in the body to keep it out of access logs."),
-    purpose: purposeSchema,
-  })
-  .meta({
-    title: 'SubjectRequest',
-    examples: [{ document: '52998224725', purpose: 'Pedido do titular 4711' }],
-  });
-
-const addSubject = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void => {
-  app.post(
-    '/v1/reports/subject',
-    {
-      // `parseSubjectRequest` validates the body, because the default validator's messages would echo the
-      // input.
-      validatorCompiler: checkedByRoute,
-      ...operation('admin', {
-        body: subjectBody,
-        operationId: 'reportOnSubject',
-        response: { 200: subjectReportSchema },
-        summary: 'Export all data held on a person (LGPD, art. 18)',
-      }),
-    },
-    async (request, reply) =>
-      subjectReport(deps, callerOf(request), parseSubjectRequest(request.body), whileConnected(reply)),
-  );
-};
 
 const addActions = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void => {
   app.post(

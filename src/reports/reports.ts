@@ -4,11 +4,15 @@ export {
   reportsOnPerson,
   reportsThatMayContain,
 } from './affected-reports.ts';
-export type { ReportMaker } from './contract.ts';
+export type { ReportMaker, ReportRequest } from './contract.ts';
+export { operatorOf, withDeps as withReportDeps } from './dependencies.ts';
 export { removeEndedReportFiles } from './erased-reports.ts';
 export { reportKinds } from './kinds/kinds.ts';
+export { checkOutputPath, writeOut } from './rendering/file-output.ts';
 export { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 export { produceReport } from './rendering/render.ts';
+export { purposeSchema } from './requests/body.ts';
 export { replayDeletedSchedules } from './requests/deleted-schedules.ts';
 export { liveReports } from './requests/live.ts';
 export { parseReportRequest } from './requests/parse.ts';
+export type { Caller } from './requests/submit.ts';

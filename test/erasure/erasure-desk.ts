@@ -4,9 +4,9 @@ import { startOrdersTable } from '../../sandbox/orders-table.ts';
 import { register as load } from '../../src/load/cli.ts';
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
 import { allRows, openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
+import type { SubjectReport } from '../../src/privacy/access/answer.ts';
 import { register as eraseCommand } from '../../src/privacy/cli.ts';
 import type { Leftovers } from '../../src/privacy/leftovers.ts';
-import type { SubjectReport } from '../../src/reports/subject/subject.ts';
 import { runCommand } from '../services/command-line.ts';
 import { type MandatesDesk, openMandatesDesk } from '../services/mandates.ts';
 

@@ -8,10 +8,10 @@ import { parseStatement } from '../../src/lake/lake.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { queryInteger } from '../../src/platform/http/query-number.ts';
+import { parseSubjectRequest } from '../../src/privacy/access/answer.ts';
 import { register as erase } from '../../src/privacy/cli.ts';
 import { parameterRules } from '../../src/reports/kinds/parameters.ts';
 import { parseReportRequest } from '../../src/reports/requests/parse.ts';
-import { parseSubjectRequest } from '../../src/reports/subject/subject.ts';
 import { runCommand } from '../services/command-line.ts';
 import { type Loading, startLoading } from './loading.ts';
 

@@ -66,3 +66,11 @@ export const importCycles = (imports: Import[]): string[][] => {
   for (const file of targets.keys()) visit(file, []);
   return cycles;
 };
+
+/** Returns the imports of product code between the folders of `src/`, with each file replaced by its folder. */
+export const folderImports = (imports: Import[]): Import[] =>
+  imports.flatMap((each) => {
+    const [from, to] = [placeOf(each.from)?.folder, placeOf(each.to)?.folder];
+    const crossesFolders = each.relative && from !== undefined && to !== undefined && from !== to;
+    return crossesFolders && !isTest(each.from) ? [{ ...each, from, to }] : [];
+  });

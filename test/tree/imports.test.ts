@@ -1,6 +1,6 @@
 import { builtinModules } from 'node:module';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { importCycles, importViolation } from './import-rules.ts';
+import { folderImports, importCycles, importViolation } from './import-rules.ts';
 import type { SourceFile } from './source-tree.ts';
 import { importsOf, isTest, isTypeScript, readTree } from './source-tree.ts';
 
@@ -32,6 +32,10 @@ describe('imports', () => {
 
     expect(lifecycle).not.toEqual([]);
     expect(siblings.map(({ from, to }) => `${from}: ${to}`)).toEqual([]);
+  });
+
+  it('the folders of src/ have no import cycles', () => {
+    expect(importCycles(folderImports(files.flatMap(importsOf)))).toEqual([]);
   });
 
   it('product code imports only production dependencies', () => {
@@ -114,5 +118,14 @@ describe('import rules', () => {
     const ring = [text('src/a.ts', './b.ts'), text('src/b.ts', './c.ts'), text('src/c.ts', './a.ts')];
     expect(importCycles(ring.flatMap(importsOf))).toEqual([['src/a.ts', 'src/b.ts', 'src/c.ts']]);
     expect(importCycles(ring.slice(1).flatMap(importsOf))).toEqual([]);
+  });
+
+  it('detects a cycle between folders whose files have none', () => {
+    const imports = [
+      { path: 'src/a/one.ts', text: "import { b } from '../b/b.ts';" },
+      { path: 'src/b/two.ts', text: "import { a } from '../a/a.ts';" },
+    ].flatMap(importsOf);
+    expect(importCycles(imports)).toEqual([]);
+    expect(importCycles(folderImports(imports))).toEqual([['a', 'b']]);
   });
 });

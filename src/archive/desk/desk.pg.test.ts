@@ -14,7 +14,7 @@ import { removeExpired } from '../../orders/housekeeping.ts';
 import { ordersOfPerson } from '../../orders/orders.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
-import { ordersOf } from '../../privacy/held-rows.ts';
+import { ordersOf } from '../../privacy/access/held-rows.ts';
 import { parseAge } from '../eligibility.ts';
 import { type DeskFailpoint, deskFailpoints } from '../run/dependencies.ts';
 import { copiesKey } from './copy.ts';

@@ -65,7 +65,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     partner: { about: 'create and check partner adapters', load: () => import('../../partners/cli.ts') },
     report: {
       about: 'create reports of current and archived orders',
-      load: () => import('../../reports/cli.ts'),
+      load: () => import('./report.ts'),
     },
     archive: {
       about: 'archive old orders of the desk and DynamoDB, with receipts',

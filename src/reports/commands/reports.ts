@@ -1,8 +1,6 @@
 import { extname } from 'node:path';
-import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { typedDate } from '../../shared/written/date.ts';
@@ -15,7 +13,6 @@ import { isEnded, type Report, type ReportStatus } from '../report.ts';
 import { parseReportBody } from '../requests/body.ts';
 import { cancelReport, findReport, listReports, permitDownload } from '../requests/requests.ts';
 import { submitReport } from '../requests/submit.ts';
-import { parseSubjectRequest, subjectReport } from '../subject/subject.ts';
 import { type ReportView, reportView } from '../view.ts';
 import { reportFormats, reportStatuses } from '../view-schema.ts';
 import { followReport } from './follow.ts';
@@ -262,29 +259,4 @@ const downloadFile = async (
   const { bytes } = await writeOut(out, stream, { force, sha256: file.sha256 });
   context.stderr.write(`${out}: ${bytes} bytes, SHA-256 verified\n`);
   return { file: out, bytes, sha256: file.sha256 };
-};
-
-export type SubjectOptions = { purpose: string; out?: string; force?: boolean; json?: boolean };
-
-/** `lastro report subject`: exports all data held on one person (LGPD subject access). */
-export const subjectCommand = async (
-  context: CliContext,
-  cpf: string,
-  { purpose, out = '-', force = false, json }: SubjectOptions,
-): Promise<void> => {
-  if (out !== '-') await checkOutputPath(out, force);
-  const document = cpf === '-' ? (await buffer(context.stdin)).toString('utf8').trim() : cpf;
-  await withDeps(context, { addsJobs: false }, async (deps) => {
-    const found = await subjectReport(
-      deps,
-      operatorOf(purpose),
-      parseSubjectRequest({ document, purpose }),
-      context.signal,
-    );
-    if (out === '-') return write(context.stdout, `${JSON.stringify(found, null, 2)}\n`);
-    const text = `${JSON.stringify(found, null, 2)}\n`;
-    const { bytes } = await writeOut(out, Readable.from([Buffer.from(text)]), { force });
-    context.stderr.write(`${out}: ${bytes} bytes\n`);
-    if (json) await writeOutput(context, json, { file: out, bytes }, '');
-  });
 };

@@ -9,14 +9,12 @@ import type { FieldViolation } from '../../platform/http/problem.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import type { ArchivedRows } from '../../privacy/contract.ts';
-import { findPerson } from '../../privacy/privacy.ts';
+import { type Caller, purposeSchema, type ReportMaker, type ReportRequest } from '../../reports/reports.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainDocument } from '../../shared/written/document.ts';
-import type { ReportMaker, ReportRequest } from '../contract.ts';
-import { purposeSchema } from '../requests/body.ts';
-import type { Caller } from '../requests/submit.ts';
+import type { ArchivedRows } from '../contract.ts';
+import { findPerson } from '../stages.ts';
 
 export type SubjectDeps = {
   readonly db: Pool;

@@ -6,12 +6,12 @@ import { auditRows } from '../../../test/services/audit.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../../archive/archive.ts';
+import { register } from '../../entry/commands/report.ts';
 import { jdbcCatalog } from '../../lake/catalog/jdbc.ts';
 import { append, createTable, openLake } from '../../lake/iceberg/tables.ts';
 import { writeDataFiles } from '../../lake/parquet/writer.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
-import { register } from '../cli.ts';
-import type { SubjectReport } from './subject.ts';
+import type { SubjectReport } from './answer.ts';
 
 const person = cpfOf(123_450_001);
 const other = cpfOf(123_450_002);

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
-import { type ArchivedOrderDeps, readWholeOrders } from '../archive/archive.ts';
-import { ordersOfPerson } from '../orders/orders.ts';
-import type { Db } from '../platform/postgres/pool.ts';
-import { auditTextSql } from '../platform/security/audit-texts.ts';
+import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
+import { ordersOfPerson } from '../../orders/orders.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { auditTextSql } from '../../platform/security/audit-texts.ts';
 
 const ordersPerRead = 200;
 

@@ -1,0 +1,53 @@
+import { z } from 'zod';
+
+const held = z.array(z.unknown());
+
+/** Response schema of the subject access report, which `answer.ts` builds. */
+export const subjectReportSchema = z
+  .object({
+    subject: z.string().describe('The opaque id of the person.'),
+    purpose: z.string(),
+    generatedAt: z.string().describe('RFC 3339, UTC.'),
+    currentOrders: held,
+    archive: z.object({
+      snapshotId: z.string().nullable(),
+      orders: held,
+      participantMetadata: held,
+      participantEvents: held,
+    }),
+    issuedReports: held.describe('Reports requested about the person, with requester and purpose.'),
+    mandates: z.object({
+      record: held.describe("The versions of the person's own record."),
+      companies: held.describe("The person's entries in each version of a company."),
+      namedByOthers: z.int().describe("Versions of other people's records that name the person."),
+      documents: held,
+    }),
+    creditDecisions: held.describe('Credit decisions that were requested with the person as `customer`.'),
+    database: held.describe('Every database column that has the person, with its ground and retention.'),
+    store: held.describe(
+      'Folders of the object store with the CPF in a text, or with files of erased records.',
+    ),
+    lake: held.describe(
+      "Every lake table that has the CPF, with the person's rows if the table declares them.",
+    ),
+    notes: z.array(z.string()),
+  })
+  .meta({
+    title: 'SubjectReport',
+    examples: [
+      {
+        subject: 'pes_52bad18f74ad84fcefad',
+        purpose: 'Pedido do titular 4711',
+        generatedAt: '2026-11-22T12:00:00.000Z',
+        currentOrders: [],
+        archive: { snapshotId: null, orders: [], participantMetadata: [], participantEvents: [] },
+        issuedReports: [],
+        mandates: { record: [], companies: [], namedByOthers: 0, documents: [] },
+        creditDecisions: [],
+        database: [],
+        store: [],
+        lake: [],
+        notes: [],
+      },
+    ],
+  });
