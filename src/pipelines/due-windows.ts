@@ -10,6 +10,7 @@ import {
   dueRange,
   gapsIn,
   hourMs,
+  returnsChanges,
   snapshotWindow,
   stepsOf,
 } from './definition/windows.ts';
@@ -31,8 +32,8 @@ export type DueOptions = {
   /** Returns only the windows of this cadence: minutely, hourly, daily or full snapshots. */
   readonly cadence?: CadenceName | undefined;
   /**
-   * Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. A full
-   * list with nothing else due is fetched again.
+   * Includes all abandoned windows (state `hole`), even those that an operator skipped or rolled back. If
+   * nothing else is due, a full list or a source of changes is read again.
    */
   readonly refill?: boolean | undefined;
   /** Includes the windows that have used up their attempts, without the usual delay. */
@@ -56,16 +57,25 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
     });
     const missing = await missingWindows(db, pipeline, name, options.now);
     due.push(...[...known, ...missing].sort(byStart));
-    if (name === 'full' && options.refill && due.length === 0)
-      due.push(...(await currentList(db, pipeline, options.now)));
+    const readsPresent = name === 'full' || returnsChanges(pipeline);
+    if (readsPresent && options.refill && due.length === 0)
+      due.push(...(await latestWindow(db, pipeline, name)));
   }
   return due;
 };
 
-/** Returns the completed window that holds the current snapshot of a full list, as a reload. */
-const currentList = async (db: Db, { name }: Pipeline, now: Date): Promise<DueWindow[]> => {
-  const done = await listIntervals(db, { pipeline: name, source: 'full', states: ['done'], from: now });
-  return done.slice(0, 1).map(({ from, to }) => ({ cadence: 'full', from, to, reason: 'again' }));
+/** Returns the latest completed window of a cadence, as a reload. */
+export const latestWindow = async (
+  db: Db,
+  { name }: Pipeline,
+  cadence: CadenceName,
+): Promise<DueWindow[]> => {
+  const place = { pipeline: name, source: cadence };
+  const end = await newestEnd(db, place);
+  if (!end) return [];
+
+  const done = await listIntervals(db, { ...place, states: ['done'], from: new Date(end.getTime() - 1) });
+  return done.slice(0, 1).map(({ from, to }) => ({ cadence, from, to, reason: 'again' }));
 };
 
 const byStart = (a: Window, b: Window): number => a.from.getTime() - b.from.getTime();

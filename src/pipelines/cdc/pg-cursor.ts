@@ -35,6 +35,7 @@ export type CursorSourceOptions = SourceDatabase & {
  */
 export const pgCursorSource = (options: CursorSourceOptions): CustomSource => ({
   kind: 'custom',
+  changesOnly: true,
   name: `postgres rows ${options.table} by ${options.cursor} less ${options.overlap}`,
   read: ({ next, watermark, env }) => {
     const url = sourceUrl(options, env);
@@ -53,11 +54,25 @@ export const pgCursorSource = (options: CursorSourceOptions): CustomSource => ({
         body: Buffer.from(JSON.stringify(page.rows.map((row) => rowRecord(table, row)))),
         address: sourceAddress(url, table),
         next: page.next && JSON.stringify(page.next),
+        isEveryRow:
+          next === null &&
+          from !== undefined &&
+          page.rows.length > 0 &&
+          !(await hasRowsBefore(db, table, cursor, from)),
         watermark: page.rows.at(-1)?.[cursor.name] ?? watermark ?? undefined,
       };
     });
   },
 });
+
+const hasRowsBefore = async (
+  db: Db,
+  table: SourceTable,
+  { name }: TableColumn,
+  from: string,
+): Promise<boolean> =>
+  (await db.query(`SELECT FROM ${pgTable(table)} AS t WHERE t.${pgName(name)} < ${from} LIMIT 1`))
+    .rowCount !== 0;
 
 const cursorColumn = (table: SourceTable, options: CursorSourceOptions): TableColumn => {
   const cursor = table.columns.find(({ name }) => name === options.cursor);

@@ -143,6 +143,7 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     kind: 'custom',
     // WAL positions restart if the source is restored or moved, so they cannot order records across windows.
     inOrder: true,
+    changesOnly: true,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
     read: async ({ next, watermark, env, signal }) => {
       const reading: Reading = { url: sourceUrl(options, env), slot, options, limits };

@@ -5,7 +5,7 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../definition/registry.ts';
-import { type CadenceName, cadenceNames, cadencesOf } from '../definition/windows.ts';
+import { type CadenceName, cadenceNames, cadencesOf, returnsChanges } from '../definition/windows.ts';
 import { type CommandDeps, openCommandDeps } from '../dependencies.ts';
 import { goldGraph } from '../gold/gold-graph.ts';
 import { sendLineage } from '../lineage/send-lineage.ts';
@@ -153,8 +153,8 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
 };
 
 /** The command that fetches again what a pipeline has already loaded. */
-export const reloadCommand = ({ name, windows }: Pipeline): string =>
-  'full' in windows
+export const reloadCommand = ({ name, windows, source }: Pipeline): string =>
+  'full' in windows || returnsChanges({ source })
     ? `lastro pipeline run ${name} --refill`
     : `lastro pipeline backfill ${name} --from DATE --to DATE`;
 

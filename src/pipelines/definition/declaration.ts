@@ -90,6 +90,11 @@ export type SourcePage = {
    * the silver history table.
    */
   readonly takenAt?: Date;
+  /**
+   * For the first page of a `changesOnly` source: true if this read returns every row anyway. With `full: true`, it
+   * then counts as a full list.
+   */
+  readonly isEveryRow?: boolean;
 };
 
 /**
@@ -114,6 +119,11 @@ export type CustomSource = {
     readonly env: NodeJS.ProcessEnv;
     readonly signal: AbortSignal;
   }) => Promise<SourcePage>;
+  /**
+   * True if a read returns only what changed since the watermark. A row that it lacks is then not deleted, and
+   * `windows` only says when to read.
+   */
+  readonly changesOnly?: boolean;
   /** Called once the window that ends at `watermark` is committed; earlier data may then be discarded. */
   readonly acknowledge?: (watermark: string, env: NodeJS.ProcessEnv) => Promise<void>;
   /** Reports the unread data that the source retains (null if none yet), for status and alerts. */
@@ -203,7 +213,10 @@ export type Cadence = {
   readonly catchUpSpan?: number;
 };
 
-/** Loads the whole source every time. A row missing from a complete response counts as deleted. */
+/**
+ * Loads the whole source every time. A row missing from a complete response counts as deleted, unless the source
+ * returns only changes.
+ */
 export type FullSnapshot = {
   readonly full: true;
   readonly every: 'hour' | 'day';

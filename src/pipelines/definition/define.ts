@@ -12,6 +12,7 @@ import {
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './http-faults.ts';
+import { readsFullLists } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
@@ -58,7 +59,7 @@ const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
   if (silver.deletes?.all !== undefined) {
     const newest = silver.newest ?? [];
     expect(
-      newest.length > 0 && newest.every((column) => columns.includes(column)) && !('full' in windows),
+      newest.length > 0 && newest.every((column) => columns.includes(column)) && !readsFullLists(declaration),
       'silver.deletes.all: requires time windows (not full), and silver.newest with ' +
         'columns from silver.columns, to order rows before and after the deletion',
     );

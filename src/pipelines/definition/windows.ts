@@ -53,6 +53,14 @@ export const cadencesOf = ({
     cron: cadence.cron ?? defaultCrons[cadence.every],
   }));
 
+/** Whether the source returns only what changed since its watermark, whatever the window. */
+export const returnsChanges = ({ source }: Pick<Pipeline, 'source'>): boolean =>
+  source.kind === 'custom' && source.changesOnly === true;
+
+/** Whether every read is the source's whole list, so that a row which it lacks was deleted. */
+export const readsFullLists = (pipeline: Pick<Pipeline, 'source' | 'windows'>): boolean =>
+  'full' in pipeline.windows && !returnsChanges(pipeline);
+
 export const cadenceNamed = (pipeline: Pipeline, name: CadenceName): Cadence | undefined =>
   'full' in pipeline.windows ? undefined : pipeline.windows.find((cadence) => cadenceName(cadence) === name);
 
@@ -122,7 +130,8 @@ export const requestsOf = (pipeline: Pipeline, name: CadenceName, window: Window
   const { source } = pipeline;
   // Streams and incremental sources need only one request per slice, without splitting the range: a stream is
   // read for the whole window, and an incremental source from its cursor.
-  if (!cadence || source.kind === 'stream' || (source.kind === 'http' && source.incremental))
+  const isIncremental = returnsChanges(pipeline) || (source.kind === 'http' && source.incremental);
+  if (!cadence || source.kind === 'stream' || isIncremental)
     return slices.map((slice) => ({ slice, ...window }));
   const steps = stepsOf(pipeline, cadence);
   const first = startOf(cadence.from, pipeline.zone);

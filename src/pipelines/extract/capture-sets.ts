@@ -1,7 +1,7 @@
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { Slice } from '../definition/declaration.ts';
-import type { CadenceName } from '../definition/windows.ts';
+import type { Pipeline, Slice } from '../definition/declaration.ts';
+import { type CadenceName, returnsChanges } from '../definition/windows.ts';
 import { firstPage, type PageState } from './pagination.ts';
 
 /**
@@ -28,6 +28,8 @@ export type Progress = PageState & {
   readonly partial?: string | undefined;
   /** A doubt about where the list ended, for the run's report. */
   readonly notice?: string | undefined;
+  /** For a source that returns only changes: true if this extraction has every row anyway. */
+  readonly isEveryRow?: boolean | undefined;
 };
 
 export const initialProgress = (plan: string): Progress => ({ ...firstPage, request: 0, plan });
@@ -41,6 +43,10 @@ export type CaptureSet = Window & {
   readonly openedAt: Date;
   readonly completedAt: Date | null;
 };
+
+/** Whether an extraction was meant to be the source's whole list, whose size is then guarded. */
+export const isFullList = (pipeline: Pipeline, { progress }: CaptureSet): boolean =>
+  'full' in pipeline.windows && (!returnsChanges(pipeline) || progress.isEveryRow === true);
 
 const selectSets = `SELECT set_id AS "setId", source, window_from AS "from", window_to AS "to", progress, watermark,
     opened_at AS "openedAt", completed_at AS "completedAt" FROM pipeline_sets`;

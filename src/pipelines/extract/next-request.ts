@@ -52,6 +52,7 @@ export const nextStep = (
     latest: cursor?.latest,
     partial: at.partial ?? read.partial,
     notice: at.notice ?? read.notice,
+    isEveryRow: at.isEveryRow ?? read.isEveryRow,
   };
   const go = (page: PageState | null | undefined, rest?: Progress['children']): Progress =>
     page

@@ -146,6 +146,7 @@ export type PageRead = {
   /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
   readonly notice?: string | undefined;
+  readonly isEveryRow?: boolean | undefined;
 };
 
 /** The parameters of a page request, including the template values shared by all pages. */
@@ -399,7 +400,7 @@ const readCustom = async (
     });
     const after =
       given.next === null ? undefined : { page: page + 1, offset: offset + records, next: given.next };
-    return { capture, after };
+    return { capture, after, isEveryRow: given.isEveryRow };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;

@@ -10,7 +10,7 @@ import { appendChanges, type StagedChanges, stageChanges } from '../cdc/change-t
 import { diffSnapshots, guardSnapshot } from '../cdc/snapshot-diff.ts';
 import { silverHash } from '../definition/code-hash.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { requestsOf } from '../definition/windows.ts';
+import { readsFullLists, requestsOf, returnsChanges } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
 import { abandonSets, allSets, type CaptureSet, capturesOf, waitingSets } from '../extract/capture-sets.ts';
 import { type GoldNode, goldGraph } from '../gold/gold-graph.ts';
@@ -120,10 +120,11 @@ const requireExpected = async (
  */
 const requireSlices = async (
   { pool }: PipelineDeps,
-  { name, windows, source }: Pipeline,
+  pipeline: Pipeline,
   sets: readonly CaptureSet[],
 ): Promise<void> => {
-  if (!('full' in windows)) return;
+  const { name, windows, source } = pipeline;
+  if (!('full' in windows) || returnsChanges(pipeline)) return;
   for (const { setId, completedAt } of sets) {
     const { rows } = await pool.query<{ slice: object; before: number; after: number }>(
       `SELECT slice - $4::text[] AS slice, coalesce(sum(records) FILTER (WHERE set_id <> $2), 0)::int AS before,
@@ -350,18 +351,18 @@ const saysNothingNew = async (
  */
 const lacksPages = async (
   { pool }: PipelineDeps,
-  { name, windows }: Pipeline,
+  pipeline: Pipeline,
   waiting: readonly CaptureSet[],
   state: SilverState | undefined,
 ): Promise<boolean> => {
-  if (!('full' in windows) || waiting.length === 0) return false;
+  if (!readsFullLists(pipeline) || waiting.length === 0) return false;
   const found = await pool.query(
     `SELECT request_hash FROM pipeline_sets s JOIN pipeline_captures USING (set_id)
      WHERE s.pipeline = $1 AND state = 'merged' AND refused IS NULL AND records > 0 AND set_id = (
        SELECT set_id FROM pipeline_sets WHERE pipeline = $1 AND state = 'merged' AND completed_at >= coalesce($3::timestamptz, '-infinity')
        ORDER BY completed_at LIMIT 1)
      EXCEPT SELECT request_hash FROM pipeline_captures WHERE set_id = ANY ($2) AND refused IS NULL LIMIT 1`,
-    [name, waiting.map(({ setId }) => setId), state?.changedTo ?? null],
+    [pipeline.name, waiting.map(({ setId }) => setId), state?.changedTo ?? null],
   );
   return found.rowCount !== 0;
 };

@@ -2,7 +2,7 @@ import { alteredColumns, currentSchema, findTable, isCopyOnWrite } from '../../.
 import type { DuckSession } from '../../../platform/duckdb/session.ts';
 import { guardSnapshot } from '../../cdc/snapshot-diff.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
-import type { CaptureSet } from '../../extract/capture-sets.ts';
+import { type CaptureSet, isFullList } from '../../extract/capture-sets.ts';
 import { recordsPerResponse } from '../1-type/read-records.ts';
 import { findAbsences, findEmptied } from '../2-select/absences.ts';
 import { removeDuplicates } from '../2-select/duplicates.ts';
@@ -64,7 +64,8 @@ export const mergeLines = async (
     { ...read, repeatedKeys },
     { sets, rebuild },
   );
-  const listed = 'full' in windows ? await findAbsences(session, pipeline, read, sets) : undefined;
+  const lists = sets.filter((set) => isFullList(pipeline, set));
+  const listed = lists.length > 0 ? await findAbsences(session, pipeline, read, lists) : undefined;
   const absences = emptied ? await findEmptied(session, pipeline, { lines, emptied }) : listed?.absences;
   const quarantined = await count(
     session,
@@ -90,7 +91,7 @@ export const mergeLines = async (
   );
   // Reject a full list that has shrunk too much: a successful response with half of the rows would delete the
   // other half from silver.
-  if ('full' in windows && listed && !rebuild && !sets.every(({ progress }) => progress.partial))
+  if ('full' in windows && listed && !rebuild && !lists.every(({ progress }) => progress.partial))
     guardSnapshot({ before: await merge.rowsBefore(), after: listed.present }, windows.guard);
   const { added, restated, removed } = merge.counts;
   const replaced = restated > 0 ? await replacedInResponse(session, pipeline, merge, repeatedKeys) : 0;

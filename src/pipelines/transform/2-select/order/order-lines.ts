@@ -2,7 +2,13 @@ import { findTable, scan } from '../../../../lake/lake.ts';
 import { ExpectedError } from '../../../../platform/cli/errors.ts';
 import type { DuckSession } from '../../../../platform/duckdb/session.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
-import { type CaptureSet, type IndexedCapture, mergedCaptures } from '../../../extract/capture-sets.ts';
+import { readsFullLists } from '../../../definition/windows.ts';
+import {
+  type CaptureSet,
+  type IndexedCapture,
+  isFullList,
+  mergedCaptures,
+} from '../../../extract/capture-sets.ts';
 import { historyTable, silverTable } from '../../silver-tables.ts';
 import { count, dropLines, fill, list, type Relation, view } from '../../workspace.ts';
 import type { Lines, SilverDeps } from '../lines.ts';
@@ -51,7 +57,7 @@ export const orderLines = async (
   const { session } = deps;
   const { lines, responses: captures } = read;
   const { key, deletes } = pipeline.silver;
-  const isFull = 'full' in pipeline.windows;
+  const isFull = readsFullLists(pipeline) || sets.some((set) => isFullList(pipeline, set));
   const newest = newestOf(pipeline);
   const order = { group: isFull ? [...key, '_set'] : key, newest, byRange: readsByRange(pipeline, sets) };
   const job = { deps, pipeline, read, order };

@@ -17,7 +17,8 @@ export const newestOf = ({ silver, source }: Pipeline): readonly string[] =>
  */
 export const readsByRange = ({ source, windows }: Pipeline, sets: readonly CaptureSet[]): boolean => {
   if ('full' in windows || source.kind === 'stream') return false;
-  if (source.kind === 'custom') return !source.inOrder && sets.every(({ watermark }) => watermark === null);
+  if (source.kind === 'custom')
+    return !source.inOrder && !source.changesOnly && sets.every(({ watermark }) => watermark === null);
   return [source, source.parent].some((request) => request && hasPlaceholder(request, 'from', 'to', 'last'));
 };
 
