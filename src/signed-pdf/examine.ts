@@ -151,7 +151,7 @@ const resultOf = (
 const examineP7s = (file: Buffer, options: CheckOptions): Examination => {
   const { pdf, signers, caveats } = openP7s(file);
   const entries = signers.map((cms) => ({
-    opened: attempt('The signature', () => openCms(cms, [pdf], p7s)),
+    opened: attempt('The signature', () => openCms(cms, [cms.content ?? pdf], p7s)),
   }));
   const validation = validationOf(undefined, entries, options);
 

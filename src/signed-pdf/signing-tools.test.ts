@@ -189,7 +189,11 @@ describe('doubts', () => {
 
 it('checks a .p7s with its PDF inside, and says what a detached one lacks', async () => {
   const attached = cmsOf(contract, lia, { attached: true });
-  for (const file of [attached, Buffer.from(pem('PKCS7', attached))])
+  for (const file of [
+    attached,
+    Buffer.from(pem('PKCS7', attached)),
+    Buffer.from(attached.toString('base64')),
+  ])
     expect(await check(file)).toMatchObject({
       code: 'valid',
       original: 'matches',
@@ -199,6 +203,20 @@ it('checks a .p7s with its PDF inside, and says what a detached one lacks', asyn
   expect(await check(cmsOf(contract, lia))).toMatchObject({
     code: 'detached',
     reason: expect.stringContaining('detached .p7s'),
+  });
+});
+
+it('checks each signer of a .p7s that was signed again', async () => {
+  const first = cmsOf(contract, lia, { attached: true });
+
+  expect(await check(cmsOf(first, rui, { attached: true }))).toMatchObject({
+    code: 'valid',
+    original: 'matches',
+    signatures: [{ name: 'LIA PRADO' }, { name: expect.stringContaining('RUI') }],
+  });
+  expect(await check(cmsOf(altered(first), rui, { attached: true }))).toMatchObject({
+    code: 'altered',
+    original: 'differs',
   });
 });
 

@@ -1,5 +1,4 @@
-// Layouts of collection return files (retorno de cobrança), by bank code. Trailers state the bank's whole portfolio
-// or zeros, so only record counts are checked.
+// Layouts of collection return files (retorno de cobrança), by bank code.
 
 import { boundsOf, type FixedField, type FixedLayout, fixedLayoutSchema } from './layout.ts';
 
@@ -7,7 +6,7 @@ import { boundsOf, type FixedField, type FixedLayout, fixedLayoutSchema } from '
 type Places = Readonly<Record<string, string | null>>;
 
 const fieldOf = (name: string, at: string): FixedField => {
-  if (/^(valor|tarifa|juros|desconto)/.test(name)) return { at, decimals: 2 };
+  if (/^(valor|tarifa|juros|desconto|abatimento|outros_creditos)/.test(name)) return { at, decimals: 2 };
   if (!/^vencimento$|_em$/.test(name)) return { at };
 
   const [from, to] = boundsOf(at);
@@ -17,6 +16,15 @@ const fieldOf = (name: string, at: string): FixedField => {
 const fields = (places: Places): Record<string, FixedField> =>
   Object.fromEntries(Object.entries(places).flatMap(([name, at]) => (at ? [[name, fieldOf(name, at)]] : [])));
 
+/** The columns that come last, wherever their fields are, so that those of earlier releases keep their positions. */
+export const trailingColumns = (width: number): string[] => [
+  ...(width === 400 ? ['valor_liquido'] : []),
+  'abatimento',
+  'outros_creditos',
+  'uso_empresa',
+  'motivos',
+];
+
 const segmentT = {
   movimento: '16-17',
   nosso_numero: '38-57',
@@ -25,10 +33,13 @@ const segmentT = {
   valor: '82-96',
   pagador: '149-188',
   tarifa: '199-213',
+  uso_empresa: '106-130',
+  motivos: '214-223',
 };
 const segmentU = {
   juros: '18-32',
   desconto: '33-47',
+  abatimento: '48-62',
   valor_pago: '78-92',
   valor_liquido: '93-107',
   ocorrido_em: '138-145',
@@ -47,6 +58,8 @@ const banks240: Readonly<Record<string, Places>> = {
     valor: '78-92',
     pagador: '144-183',
     tarifa: '194-208',
+    uso_empresa: '101-125',
+    motivos: '209-218',
   },
   '041': {}, // Banrisul
   '085': {}, // Ailos
@@ -54,7 +67,7 @@ const banks240: Readonly<Record<string, Places>> = {
   '133': {}, // Cresol
   [btg]: {},
   '237': {}, // Bradesco
-  '341': { nosso_numero: '41-48', documento: '59-68' }, // Itaú
+  '341': { nosso_numero: '41-48', documento: '59-68', motivos: '214-221' }, // Itaú
   '748': {}, // Sicredi
   '756': { nosso_numero: '38-47' }, // Sicoob
 };
@@ -64,10 +77,9 @@ export const cnab240Layout = (bank: string, isAligned: boolean): FixedLayout | u
   const own = banks240[bank];
   if (!own) return undefined;
 
-  // Santander counts only a batch's details, and BTG states no record counts.
-  const count = bank === santander ? ['segment_t', 'segment_u', 'segment_y'] : 'all';
+  // BTG states no record counts.
   const counted = (check: object): object[] => (bank === btg ? [] : [check]);
-  return fixedLayoutSchema.parse({
+  const layout: FixedLayout = fixedLayoutSchema.parse({
     width: 240,
     records: {
       file_header: {
@@ -83,7 +95,7 @@ export const cnab240Layout = (bank: string, isAligned: boolean): FixedLayout | u
       batch_trailer: {
         when: { 8: '5' },
         role: 'trailer',
-        checks: counted({ at: '18-23', count, since: 'batch_header' }),
+        checks: counted({ at: '18-23', count: 'all', since: 'batch_header' }),
       },
       file_trailer: {
         when: { 8: '9' },
@@ -92,6 +104,11 @@ export const cnab240Layout = (bank: string, isAligned: boolean): FixedLayout | u
       },
     },
   });
+
+  // Santander's manual counts a batch's header and trailer, and many of its files do not.
+  if (bank === santander)
+    for (const check of layout.records['batch_trailer']?.checks ?? []) check.mayOmit = 2;
+  return layout;
 };
 
 const detail = {
@@ -106,16 +123,25 @@ const detail = {
   valor_pago: '254-266',
   ocorrido_em: '111-116',
   credito_em: '296-301',
+  abatimento: '228-240',
+  outros_creditos: '280-292',
+  uso_empresa: '38-62',
 };
 
 const [bancoDoBrasil, sicredi] = ['001', '748'];
 
 /** CNAB 400 has no standard. These are each bank's differences from the most common positions. */
 const banks400: Readonly<Record<string, Places>> = {
-  [bancoDoBrasil]: { nosso_numero: '64-80', tarifa: '182-188', credito_em: '176-181' },
-  '004': { nosso_numero: '63-70', credito_em: null }, // Banco do Nordeste
-  [santander]: { nosso_numero: '63-70' },
-  '041': { nosso_numero: '63-72' }, // Banrisul
+  [bancoDoBrasil]: {
+    nosso_numero: '64-80',
+    tarifa: '182-188',
+    credito_em: '176-181',
+    uso_empresa: '39-63',
+    motivos: '87-88',
+  },
+  '004': { nosso_numero: '63-70', credito_em: null, outros_creditos: null }, // Banco do Nordeste
+  [santander]: { nosso_numero: '63-70', motivos: '137-145' },
+  '041': { nosso_numero: '63-72', motivos: '383-392' }, // Banrisul
   // BRB
   '070': {
     gerado_em: '95-102',
@@ -129,6 +155,9 @@ const banks400: Readonly<Record<string, Places>> = {
     desconto: null,
     valor_pago: '258-270',
     credito_em: '300-307',
+    abatimento: null,
+    outros_creditos: null,
+    uso_empresa: null,
   },
   // Inter
   '077': {
@@ -143,18 +172,21 @@ const banks400: Readonly<Record<string, Places>> = {
     desconto: null,
     valor_pago: '160-172',
     credito_em: '173-178',
+    abatimento: null,
+    outros_creditos: null,
+    motivos: '241-380',
   },
-  [caixa]: { nosso_numero: '57-73', credito_em: '294-299' },
-  '133': { nosso_numero: '71-82' }, // Cresol
-  '224': { credito_em: null }, // Fibra
-  '237': { nosso_numero: '71-82' }, // Bradesco
+  [caixa]: { nosso_numero: '57-73', credito_em: '294-299', uso_empresa: '32-56', motivos: '80-82' },
+  '133': { nosso_numero: '71-82', motivos: '319-328' }, // Cresol
+  '224': { credito_em: null, outros_creditos: null, motivos: '378-385' }, // Fibra
+  '237': { nosso_numero: '71-82', motivos: '319-328' }, // Bradesco
   '336': { gerado_em: '125-130' }, // C6
-  '341': { nosso_numero: '63-70' }, // Itaú
-  '399': { credito_em: null }, // HSBC
-  '435': { credito_em: '386-391' }, // Delbank
-  '643': { credito_em: null }, // Pine
-  '712': { nosso_numero: '71-82' }, // Ourinvest
-  [sicredi]: { nosso_numero: '48-62' },
+  '341': { nosso_numero: '63-70', valor_liquido: '254-266', motivos: '378-385' }, // Itaú
+  '399': { credito_em: null, outros_creditos: null, motivos: '302-303' }, // HSBC
+  '435': { credito_em: '386-391', motivos: '319-328' }, // Delbank
+  '643': { credito_em: null, outros_creditos: null, motivos: '378-385' }, // Pine
+  '712': { nosso_numero: '71-82', motivos: '319-328' }, // Ourinvest
+  [sicredi]: { nosso_numero: '48-62', uso_empresa: null, motivos: '319-328' },
   '756': { tarifa: '182-188', credito_em: '176-181' }, // Sicoob
 };
 

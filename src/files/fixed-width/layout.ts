@@ -68,8 +68,11 @@ const shape = z.strictObject({
   records: z.record(z.string(), recordType),
 });
 
-export type FixedLayout = z.output<typeof shape>;
-export type RecordType = z.output<typeof recordType>;
+/** `mayOmit`, for built-in layouts: the stated count may also be lower by this many records. */
+type Check = z.output<typeof check> & { mayOmit?: number };
+
+export type RecordType = Omit<z.output<typeof recordType>, 'checks'> & { checks: Check[] };
+export type FixedLayout = { width: number; records: Record<string, RecordType> };
 export type FixedField = z.output<typeof field>;
 
 /** The fields of all record types, by name. */

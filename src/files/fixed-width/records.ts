@@ -2,6 +2,7 @@ import { cleanText } from '../../platform/columns/read.ts';
 import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
+import { decimalText } from '../../shared/decimal.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
 import { boundsOf, type FixedField, type FixedLayout, fieldsOf, typeOfField } from './layout.ts';
@@ -9,18 +10,12 @@ import { type Fail, type Line, openSequence } from './sequence.ts';
 
 const integerOf = (text: string): bigint | undefined => (/^[-+]?\d+$/.test(text) ? BigInt(text) : undefined);
 
-const withDecimals = (value: bigint, decimals: number): string => {
-  const digits = String(value < 0n ? -value : value).padStart(decimals + 1, '0');
-  const text = decimals === 0 ? digits : `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`;
-  return value < 0n ? `-${text}` : text;
-};
-
 /** Parses the text of a field. Returns undefined if it is not a valid number or date for that field. */
 const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined => {
   if (text === '') return null;
   if (decimals !== undefined) {
     const value = integerOf(text);
-    return value === undefined ? undefined : { kind: 'number', text: withDecimals(value, decimals) };
+    return value === undefined ? undefined : { kind: 'number', text: decimalText(value, decimals) };
   }
   if (date === undefined) return { kind: 'text', text: cleanText(text) };
   // Banks write nines or eights for a bill that is due on sight.
@@ -51,10 +46,11 @@ const openChecks = (layout: FixedLayout, fail: Fail, ignoreTotals = false) => {
       const written = text.slice(...boundsOf(tally.at)).trim();
       const stated = integerOf(written);
       const what = sum === undefined ? 'count of records' : `sum of ${sum}`;
-      const shown = (value: bigint): string => withDecimals(value, fields.get(sum ?? '')?.decimals ?? 0);
+      const shown = (value: bigint): string => decimalText(value, fields.get(sum ?? '')?.decimals ?? 0);
       const problem = `the ${what} at ${tally.at} is ${stated === undefined ? quoted(written) : shown(stated)}, but the records give ${shown(tally.value)}`;
 
-      if (stated === tally.value) passed.add(`the ${what} in ${owner} agrees with the records`);
+      const agrees = stated === tally.value || stated === tally.value - BigInt(tally.mayOmit ?? 0);
+      if (agrees) passed.add(`the ${what} in ${owner} agrees with the records`);
       else if (ignoreTotals) passed.add(`the ${what} in ${owner} DISAGREES with the records`);
       else fail(line, `${problem}; get the file again, correct the layout, or load it with --ignore-totals`);
     }
@@ -111,6 +107,16 @@ const openRows = (header: readonly string[], fail: Fail) => {
   return { add, flush };
 };
 
+type FixedWidthOptions = RecordOptions & {
+  /** The error message for a line of no known type. */
+  readonly unknownRecord?: string;
+  /** Called for each record, also for those that give no row. */
+  readonly onRecord?: (record: Line) => void;
+};
+
+const unknownRecordAdvice =
+  'the line is of no record type in the layout; add its type, with the role skip if it is not needed';
+
 /**
  * Opens a fixed-width file as a table with one column for each field of its layout.
  * @throws FileError while the batches are read, if a line is of no known type, a record is missing, or a trailer disagrees
@@ -118,9 +124,8 @@ const openRows = (header: readonly string[], fail: Fail) => {
 export const openFixedWidth = (
   source: Source,
   layout: FixedLayout,
-  { encoding, ignoreTotals }: RecordOptions,
-  unknownRecord = 'the line is of no record type in the layout; add its type, with the role skip if it is not needed',
-): Records & { readonly hasRead: (type: string) => boolean } => {
+  { encoding, ignoreTotals, unknownRecord = unknownRecordAdvice, onRecord }: FixedWidthOptions,
+): Records => {
   const fail: Fail = (line, problem) => {
     throw new FileError('damaged', { name: source.name, line }, problem);
   };
@@ -133,7 +138,6 @@ export const openFixedWidth = (
   }));
   const [checks, rows] = [openChecks(layout, fail, ignoreTotals), openRows(header, fail)];
   const sequence = openSequence(layout, fail);
-  const seen = new Set<string>();
   let line = 0;
   let last: string | undefined;
   let isPadded = false;
@@ -170,8 +174,9 @@ export const openFixedWidth = (
         line,
         `the line ends after ${text.length} of ${layout.width} characters, unlike those above; get the file again`,
       );
+
     last = found.name;
-    seen.add(last);
+    onRecord?.(record);
     checks.add(record);
     sequence.add(record);
     return rows.add(record);
@@ -198,7 +203,6 @@ export const openFixedWidth = (
     header,
     types: [...fieldsOf(layout).values()].map(typeOfField),
     batches,
-    hasRead: (type) => seen.has(type),
     facts: () => ({ format: 'fixed-width', encoding: decoder.encoding, notes: checks.notes() }),
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
   };

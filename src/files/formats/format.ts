@@ -1,4 +1,5 @@
 import type { Source } from '../../platform/io/source.ts';
+import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 
 /** The information from which a file's format is detected. */
@@ -6,6 +7,8 @@ export type FileStart = {
   readonly name: string;
   /** The first 200 bytes, as Latin-1 text. */
   readonly start: string;
+  /** The file's first chunk. */
+  readonly head: Buffer;
 };
 
 /**
@@ -23,7 +26,7 @@ export type FileFormat = {
   /** The extensions of the files that are picked up when a folder is loaded. */
   readonly extensions?: readonly string[];
   /** Opens a file of a format whose column types are inferred from its cells. @throws FileError */
-  readonly open?: (source: Source, options: RecordOptions) => Promise<Records>;
+  readonly open?: (source: Source, options: RecordOptions & LayoutOptions) => Promise<Records>;
   /** Returns the SQL relation of a local file, for a typed format that DuckDB reads directly. */
   readonly relation?: (path: string) => string;
   /**

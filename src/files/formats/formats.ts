@@ -5,7 +5,7 @@ import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { cnab } from './cnab.ts';
 import { csv } from './csv.ts';
-import type { FileFormat } from './format.ts';
+import type { FileFormat, FileStart } from './format.ts';
 import { json } from './json.ts';
 import { ndjson } from './ndjson.ts';
 import { ofx } from './ofx.ts';
@@ -17,6 +17,11 @@ const refused = (start: RegExp, label: string): FileFormat => ({
   label,
   matches: (file) => start.test(file.start),
 });
+
+/** Web systems export HTML tables under the name `.xls`, often as a fragment that starts with any tag. */
+const isMarkup = ({ start, head }: FileStart): boolean =>
+  /^(\xef\xbb\xbf)?\s*<(\?xml|!doctype|html|[a-z][\w:.-]*( xmlns|>\s*<))/i.test(start) ||
+  (/^(\xef\xbb\xbf)?\s*</.test(start) && /<table/i.test(head.toString('latin1')));
 
 /** The known formats in detection order: the first match wins. Any other file is read as CSV. */
 const formats: readonly FileFormat[] = [
@@ -39,10 +44,7 @@ const formats: readonly FileFormat[] = [
       'load it with the layout that comes with Lastro: --recipe node_modules/lastro/examples/load/cotahist.yaml',
     takesLayout: true,
   },
-  refused(
-    /^(\xef\xbb\xbf)?\s*<(\?xml|!doctype|html|table|[a-z][\w:.-]*( xmlns|>\s*<))/i,
-    'an HTML or XML document',
-  ),
+  { label: 'an HTML or XML document', matches: isMarkup },
   csv,
 ];
 
@@ -56,7 +58,7 @@ export const secondaryExtensions: readonly string[] = [xls, ofx, cnab].flatMap(
 
 /** The format of a file that begins with these bytes. */
 export const formatOf = (name: string, head: Buffer, among = formats): FileFormat => {
-  const file = { name, start: head.toString('latin1', 0, 200) };
+  const file = { name, head, start: head.toString('latin1', 0, 200) };
   return among.find(({ matches }) => matches(file)) ?? csv;
 };
 

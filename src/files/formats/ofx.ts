@@ -4,10 +4,13 @@ import { cleanText } from '../../platform/columns/read.ts';
 import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
+import { decimalOf } from '../../shared/decimal.ts';
 import { readNumber } from '../../shared/written/number.ts';
+import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Cell, type Row, tableLimits } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
+import { type BalanceCheck, openBalanceCheck } from './ofx-balances.ts';
 
 const accountColumns = { BANKID: 'banco', BRANCHID: 'agencia', ACCTID: 'conta', CURDEF: 'moeda' };
 const transactionColumns = {
@@ -38,41 +41,81 @@ const decoded = (text: string): string =>
       literal ?? entities[name] ?? String.fromCodePoint(Number(`0${code}`)),
   );
 
+/**
+ * The day is kept as the bank wrote it: the time is usually a filler, which another zone would move to another day.
+ * A year such as 0002 stands for no date.
+ */
+const dayOf = (text: string | undefined): string | undefined =>
+  text && !/^0\d{7}/.test(text) ? text.replace(/^(\d{4})(\d\d)(\d\d).*/, '$1-$2-$3') : undefined;
+
+/** OFX allows either decimal mark, so the last mark is the decimal one. */
+const amountOf = (text: string): string | undefined => readNumber(text)?.[/,\d*$/.test(text) ? ',' : '.'];
+
+const centsOf = (text = ''): bigint | undefined => decimalOf(amountOf(text) ?? '', 2);
+
 const cellOf = (tag: string, text: string | undefined): Cell => {
   if (!text) return null;
-  // The day is kept as the bank wrote it: the time is usually a filler, which another zone would move to another day.
-  if (tag === 'DTPOSTED') return text.replace(/^(\d{4})(\d\d)(\d\d).*/, '$1-$2-$3');
+  if (tag === 'DTPOSTED') return dayOf(text) ?? null;
   if (tag !== 'TRNAMT') return { kind: 'text', text };
 
-  // OFX allows either decimal mark, so the last mark is the decimal one.
-  const amount = readNumber(text)?.[/,\d*$/.test(text) ? ',' : '.'];
+  const amount = amountOf(text);
   return amount === undefined ? text : { kind: 'number', text: amount };
 };
 
+/** The values of an aggregate such as STMTTRN, by tag, and the line on which it starts. */
+type Aggregate = { readonly line: number; readonly values: Map<string, string> };
+
+/** Returns a statement's LEDGERBAL, unless it is of a later day, such as that of the download. */
+const closingBalance = (ledger: Aggregate | undefined, lastDay = '') => {
+  const cents = centsOf(ledger?.values.get('BALAMT'));
+  const isOfStatement = dayOf(ledger?.values.get('DTASOF')) === dayOf(lastDay);
+  return ledger && cents !== undefined && isOfStatement ? { line: ledger.line, cents } : undefined;
+};
+
 /** Turns the elements of a file, each a tag with the text after it, into one row per transaction. */
-const openTransactions = (name: string) => {
+const openTransactions = (name: string, balances: BalanceCheck, keepTotals: boolean) => {
   const account = new Map<string, string>();
-  let open: { line: number; values: Map<string, string> } | undefined;
+  let open: Aggregate | undefined;
+  let ledger: Aggregate | undefined;
   let [line, hasStatement, isComplete] = [1, false, false];
+
+  const endTransaction = (): Row[] => {
+    if (!open) return [];
+    const { line, values } = open;
+    open = undefined;
+
+    const labels = [values.get('NAME') ?? '', values.get('MEMO') ?? ''].filter(Boolean);
+    const entry = { line, labels, day: dayOf(values.get('DTPOSTED')), cents: centsOf(values.get('TRNAMT')) };
+    if (balances.add(entry) && !keepTotals) return [];
+
+    return [{ line, cells: Object.keys(columns).map((tag) => cellOf(tag, values.get(tag))) }];
+  };
+
+  const endStatement = (): void => {
+    balances.endStatement(closingBalance(ledger, account.get('DTEND')));
+    account.clear();
+    ledger = undefined;
+  };
 
   const add = (element: string): Row[] => {
     const [, written = '', text = ''] = /^<([^>\s]{1,42})[^>]*>(.*)/s.exec(element) ?? [];
     const tag = written.toUpperCase();
-    const ended = ['STMTTRN', '/STMTTRN', '/BANKTRANLIST', '/OFX'].includes(tag) ? open : undefined;
-    if (ended) open = undefined;
+    const value = (): string => cleanText(decoded(text)).trim();
+    const rows = ['STMTTRN', '/STMTTRN', '/BANKTRANLIST', '/OFX'].includes(tag) ? endTransaction() : [];
 
     if (tag === 'STMTTRN') open = { line, values: new Map(account) };
+    else if (tag === 'LEDGERBAL') ledger = { line, values: new Map() };
     else if (tag === 'OFX' || tag === '/OFX') isComplete = tag === '/OFX';
     else if (tag === 'STMTRS' || tag === 'CCSTMTRS') {
-      account.clear();
+      endStatement();
       hasStatement = true;
-    } else if (tag in (open ? transactionColumns : accountColumns))
-      (open?.values ?? account).set(tag, cleanText(decoded(text)).trim());
+    } else if (open && tag in transactionColumns) open.values.set(tag, value());
+    else if (!open && (tag in accountColumns || tag === 'DTEND')) account.set(tag, value());
+    // AVAILBAL follows with the same tags.
+    else if (ledger && !ledger.values.has(tag)) ledger.values.set(tag, value());
 
     line += element.split('\n').length - 1;
-    return ended
-      ? [{ line: ended.line, cells: Object.keys(columns).map((one) => cellOf(one, ended.values.get(one))) }]
-      : [];
+    return rows;
   };
 
   const end = (): void => {
@@ -83,18 +126,24 @@ const openTransactions = (name: string) => {
         { name },
         'the OFX file has no bank or card statement, and other kinds, such as investments, are not read; export those as .csv or .xlsx',
       );
+
+    endStatement();
   };
   return { add, end };
 };
 
 const tagStart = /(?=<\/?[a-z][\w.]{0,40}(?: xmlns[^<>]{0,200})?\s?\/?>)/i;
 
-const openOfx = async (source: Source, { encoding }: RecordOptions): Promise<Records> => {
+const openOfx = async (
+  source: Source,
+  { encoding, keepTotals = false }: RecordOptions & LayoutOptions,
+): Promise<Records> => {
   // The encoding is detected, because banks often declare one and write another.
   const decoder = openDecoder(source.name, encoding);
+  const balances = openBalanceCheck();
 
   async function* read(): AsyncGenerator<Row[]> {
-    const { add, end } = openTransactions(source.name);
+    const { add, end } = openTransactions(source.name, balances, keepTotals);
     let rest = '';
     for await (const chunk of chunksOf(source)) {
       const elements = (rest + decoder.write(chunk)).split(tagStart);
@@ -120,7 +169,10 @@ const openOfx = async (source: Source, { encoding }: RecordOptions): Promise<Rec
       title === 'data' ? 'date' : title === 'valor' ? 'decimal(18,2)' : 'string',
     ),
     batches,
-    facts: () => ({ format: 'ofx', encoding: decoder.encoding }),
+    facts: () => {
+      const notes = balances.notes(keepTotals);
+      return { format: 'ofx', encoding: decoder.encoding, ...(notes.length > 0 && { notes }) };
+    },
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
   };
 };

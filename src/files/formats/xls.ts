@@ -37,7 +37,7 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
   const file = await readWhole(source, options.maxWorkbookBytes ?? tableLimits.xlsBytes);
 
   try {
-    const stream = readStream(file, 'workbook');
+    const stream = readStream(file, 'workbook') ?? readStream(file, 'book');
     const workbook = stream && readGlobals(stream);
     if (!workbook)
       throw new FileError(

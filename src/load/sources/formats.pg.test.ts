@@ -30,6 +30,13 @@ it('an upload may be an .xls workbook', async () => {
   expect((await readTable({ name: 'the file', bytes })).rows).toHaveLength(2);
 });
 
+it('an .xls workbook whose stream is named BOOK is read', async () => {
+  const bytes = await bytesOf('test/fixtures/files/sql/carteira.xls');
+  bytes.write('BOOK\0\0\0\0', bytes.indexOf('Workbook', 0, 'utf16le'), 'utf16le');
+
+  expect((await readTable({ name: 'the file', bytes })).rows).toHaveLength(2);
+});
+
 it('a COTAHIST file loads with the recipe that its refusal names', async () => {
   const quote = `${'012026030502ABCD4'.padEnd(56)}${'4150'.padStart(13, '0').padEnd(189, '0')}`;
   const lines = ['00COTAHIST.2026', quote, '99COTAHIST.2026'].map((line) => `${line.padEnd(245)}\r\n`);
@@ -144,6 +151,18 @@ describe('CNAB returns', () => {
   it("a CNAB 400 file is read with its bank's positions", async () => {
     expect(await select('nosso_numero, vencimento, valor', 'c.ret', cnab400('237', '000003'))).toEqual([
       ['00000000041P', '2026-03-05', '1250.50'],
+    ]);
+  });
+
+  it('a table with the columns of release 0.5.0 gains the newer ones, also from a bank that lacks some', async () => {
+    const released = 'banco,movimento,nosso_numero,documento,valor,tarifa,valor_pago';
+    await t.load(await t.file('old.csv', `${released}\n001,06,0001,A,1.5,0.5,1.5\n`), 'f.released');
+    const inter = cnab400('077', '000003').replace('050326', '      ');
+
+    await t.load(await t.file('inter.ret', inter.replace('0000000125050', ' '.repeat(13))), 'f.released');
+    expect(await t.rows('SELECT banco, uso_empresa, motivos FROM f.released ORDER BY 1')).toEqual([
+      ['001', null, null],
+      ['077', null, null],
     ]);
   });
 
