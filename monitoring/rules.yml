@@ -66,6 +66,14 @@ groups:
           summary: O banco de dados não responde
           description: Nada é aceito nem decidido até ele voltar; nada do que foi aceito se perde.
           runbook: docs/runbooks/database-away.md
+      - alert: CommitsBlocked
+        expr: max(lastro_database_commit_wait_seconds) > 10
+        for: 10s
+        labels: { type: infrastructure, severity: critical }
+        annotations:
+          summary: O banco de dados não confirma gravações
+          description: Ele espera por um backup ou uma réplica que não responde. Ordens novas ficam sem resposta.
+          runbook: docs/runbooks/commits-blocked.md
       - alert: DiskNearlyFull
         expr: min by (service) (lastro_disk_free_bytes / lastro_disk_size_bytes) < 0.1
         for: 15s

@@ -6,8 +6,10 @@ CREATE ROLE lastro LOGIN REPLICATION PASSWORD :'owner_password';
 CREATE ROLE lastro_desk LOGIN PASSWORD :'desk_password';
 CREATE DATABASE lastro OWNER lastro;
 
--- With these rights, `lastro backup` makes orders wait until their WAL is stored.
 \connect lastro
 GRANT pg_monitor TO lastro;
-GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO lastro;
-GRANT EXECUTE ON FUNCTION pg_reload_conf() TO lastro;
+
+-- With these two rights, the API and the worker make orders wait until `lastro backup` has stored their WAL, and lift
+-- that wait if it stops. The owner's commands only lift it.
+GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO lastro, lastro_desk;
+GRANT EXECUTE ON FUNCTION pg_reload_conf() TO lastro, lastro_desk;

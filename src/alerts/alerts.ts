@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { configuredServiceNow } from '../platform/jobs/incidents.ts';
 import { holderName } from '../platform/ledger/leases.ts';
@@ -55,7 +56,11 @@ export const sendDepsOf = ({
   serviceNow: configuredServiceNow(config),
 });
 
-type AlertsDeps = Pick<WatchDeps, 'db' | 'jobs' | 'log' | 'clock' | 'metrics' | 'service'> & Sending;
+type AlertsDeps = Pick<WatchDeps, 'db' | 'jobs' | 'log' | 'clock' | 'metrics' | 'service'> &
+  Sending & {
+    /** The connection that evaluates and notifies: see `openProbe`. */
+    readonly probe: Pool;
+  };
 
 export type OpenAlerts = Awaited<ReturnType<typeof openAlerts>>;
 
@@ -80,6 +85,7 @@ export const openAlerts = async (deps: AlertsDeps) => {
   const watch = openWatch({
     ...deps,
     ...deliver,
+    db: deps.probe,
     rules,
     routes,
     firewall,

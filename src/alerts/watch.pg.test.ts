@@ -63,7 +63,7 @@ type Process = Watch & { breaker: Gauge<'partner'>; running: Gauge<'part'>; end:
 const startProcess = (instance: string, url = database.url, changes: Partial<WatchDeps> = {}): Process => {
   const db = openPool({ url, max: 3 });
   const metrics = openMetrics('test');
-  const stopWatching = watchDatabase({ metrics, db, log: silentLog() });
+  const stopWatching = watchDatabase({ metrics, db, probe: db, log: silentLog() });
   const gauge = <Label extends string>(name: string, label: Label): Gauge<Label> =>
     new Gauge({ name, help: name, labelNames: [label], registers: [metrics] });
   const watch = openWatch({
@@ -88,7 +88,7 @@ const startProcess = (instance: string, url = database.url, changes: Partial<Wat
     breaker: gauge('lastro_partner_breaker_state', 'partner'),
     running: gauge('lastro_running', 'part'),
     end: async () => {
-      await stopWatching();
+      stopWatching();
       await db.end();
     },
   };

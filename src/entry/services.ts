@@ -30,7 +30,7 @@ import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.t
 import { type Metrics, openMetrics } from '../platform/metrics.ts';
 import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { checkWritable } from '../platform/postgres/connection.ts';
-import { watchDatabase } from '../platform/postgres/database-metrics.ts';
+import { openProbe, watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 import { personIdsFromKeys } from '../platform/privacy/person-ids.ts';
 import { publicUrl } from '../platform/public-url.ts';
@@ -120,7 +120,9 @@ export const openParts = async (
     statementSeconds: works ? 600 : 60,
   });
   opening.defer(() => db.end());
-  opening.defer(watchDatabase({ db, metrics, log, service }));
+  const probe = openProbe(databaseUrl, service);
+  opening.defer(() => probe.end());
+  opening.defer(watchDatabase({ db, probe, metrics, log }));
   registerWalMetrics({ db, metrics, log });
   watchDisk(metrics, config.LASTRO_HOME);
   const { now: clock, close: closeClock } = await openDatabaseClock(db);
@@ -181,6 +183,7 @@ export const openParts = async (
     config,
     env: process.env,
     db,
+    probe,
     jobs,
     log,
     clock,

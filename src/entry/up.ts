@@ -63,7 +63,7 @@ export const up = async ({
   starting.defer(async () => (await box?.catch(() => undefined))?.stop());
   // Avoid an unhandled rejection: these errors are thrown when awaited below, after any from PostgreSQL.
   Promise.all([code, box]).catch(() => {});
-  const postgres = await openCommandPostgres(config, stderr);
+  const postgres = await openCommandPostgres(config, stderr, undefined, { isService: true });
   starting.defer(postgres.close);
   // This pool was needed only for the schema upgrade. The services open their own.
   await postgres.pool.end();

@@ -34,8 +34,8 @@ export const connectionBudget = (
 ): ConnectionBudget => {
   const limit = api && worker ? 2 * DATABASE_POOL : DATABASE_POOL;
   const isService = api || worker;
-  // Connections outside the pools: the WAL supervisor, the health probe, the listener for urgent jobs, and
-  // the check of the region's lease.
+  // Connections outside the pools: the WAL supervisor, the probe (health and alerts), the listener for urgent jobs,
+  // and the check of the region's lease.
   const single = 1 + Number(isService) + Number(worker) + (isService && REGION_LEASE ? 2 : 0);
   const jobs = worker ? between(2, 6, limit / 4) : api ? between(1, 2, limit / 8) : commandJobConnections;
   const consorcio = api && CONSORCIO_URL === undefined ? between(1, 4, limit / 10) : 0;

@@ -27,7 +27,7 @@ let env: NodeJS.ProcessEnv;
 beforeAll(async () => {
   ({ root, store, server } = await openBackedUp(opened));
   env = { LASTRO_HOME: server.home, BACKUP_STORE: store.url };
-  opened.defer(superviseWal({ url: server.url, timeoutSeconds: 1, notice: () => {} }).close);
+  opened.defer(superviseWal({ url: server.url, timeoutSeconds: 1, isService: true, notice: () => {} }).close);
 });
 afterAll(() => opened.disposeAsync());
 

@@ -9,4 +9,5 @@ export {
 export { enterRegion, openRegion } from './region/enter.ts';
 export { registerStandbyMetrics, setRegionActiveMetric } from './region/metrics.ts';
 export { registerWalMetrics } from './wal/metrics.ts';
-export { superviseWal } from './wal/supervisor.ts';
+export { grantWalRights, missingWalGrants } from './wal/rights.ts';
+export { liftUnsupervisedWait, readWalState, superviseWal } from './wal/supervisor.ts';

@@ -53,7 +53,7 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   opened.defer(proxy.close);
   // A generous timeout for busy machines, because this test needs commits to keep waiting for the WAL
   // receiver.
-  const supervisor = superviseWal({ url: proxy.url, timeoutSeconds: 60, notice: () => {} });
+  const supervisor = superviseWal({ url: proxy.url, timeoutSeconds: 60, isService: true, notice: () => {} });
   opened.defer(supervisor.close);
   const pool = openPool({ url: proxy.url });
   const desk = await openDesk({ database: { pool, url: proxy.url, drop: () => pool.end() } });

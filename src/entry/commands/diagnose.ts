@@ -15,6 +15,7 @@ import { requireSetting, usesSandbox } from '../../platform/real-systems.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 import { checkTableReaders } from '../diagnose-lake.ts';
+import { checkBackup } from '../doctor/backup-check.ts';
 import { configFileChecks } from '../doctor/config-files.ts';
 import { connectionChecks } from '../doctor/connection-checks.ts';
 import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
@@ -103,6 +104,7 @@ const checksFor = (config: Config): Partial<Record<Group, Checks>> & { data: Che
       'table readers': () => checkTableReaders(config),
       mandates: () => checkMandates(config),
       orders: () => checkOrders(config),
+      backup: () => checkBackup(config),
     },
     reachable: {
       database: () => checkDatabase(config),

@@ -33,7 +33,7 @@ export type CommandPostgres = {
 /**
  * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
  * necessary. Then runs `prepare` or, by default, upgrades or checks the schema according to
- * `MIGRATE_AT_START`.
+ * `MIGRATE_AT_START`. `isService` is true for the API and the worker.
  * @throws ExpectedError if the database cannot be reached or started, has an incompatible version, has been
  * lost (unless `mayBeEmpty`), or has not been created (if `mustExist`)
  */
@@ -41,7 +41,7 @@ export const openCommandPostgres = async (
   config: Config,
   stderr: Writable,
   prepare?: (pool: Pool) => Promise<void>,
-  { mayBeEmpty = false, mustExist = false } = {},
+  { mayBeEmpty = false, mustExist = false, isService = false } = {},
 ): Promise<CommandPostgres> => {
   const notice = (line: string): void => void stderr.write(`lastro: ${line}\n`);
   if (!config.DATABASE_URL && !mayBeEmpty)
@@ -59,6 +59,7 @@ export const openCommandPostgres = async (
   const supervisor = superviseWal({
     url: server.url,
     notice,
+    isService,
     region,
     timeoutSeconds: config.BACKUP_PATIENCE_SECONDS,
   });

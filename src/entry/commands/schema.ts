@@ -6,11 +6,12 @@ import { table } from '../../platform/cli/table.ts';
 import { openJobs } from '../../platform/jobs/open-jobs.ts';
 import { openLog } from '../../platform/log.ts';
 import { schemaStatus } from '../../platform/postgres/migrations.ts';
-import { transaction } from '../../platform/postgres/pool.ts';
+import { addressOf, transaction } from '../../platform/postgres/pool.ts';
 import { checkRightsToInstall } from '../../platform/postgres/requirements.ts';
 import { schemaOfTables } from '../../platform/postgres/table-schema.ts';
 import { type RollbackTarget, rollbackTargets } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { upgradeDatabase } from '../../platform/postgres/upgrade/upgrade.ts';
+import { grantWalRights, liftUnsupervisedWait } from '../../recovery/recovery.ts';
 import { allQueues } from '../queues.ts';
 import { openCommandPostgres } from './postgres.ts';
 
@@ -42,7 +43,10 @@ Examples:
   schema
     .command('upgrade')
     .description('upgrade the database to this version')
-    .option('--grant-to <role>', 'let this role read and write the tables, but not alter them')
+    .option(
+      '--grant-to <role>',
+      'let this role use the tables without altering them, and set and lift the wait for lastro backup',
+    )
     .option('--no-copy', 'do not back up the embedded database first')
     .option(...jsonOption)
     .action((options: UpgradeOptions) => upgrade(context, options));
@@ -86,10 +90,15 @@ const allowRollback = async (context: CliContext, { to, json }: RollbackOptions)
 };
 
 const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOptions): Promise<void> => {
+  const progress = (line: string): void => void context.stderr.write(`lastro: ${line}\n`);
   let applied: string[] = [];
   const postgres = await openCommandPostgres(context.config(), context.stderr, async (pool) => {
     await checkRightsToInstall(pool);
-    const progress = (line: string): void => void context.stderr.write(`lastro: ${line}\n`);
+    // In the embedded database every process is a superuser, and can lift the wait.
+    if (context.config().DATABASE_URL && (await liftUnsupervisedWait(addressOf(pool))))
+      progress(
+        'orders do not wait for lastro backup until an API or worker that can lift the wait is running',
+      );
     applied = await upgradeDatabase(pool, { config: context.config(), progress, requested: true, copy });
   });
   try {
@@ -101,8 +110,14 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
       const schema = await schemaOfTables(postgres.pool);
       await grant(postgres.pool, schema, grantTo);
       if (schema !== 'public')
-        context.stderr.write(
-          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/reference/connections.md#postgresql\n`,
+        progress(
+          `the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/reference/connections.md#postgresql`,
+        );
+
+      const missing = await grantWalRights(postgres.pool, grantTo);
+      if (missing.length > 0)
+        progress(
+          `orders will have no second copy in lastro backup until a superuser runs in this database: ${missing.join(' ')}`,
         );
     }
   } finally {

@@ -28,7 +28,7 @@ const run = async (
   closing.defer(standby.close);
   closing.defer((await enterRegion(config, { signal, notice, onStandby: standby.onStandby })).close);
   standby.onActive();
-  const postgres = await openCommandPostgres(config, stderr);
+  const postgres = await openCommandPostgres(config, stderr, undefined, { isService: true });
   closing.defer(postgres.close);
   // This pool was needed only for the schema upgrade. The service opens its own.
   await postgres.pool.end();

@@ -51,6 +51,8 @@ export type ConnectionLimits = {
   idleCheckMs?: number;
   /** Keeps the database's time zone instead of setting UTC. For databases that are not Lastro's own. */
   keepTimeZone?: boolean;
+  /** Commits do not wait for the WAL receiver or a standby, so a failover may lose them. */
+  commitsLocally?: boolean;
 };
 
 /**
@@ -60,7 +62,7 @@ export type ConnectionLimits = {
  */
 export const connectionOptions = (
   url: string,
-  { statementSeconds, idleCheckMs, keepTimeZone }: ConnectionLimits = {},
+  { statementSeconds, idleCheckMs, keepTimeZone, commitsLocally }: ConnectionLimits = {},
 ): pg.PoolConfig => {
   const address = parseIntoClientConfig(url);
   const { searchParams } = new URL(url);
@@ -84,6 +86,7 @@ export const connectionOptions = (
         keepTimeZone ? null : 'UTC',
       ]);
       if (rows[0]?.read_only) throw readOnlyError();
+      if (commitsLocally) await client.query('SET synchronous_commit = local');
     },
   };
 };

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
 import { Gauge } from 'prom-client';
-import { addressOf, openPool } from './pool.ts';
+import { openPool } from './pool.ts';
 import { type GaugeDeps, queriedGauge } from './queried-gauge.ts';
 
 /** Timeout of the database liveness probe. */
@@ -19,18 +19,28 @@ const isReachable = (pool: pg.Pool): Promise<boolean> => {
 };
 
 /**
+ * Opens the connection of the liveness probe and the alerts. It works while the main pool is busy, and while other
+ * commits are blocked on a replica. `lastro status` counts processes by its name.
+ */
+export const openProbe = (url: string, service = ''): pg.Pool =>
+  openPool({
+    url,
+    max: 1,
+    min: 1,
+    name: `lastro-probe ${service}`.trim(),
+    statementSeconds: 60,
+    commitsLocally: true,
+  });
+
+/**
  * Registers gauges for database reachability and the process's connections. Returns a function that stops the
  * sampling.
  */
 export const watchDatabase = (
-  deps: GaugeDeps & { readonly db: pg.Pool; readonly service?: string },
-): (() => Promise<void>) => {
-  const { db: pool, metrics } = deps;
+  deps: GaugeDeps & { readonly db: pg.Pool; readonly probe: pg.Pool },
+): (() => void) => {
+  const { db: pool, probe, metrics } = deps;
   const registers = [metrics];
-  // The liveness probe has its own connection, because those of the main pool may all be busy. `lastro
-  // status` counts processes by this connection's name.
-  const name = `lastro-probe ${deps.service ?? ''}`.trim();
-  const probe = openPool({ url: addressOf(pool), max: 1, min: 1, name });
   const waiting = new Array<number>(waits.samples).fill(0);
   const timer = setInterval(() => {
     waiting.push(pool.waitingCount);
@@ -65,13 +75,19 @@ export const watchDatabase = (
     `SELECT coalesce(max(extract(epoch FROM now() - xact_start)), 0)::float AS value
      FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND datname = current_database()`,
   );
+  queriedGauge(
+    { ...deps, db: probe },
+    {
+      name: 'lastro_database_commit_wait_seconds',
+      help: 'Age of the oldest statement whose commit is waiting for `lastro backup` or a synchronous standby.',
+    },
+    `SELECT coalesce(max(extract(epoch FROM now() - query_start)), 0)::float AS value
+     FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND datname = current_database()`,
+  );
   new Gauge({
     name: 'lastro_database_connections_limit',
     help: 'Max database connections for the requests and jobs of this process: their share of DATABASE_POOL.',
     registers,
   }).set(pool.options.max ?? 10);
-  return async () => {
-    clearInterval(timer);
-    await probe.end();
-  };
+  return () => clearInterval(timer);
 };

@@ -14,7 +14,7 @@ it('the supervisor does not query the WAL position if there is no WAL receiver, 
       BEGIN PERFORM nextval('wal_calls'); RAISE 'wal_level must be set to ''logical''' USING ERRCODE = '55000'; END $$;
     CREATE FUNCTION public.pg_try_advisory_lock(bigint) RETURNS boolean LANGUAGE sql AS $$ SELECT nextval('polls') < 0 $$`);
   const aurora = `${url}?options=-c%20search_path%3Dpublic,pg_catalog`;
-  const supervisor = superviseWal({ url: aurora, timeoutSeconds: 5, notice: () => {} });
+  const supervisor = superviseWal({ url: aurora, timeoutSeconds: 5, isService: true, notice: () => {} });
   const wasCalled = async (sequence: string): Promise<boolean> =>
     (await pool.query(`SELECT is_called FROM ${sequence}`)).rows[0].is_called;
   await eventually('a poll', async () => (await wasCalled('polls')) || undefined);

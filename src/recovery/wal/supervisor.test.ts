@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { openSyncPolicy, type ReceiverState, type Step } from './supervisor.ts';
 
-const near: ReceiverState = { waits: false, connected: true, behindBytes: 100, stored: '0/100' };
+const near: ReceiverState = { waits: false, connected: true, behindBytes: 0, stored: '0/100' };
 const gone: ReceiverState = { waits: true, connected: false, behindBytes: null, stored: null };
 
 /**
@@ -20,6 +20,12 @@ describe('the synchronous commit policy', () => {
     expect(judged([{ ...near, behindBytes: 1e9 }, near])).toEqual([undefined, 'wait']);
   });
 
+  it('makes commits wait for a receiver that follows a busy database, but not for one that has confirmed nothing', () => {
+    const busy = { ...near, behindBytes: 100 };
+    expect(judged(times(3, busy))).toEqual([undefined, undefined, undefined]);
+    expect(judged([busy, { ...busy, stored: '0/200' }])).toEqual([undefined, 'wait']);
+  });
+
   it('never makes commits wait if there is no receiver', () => {
     expect(judged(times(9, { ...gone, waits: false, connected: null }))).toEqual(Array(9).fill(undefined));
   });
@@ -30,7 +36,9 @@ describe('the synchronous commit policy', () => {
   });
 
   it('commits keep waiting for a slow WAL receiver that makes progress', () => {
-    const steps = judged(times(20, near).map((one, at) => ({ ...one, waits: true, stored: `0/${at >> 2}` })));
+    const steps = judged(
+      times(20, near).map((one, at) => ({ ...one, waits: true, behindBytes: 100, stored: `0/${at >> 2}` })),
+    );
     expect(steps.every((step) => step === undefined)).toBe(true);
   });
 
@@ -40,7 +48,7 @@ describe('the synchronous commit policy', () => {
   });
 
   it('commits stop waiting for a connected but stalled WAL receiver, and do not wait for it again for a minute', () => {
-    const slow = { ...near, waits: true };
+    const slow = { ...near, waits: true, behindBytes: 100 };
     const steps = judged([...times(6, slow), ...times(70, near)]);
     expect(steps.indexOf('go on')).toBe(5);
     expect(steps.indexOf('wait')).toBe(65);

@@ -1,9 +1,13 @@
-import { openPool, prepared } from '../../platform/postgres/pool.ts';
+import { type Db, openPool, prepared } from '../../platform/postgres/pool.ts';
 import { isWalCopied, receiverName } from '../../platform/postgres/wal-copy.ts';
-import { codeOf } from '../../shared/errors.ts';
+import { skipRepeatedLines } from '../../shared/repeated-lines.ts';
 import { type Region, renewLease } from '../region/records.ts';
+import { hasWalRightsSql } from './rights.ts';
 
-/** Advisory lock key. Only the process that holds the lock changes the server's settings. */
+/**
+ * Advisory lock key. Only its holder changes the server's settings. One API or worker that has the rights holds it
+ * for as long as it runs, so a free lock means that no such process is running.
+ */
 const supervisorKey = 5_278_000_011;
 
 const pollIntervalMs = 1_000;
@@ -19,9 +23,9 @@ export type ReceiverState = {
   readonly waits: boolean;
   /** Whether the receiver is connected; null if there has never been one. */
   readonly connected: boolean | null;
-  /** Bytes of WAL written but not yet stored; null if the receiver is not streaming. */
+  /** Bytes of WAL written but not yet stored; null if the receiver is not connected. */
   readonly behindBytes: number | null;
-  /** The WAL position that the receiver has confirmed as stored. */
+  /** The WAL position that the receiver has confirmed as stored; null if it is not connected. */
   readonly stored: string | null;
 };
 
@@ -38,14 +42,20 @@ export const openSyncPolicy = (timeoutSeconds: number): ((now: ReceiverState, at
   let lastStored: string | null = null;
   let distrustedUntil = Number.NEGATIVE_INFINITY;
   return ({ waits, connected, behindBytes, stored }, at) => {
-    const isNear = connected === true && behindBytes !== null && behindBytes <= nearBytes;
-    if (!waits) return isNear && at >= distrustedUntil ? 'wait' : undefined;
-    const isHealthy = behindBytes !== null && (behindBytes === 0 || stored !== lastStored);
+    // A new slot has a position before the receiver has confirmed anything, so only movement proves that it works.
+    const hasAdvanced = stored !== null && lastStored !== null && stored !== lastStored;
+    const isHealthy = behindBytes === 0 || hasAdvanced;
     lastStored = stored;
+
+    if (!waits) {
+      healthyAt = undefined;
+      const isNear = isHealthy && behindBytes !== null && behindBytes <= nearBytes;
+      return isNear && at >= distrustedUntil ? 'wait' : undefined;
+    }
+
     if (isHealthy || healthyAt === undefined) healthyAt = at;
     if (at - healthyAt < timeoutSeconds) return undefined;
     if (connected) distrustedUntil = at + 60;
-    healthyAt = undefined;
     return 'go on';
   };
 };
@@ -54,6 +64,11 @@ export type SuperviseWal = {
   readonly url: string;
   readonly timeoutSeconds: number;
   readonly notice: (line: string) => void;
+  /**
+   * True in an API or worker. Any other process may lift the wait but never sets it, because it would not be there
+   * to lift it later.
+   */
+  readonly isService: boolean;
   /**
    * Set if there are standby regions. The active region's lease then records whether every acknowledged order
    * is also in the backup store.
@@ -64,56 +79,66 @@ export type SuperviseWal = {
 /**
  * Makes commits wait for the WAL receiver (`lastro backup`) while it keeps up, and stops waiting when it
  * fails, so that a lost backup does not stop the desk. Every process runs this on a dedicated connection,
- * because all others may be blocked on the receiver.
+ * because all others may be blocked on the receiver. Rights that are granted later take effect without a restart.
  */
 export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promise<void> } => {
-  const { url, notice, timeoutSeconds, region } = deps;
+  const { url, notice, timeoutSeconds, isService, region } = deps;
   const db = openPool({ url, max: 1, name: 'lastro-wal', statementSeconds: 10 });
-  const decide = openSyncPolicy(timeoutSeconds);
+  const noticeOnce = skipRepeatedLines(notice);
+  let decide = openSyncPolicy(timeoutSeconds);
+  /** The region lease's `alone` flag: orders may be accepted before they are backed up. */
   let isAlone = true;
-  const poll = async (): Promise<void> => {
-    const { rows } = await db.query<ReceiverState & { mine: boolean }>(
-      receiverStateSql([supervisorKey, receiverName]),
+
+  const lift = async (): Promise<void> => {
+    // Record it in the active region's lease first. Otherwise another region could take over without the orders
+    // acknowledged here.
+    if (region && !(await renewLease(region, { alone: true }))) return;
+    isAlone = true;
+
+    await waitFor(db, '');
+    notice(
+      `the WAL receiver did not respond for ${timeoutSeconds} s, so orders are accepted without a second copy; check lastro backup`,
     );
-    const now = rows[0];
-    if (!now?.mine) {
-      // Another process holds the advisory lock and may change the region lease, so assume that the
-      // lease's `alone` flag is set: orders are being accepted before they are backed up.
+  };
+
+  const poll = async (): Promise<void> => {
+    const state = await readWalState(db);
+    if (state.hasOwnStandbys) return;
+
+    const step = decide(state, performance.now() / 1_000);
+    if (!state.hasRights) {
+      if (isService ? state.waits || state.connected : step === 'go on') noticeOnce(withoutRights(state));
+      return;
+    }
+    if (!isService) return step === 'go on' ? whileUnsupervised(db, lift) : undefined;
+
+    if (!(await tryLock(db))) {
+      // The lock's holder may change the region lease, so assume that the flag is set.
       isAlone = true;
       return;
     }
-    if (region && isAlone && now.waits && (await isWalCopied(db, 1_000)))
+    if (region && isAlone && state.waits && (await isWalCopied(db, 1_000)))
       isAlone = !(await renewLease(region, { alone: false }));
-    const step = decide(now, performance.now() / 1_000);
-    if (step === undefined) return;
-    if (region && step === 'go on') {
-      // Before commits stop waiting for the WAL receiver, record in the active region's lease that orders may
-      // be missing from the backup store. Otherwise another region could take over without the orders
-      // acknowledged here.
-      if (!(await renewLease(region, { alone: true }))) return;
-      isAlone = true;
+
+    if (step === 'go on') await lift();
+    if (step === 'wait') {
+      await waitFor(db, receiverName);
+      notice('orders are now acknowledged only after their WAL is in the backup store');
     }
-    // ALTER SYSTEM takes no parameters. It writes no WAL, so it does not itself wait for the receiver.
-    await db.query(`ALTER SYSTEM SET synchronous_standby_names = '${step === 'wait' ? receiverName : ''}'`);
-    await db.query('SELECT pg_reload_conf()');
-    notice(
-      step === 'wait'
-        ? 'orders are now acknowledged only after their WAL is in the backup store'
-        : `the WAL receiver did not respond for ${timeoutSeconds} s, so orders are accepted without a second copy; check lastro backup`,
-    );
   };
-  let polling = Promise.resolve();
+
+  let polling: Promise<void> | undefined;
   const timer = setInterval(() => {
-    polling = polling.then(poll).catch((error: unknown) => {
-      // Only a permission error ends supervision. Other errors, such as an outage, are retried at the next
-      // poll.
-      if (codeOf(error) !== '42501') return;
-      clearInterval(timer);
-      notice(
-        'orders do not wait for WAL replication, because the database role may not enable it; see docs/operations/recovery.md',
-      );
-    });
+    polling ??= poll()
+      .catch(() => {
+        // After a database outage, the receiver gets the whole timeout to reconnect.
+        decide = openSyncPolicy(timeoutSeconds);
+      })
+      .finally(() => {
+        polling = undefined;
+      });
   }, pollIntervalMs);
+
   return {
     close: async () => {
       clearInterval(timer);
@@ -123,19 +148,77 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
   };
 };
 
+const withoutRights = ({ waits }: ReceiverState): string =>
+  waits
+    ? 'orders wait for lastro backup, and this database role may not lift the wait if the backup stops; `lastro doctor` prints the missing grants'
+    : 'orders have no second copy: this database role may not make them wait for lastro backup; `lastro doctor` prints the missing grants';
+
 /**
- * Queries the WAL receiver's state, and tries to take the advisory lock unless the operator has configured
- * other synchronous standbys. The WAL position is read only if a receiver is connected, because Aurora
- * rejects that call unless logical replication is on.
+ * Lifts the wait if no running API or worker could lift it when the receiver stops. The next one that has the rights
+ * sets it again. Returns whether it was lifted.
  */
-const receiverStateSql = prepared(
-  'wal.receiver',
-  `SELECT current_setting('synchronous_standby_names') IN ('', $2) AND pg_try_advisory_lock($1) AS mine,
-    current_setting('synchronous_standby_names') = $2 AS waits,
-    (SELECT active FROM pg_replication_slots WHERE slot_name = $2) AS connected,
-    CASE WHEN receiver.flush_lsn IS NOT NULL
-      THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), receiver.flush_lsn)::float8 END AS "behindBytes",
-    receiver.flush_lsn::text AS stored
-  FROM (VALUES (1)) one LEFT JOIN pg_stat_replication receiver ON application_name = $2 AND state = 'streaming'
-  LIMIT 1`,
+export const liftUnsupervisedWait = async (url: string): Promise<boolean> => {
+  const db = openPool({ url, max: 1, name: 'lastro-wal', statementSeconds: 10 });
+  let isLifted = false;
+  try {
+    const { waits, hasRights } = await readWalState(db);
+    if (waits && hasRights)
+      await whileUnsupervised(db, async () => {
+        await waitFor(db, '');
+        isLifted = true;
+      });
+    return isLifted;
+  } finally {
+    await db.end();
+  }
+};
+
+const tryLock = async (db: Db): Promise<boolean> =>
+  (await db.query<{ mine: boolean }>(tryLockSql([supervisorKey]))).rows[0]?.mine === true;
+
+/** Runs `work` under the lock, unless an API or worker holds it. `db` must have a single connection. */
+const whileUnsupervised = async (db: Db, work: () => Promise<void>): Promise<void> => {
+  if (!(await tryLock(db))) return;
+  try {
+    await work();
+  } finally {
+    await db.query('SELECT pg_advisory_unlock($1)', [supervisorKey]);
+  }
+};
+
+const waitFor = async (db: Db, standby: typeof receiverName | ''): Promise<void> => {
+  // ALTER SYSTEM takes no parameters. It writes no WAL, so it does not itself wait for the receiver.
+  await db.query(`ALTER SYSTEM SET synchronous_standby_names = '${standby}'`);
+  await db.query('SELECT pg_reload_conf()');
+};
+
+export type WalState = ReceiverState & {
+  /** The session's role, and whether it may set and lift the wait. */
+  readonly role: string;
+  readonly hasRights: boolean;
+  /** Whether the operator has configured other synchronous standbys, which Lastro leaves alone. */
+  readonly hasOwnStandbys: boolean;
+};
+
+/** Reads the state of the WAL receiver and of the wait. Every role may. */
+export const readWalState = async (db: Db): Promise<WalState> => {
+  const { rows } = await db.query<WalState>(walStateSql([receiverName]));
+  if (!rows[0]) throw new Error('the server did not report the state of the WAL receiver');
+  return rows[0];
+};
+
+const tryLockSql = prepared('wal.lock', 'SELECT pg_try_advisory_lock($1) AS mine');
+
+/**
+ * It reads the slot, not `pg_stat_replication`, which needs the right to see every session's statements. The WAL
+ * position is read only if a receiver is connected, because Aurora rejects that call unless logical replication is on.
+ */
+const walStateSql = prepared(
+  'wal.state',
+  `SELECT current_user AS role, ${hasWalRightsSql} AS "hasRights",
+    standbys NOT IN ('', $1::text) AS "hasOwnStandbys", standbys = $1::text AS waits, slot.active AS connected,
+    CASE WHEN slot.active THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), slot.restart_lsn)::float8 END AS "behindBytes",
+    CASE WHEN slot.active THEN slot.restart_lsn::text END AS stored
+  FROM current_setting('synchronous_standby_names') AS standbys
+  LEFT JOIN pg_replication_slots slot ON slot.slot_name = $1::text`,
 );

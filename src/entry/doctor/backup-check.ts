@@ -1,0 +1,30 @@
+import type { Config } from '../../platform/config.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { missingWalGrants, readWalState } from '../../recovery/recovery.ts';
+import { type Finding, fail, ok, warn } from './finding.ts';
+import { checkStoredData } from './stored-data.ts';
+
+const runbook = 'docs/runbooks/orders-not-copied.md';
+
+const backupFinding = async (db: Db): Promise<Finding> => {
+  const { waits, connected, role, hasRights, hasOwnStandbys } = await readWalState(db);
+  if (hasOwnStandbys) return ok('orders wait for your own synchronous standbys');
+  if (connected === null && !waits) return ok('`lastro backup` has never streamed this database');
+
+  if (!hasRights) {
+    const advice = `Ask a superuser to run in this database: ${(await missingWalGrants(db, role)).join(' ')}`;
+    return waits
+      ? fail(`${role} may not lift the wait for \`lastro backup\`: without it, orders get no answer`, advice)
+      : warn(`orders have no second copy: ${role} may not make them wait for \`lastro backup\``, advice);
+  }
+
+  if (!connected) return warn('`lastro backup` is not running', `Start it; see ${runbook}.`);
+  if (waits) return ok('orders are acknowledged once their WAL is in the backup store');
+  return warn(
+    '`lastro backup` is running, but orders do not wait for it yet',
+    `They do once it has caught up and an API or worker is running; see ${runbook}.`,
+  );
+};
+
+/** Checks that orders wait for `lastro backup`, and that the role could lift that wait. */
+export const checkBackup = (config: Config): Promise<Finding> => checkStoredData(config, backupFinding);

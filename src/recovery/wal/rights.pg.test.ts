@@ -1,0 +1,123 @@
+// @module-tag slow
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openBackedUp, type Server, startReceiver } from '../../../test/recovery/backed-up.ts';
+import { openAlertWatch } from '../../../test/services/alert-watch.ts';
+import { checkBackup } from '../../entry/doctor/backup-check.ts';
+import { parseConfig } from '../../platform/config.ts';
+import { silentLog } from '../../platform/log.ts';
+import { openMetrics } from '../../platform/metrics.ts';
+import { openProbe, watchDatabase } from '../../platform/postgres/database-metrics.ts';
+import { openPool } from '../../platform/postgres/pool.ts';
+import type { Store } from '../../platform/store/store.ts';
+import { grantWalRights } from './rights.ts';
+import { liftUnsupervisedWait, readWalState, superviseWal } from './supervisor.ts';
+
+const opened = new AsyncDisposableStack();
+let server: Server;
+let store: Store;
+
+beforeAll(async () => {
+  ({ server, store } = await openBackedUp(opened));
+  await server.db.query(`CREATE ROLE owner REPLICATION; CREATE ROLE aurora; CREATE ROLE desk; CREATE ROLE weak;
+    GRANT SELECT ON lastro_migrations TO desk, weak`);
+});
+afterAll(() => opened.disposeAsync());
+
+const urlOf = (role: string): string => {
+  const url = new URL(server.url);
+  url.searchParams.set('options', `-c role=${role}`);
+  return url.href;
+};
+
+const grantAs = async (grantor: string, role: string): Promise<string[]> => {
+  const db = openPool({ url: urlOf(grantor), max: 1 });
+  return grantWalRights(db, role).finally(() => db.end());
+};
+
+const supervise = (role: string, { isService }: { isService: boolean }) => {
+  const notices: string[] = [];
+  const notice = (line: string): void => void notices.push(line);
+  const { close } = superviseWal({ url: urlOf(role), timeoutSeconds: 1, isService, notice });
+  return { notices, [Symbol.asyncDispose]: close };
+};
+
+const waits = async (): Promise<boolean> => (await readWalState(server.db)).waits;
+const doctor = (role: string) => checkBackup(parseConfig({ DATABASE_URL: urlOf(role) }));
+
+const setWait = async (): Promise<void> => {
+  await server.db.query("ALTER SYSTEM SET synchronous_standby_names = 'lastro_wal'");
+  await server.db.query('SELECT pg_reload_conf()');
+  await expect.poll(waits).toBe(true);
+};
+
+it('an owner grants the rights that it may, and returns the statements for the rest', async () => {
+  expect(await grantAs('aurora', 'desk')).toEqual([]);
+  expect(await grantAs('owner', 'desk')).toEqual([
+    'GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO "desk";',
+    'GRANT EXECUTE ON FUNCTION pg_reload_conf() TO "desk";',
+  ]);
+
+  await server.db.query('GRANT EXECUTE ON FUNCTION pg_reload_conf() TO owner WITH GRANT OPTION');
+  expect(await grantAs('owner', 'desk')).toEqual([expect.stringContaining('ALTER SYSTEM')]);
+});
+
+it('only a service with the rights sets the wait, and it needs no restart once they are granted', async () => {
+  const receiver = startReceiver(store, { LASTRO_HOME: server.home });
+  opened.defer(receiver.stop);
+  await server.untilCopied();
+  await using _command = supervise('none', { isService: false });
+  await using weak = supervise('weak', { isService: true });
+  await using _desk = supervise('desk', { isService: true });
+
+  await expect.poll(() => weak.notices).toEqual([expect.stringContaining('orders have no second copy')]);
+  await sleep(1_200);
+  expect(await waits()).toBe(false);
+  expect(await doctor('desk')).toMatchObject({
+    status: 'warn',
+    advice: expect.stringContaining('GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO "desk";'),
+  });
+
+  expect(await grantWalRights(server.db, 'desk')).toEqual([]);
+  await expect.poll(waits).toBe(true);
+  expect(await doctor('desk')).toMatchObject({ status: 'ok' });
+  expect(await doctor('weak')).toMatchObject({ status: 'fail' });
+  expect(await liftUnsupervisedWait(server.url)).toBe(false);
+
+  await receiver.stop();
+  await server.act('without the receiver');
+  await expect.poll(waits).toBe(false);
+  expect(await doctor('desk')).toMatchObject({ status: 'warn', found: '`lastro backup` is not running' });
+});
+
+it('a command lifts the wait for a stopped receiver if no service is running', async () => {
+  await setWait();
+  await using _command = supervise('desk', { isService: false });
+
+  await server.act('by a command');
+  await expect.poll(waits).toBe(false);
+});
+
+it('a wait that no service can lift pages the person on call, and an upgrade lifts it', async () => {
+  await using closing = new AsyncDisposableStack();
+  const probe = openProbe(server.url);
+  closing.defer(() => probe.end());
+  const metrics = openMetrics('test');
+  closing.defer(watchDatabase({ db: server.db, probe, metrics, log: silentLog() }));
+  const watch = await openAlertWatch({ db: probe, metrics });
+  closing.defer(watch.close);
+  closing.use(supervise('weak', { isService: true }));
+  await setWait();
+
+  const blocked = server.act('while nobody can lift the wait');
+  await sleep(10_200);
+  expect(await watch.notifiedWithinAMinute()).toContain(
+    'ana [Crítico] O banco de dados não confirma gravações',
+  );
+
+  expect(await liftUnsupervisedWait(server.url)).toBe(true);
+  await blocked;
+  expect(await watch.notifiedWithinAMinute()).toContain(
+    'ana [Resolvido] O banco de dados não confirma gravações',
+  );
+});
