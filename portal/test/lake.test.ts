@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { chartOf } from '../src/pages/lake/chart.ts';
+import { cellText } from '../src/pages/lake/cells.ts';
+import { chartOf, guessChart } from '../src/pages/lake/chart.ts';
 import { exampleQuery } from '../src/pages/lake/example-query.ts';
 import { tokensOf } from '../src/pages/lake/sql-tokens.ts';
 
@@ -35,28 +36,122 @@ describe('query result chart', () => {
     columns: Object.entries(types).map(([name, type]) => ({ name, type })),
     rows,
     truncated: false,
-    elapsedMs: 1,
+    timeZone: 'America/Sao_Paulo',
   });
+  const guessed = (result: ReturnType<typeof answer>) => {
+    const choice = guessChart(result);
+    return choice && chartOf(result, choice);
+  };
 
   it('draws one line per category over a date axis', () => {
-    const types = { area: 'VARCHAR', mes: 'DATE', ordens: 'BIGINT', parte: 'DOUBLE' };
-    const found = chartOf(
-      answer(types, ['A', '2026-02-01', 5, 0.8], ['A', '2026-01-01', 4, null], ['B', '2026-02-01', 1, 0.5]),
-    );
-    expect(found).toEqual({
-      title: 'parte por mes',
+    const types = { area: 'varchar', mes: 'date', ordens: 'bigint', parte: 'double' };
+    const rows = [
+      ['A', '2026-02-01', 5, 0.8],
+      ['A', '2026-01-01', 4, null],
+      ['B', '2026-02-01', 1, 0.5],
+    ];
+
+    expect(guessed(answer(types, ...rows))).toEqual({
+      title: 'parte por mes e area',
       isTime: true,
       series: ['A', 'B'],
-      points: [{ axis: '2026-01-01' }, { axis: '2026-02-01', A: 0.8, B: 0.5 }],
+      points: [
+        { label: '01/01/2026', values: [null, null] },
+        { label: '01/02/2026', values: [0.8, 0.5] },
+      ],
+      notes: [],
     });
   });
 
-  it('charts a SQL result with labels and numbers as bars, and draws no chart for a single row or a result without a label column', () => {
-    const types = { area: 'VARCHAR', ordens: 'BIGINT' };
-    expect(chartOf(answer(types, ['A', 5], ['B', 4]))).toMatchObject({ isTime: false, series: ['ordens'] });
-    expect(chartOf(answer(types, ['A', 5]))).toBeNull();
-    expect(chartOf(answer({ ordens: 'BIGINT' }, [1], [2]))).toBeNull();
+  it('draws bars for labels, and no chart for a single row or a single column', () => {
+    const types = { area: 'varchar', ordens: 'bigint' };
+
+    expect(guessed(answer(types, ['A', 5], ['B', 4]))).toMatchObject({ isTime: false, series: ['ordens'] });
+    expect(guessed(answer(types, ['A', 5]))).toBeNull();
+    expect(guessed(answer({ ordens: 'bigint' }, [1], [2]))).toBeNull();
   });
+
+  it('keeps the largest of eight states, and adds up the smallest as "outros"', () => {
+    const rows = ['2026-01-01', '2026-02-01'].flatMap((month) =>
+      ['AC', 'BA', 'CE', 'DF', 'MG', 'PR', 'RJ', 'SP'].map((uf) => [month, uf, uf === 'SP' ? 900 : 100]),
+    );
+    const chart = guessed(answer({ mes: 'date', uf: 'varchar', total: 'integer' }, ...rows));
+
+    expect(chart?.series).toEqual(['SP', 'AC', 'BA', 'CE', 'DF', 'outros']);
+    expect(chart?.points[0]?.values).toEqual([900, 100, 100, 100, 100, 300]);
+    expect(chart?.notes).toEqual(['“outros” é a soma das 3 menores séries.']);
+  });
+
+  it('splits by a numeric code, and draws a result that has only numbers', () => {
+    const branches = [
+      ['2026-01-01', 1, 500],
+      ['2026-01-01', 2, 20],
+      ['2026-02-01', 1, 700],
+      ['2026-02-01', 2, 10],
+    ];
+    const byBranch = guessed(answer({ mes: 'date', loja: 'integer', valor: 'integer' }, ...branches));
+    const byMonth = guessed(
+      answer({ ano: 'integer', mes: 'integer', total: 'integer' }, [2026, 1, 500], [2026, 2, 700]),
+    );
+
+    expect(byBranch).toMatchObject({
+      series: ['1', '2'],
+      points: [{ values: [500, 20] }, { values: [700, 10] }],
+    });
+    expect(byMonth).toMatchObject({
+      series: ['2026'],
+      points: [
+        { label: '1', values: [500] },
+        { label: '2', values: [700] },
+      ],
+    });
+  });
+
+  it('says that the result was cut, and that rows were added up', () => {
+    const result = { ...answer({ uf: 'varchar', total: 'integer' }, ['SP', 1], ['SP', 2]), truncated: true };
+
+    expect(guessed(result)?.notes).toEqual([
+      expect.stringContaining('cortado'),
+      'Linhas iguais em uf foram somadas.',
+    ]);
+  });
+
+  it('draws the total of all rows, whatever the axis and the split', () => {
+    const key = fc.constantFrom(null, 'null', 'outros', 'label', '__proto__', 'a', 'b', 'c', 'd');
+    const rows = fc.array(fc.tuple(key, key, fc.integer()));
+    fc.assert(
+      fc.property(rows, fc.constantFrom(undefined, 'a', 'b'), (all, split) => {
+        const chart = chartOf(answer({ a: 'varchar', b: 'varchar', n: 'integer' }, ...all), {
+          axis: 'a',
+          split,
+        });
+        const drawn = chart?.points
+          .flatMap(({ values }) => values)
+          .reduce<number>((sum, value) => sum + (value ?? 0), 0);
+
+        expect(drawn).toBe(all.reduce((sum, [, , value]) => sum + value, 0));
+        expect(chart?.series.length).toBeLessThanOrEqual(6);
+      }),
+    );
+  });
+});
+
+it.each([
+  [2935056.6666666665, 'media', 'double', '2.935.056,6667'],
+  [0.000012345, 'taxa', 'double', '0,00001235'],
+  ['8805170.00', 'valor', 'decimal(18, 2)', '8.805.170,00'],
+  ['-123456789012345678.10', 'valor', 'decimal(38, 2)', '-123.456.789.012.345.678,10'],
+  [11880, 'contratos', 'bigint', '11.880'],
+  [2026, 'ano', 'integer', '2026'],
+  ['2026-01-31', 'dia', 'date', '31/01/2026'],
+  ['2026-03-01T01:30:00.836239Z', 'em', 'timestamp(6) with time zone', '28/02/2026 22:30:00'],
+  ['2026-03-01T01:30:00', 'em', 'timestamp(6)', '01/03/2026 01:30:00'],
+  ['3 days', 'prazo', 'interval', '3 days'],
+  ['1.50', 'texto', 'varchar', '1.50'],
+  [true, 'ativo', 'boolean', 'sim'],
+  [null, 'valor', 'double', 'sem valor'],
+])('the grid shows %s in the column %s of type %s as %s', (value, name, type, text) => {
+  expect(cellText(value, { name, type }, 'America/Sao_Paulo')).toBe(text);
 });
 
 it('the example query names only a table that its reader may read', () => {

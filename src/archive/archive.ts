@@ -37,3 +37,4 @@ export const eraseArchived = async (
  */
 export const loadArchiveReconciliation = (): Promise<typeof import('./reconcile/reconcile.ts')> =>
   import('./reconcile/reconcile.ts');
+export { currentArchivedOrders } from './table/current-view.ts';

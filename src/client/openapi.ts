@@ -2257,6 +2257,7 @@ export type ListedTable = {
   bytes: number | null;
   changed: string | null;
   snapshots: number | null;
+  matches?: { name: string; about: string }[];
 };
 
 export type TablePage = { items: ListedTable[] };
@@ -2290,9 +2291,16 @@ export type LakeAnswer = {
   rows: unknown[][];
   truncated: boolean;
   elapsedMs: number;
+  timeZone: string;
 };
 
-export type LakeQuery = { sql: string; maxRows?: number };
+export type QueryParameter = {
+  name: string;
+  type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+  value?: string | null;
+};
+
+export type LakeQuery = { sql: string; maxRows?: number; parameters?: QueryParameter[]; timeZone?: string };
 
 export type DataAccess = {
   table: string;
@@ -3965,7 +3973,7 @@ export type Api = {
     query: { from?: string; to?: string; areaId?: string };
     answer: AdoptionInsight;
   };
-  'GET /v1/tables': { answer: TablePage };
+  'GET /v1/tables': { query: { q?: string }; answer: TablePage };
   'GET /v1/tables/{table}': { answer: LakeTable };
   'POST /v1/sql': { body: LakeQuery; answer: LakeAnswer };
   'GET /v1/data-access': { answer: DataAccessList };

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { isTimeZone } from '../shared/zones.ts';
+import { parameterTypes, valueError } from './engines/named-values.ts';
 
 const count = z.number().int();
 
@@ -28,7 +30,18 @@ const envelopes = {
 
 export const tablePageSchema = z
   .object({
-    items: z.array(z.object({ ...listed, snapshots: count.nullable() }).meta({ title: 'ListedTable' })),
+    items: z.array(
+      z
+        .object({
+          ...listed,
+          snapshots: count.nullable(),
+          matches: z
+            .array(z.object({ name: z.string(), about: z.string() }))
+            .optional()
+            .describe('With `q`: the columns whose name or description has one of its words.'),
+        })
+        .meta({ title: 'ListedTable' }),
+    ),
   })
   .meta({ title: 'TablePage', examples: [{ items: [{ ...envelopes, snapshots: 250 }] }] });
 
@@ -84,10 +97,42 @@ export const tableSchema = z
     ],
   });
 
+export const timeZoneSchema = z
+  .string()
+  .max(64)
+  .refine(isTimeZone, 'expected a time zone such as America/Sao_Paulo')
+  .describe('The time zone in which the query cuts days and reads times without an offset.');
+
+/** A query's `$name` placeholders with their values. */
+export const parametersSchema = z
+  .array(
+    z
+      .strictObject({
+        name: z.string().regex(/^[a-z][a-z0-9_]{0,39}$/, 'expected lower-case letters, digits and _'),
+        type: z.enum(parameterTypes),
+        value: z
+          .string()
+          .max(1_000)
+          .nullable()
+          .default(null)
+          .describe('As text, such as `2026-01-31` or `1250.50`.'),
+      })
+      .superRefine(({ type, value }, context) => {
+        const message = value === null ? undefined : valueError(type, value);
+        if (message) context.addIssue({ code: 'custom', path: ['value'], message });
+      })
+      .meta({ title: 'QueryParameter' }),
+  )
+  .max(30)
+  .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'expected each name once')
+  .describe('Values for `$name` in the query. They are bound, never pasted into the SQL.');
+
 export const querySchema = z
   .strictObject({
     sql: z.string().min(1).max(50_000),
     maxRows: count.min(1).max(10_000).default(1_000),
+    parameters: parametersSchema.optional(),
+    timeZone: timeZoneSchema.default('UTC'),
   })
   .meta({
     title: 'LakeQuery',
@@ -100,6 +145,9 @@ export const queryResultSchema = z
     rows: z.array(z.array(z.unknown())),
     truncated: z.boolean().describe('True if the result was truncated at the row limit or at 8 MiB.'),
     elapsedMs: count,
+    timeZone: z
+      .string()
+      .describe('The zone that the query ran in. Instants in `rows` are always written in UTC.'),
   })
   .meta({
     title: 'LakeAnswer',
@@ -112,6 +160,7 @@ export const queryResultSchema = z
         rows: [['CRD01', 8_214]],
         truncated: false,
         elapsedMs: 42,
+        timeZone: 'UTC',
       },
     ],
   });

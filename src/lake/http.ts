@@ -22,7 +22,7 @@ import { listLake, showTable, showView } from './listing.ts';
 import { openConfiguredLake } from './open-lake.ts';
 import { type AccessDecision, decideAccess, listAccess, requestAccess } from './policies/data-access.ts';
 import { configuredPolicies, unmatchedEntries } from './policies/policies.ts';
-import { queryAsReader } from './policies/query-as-reader.ts';
+import { queryAsReader, type ReaderQuery } from './policies/query-as-reader.ts';
 import { restCatalogRoutes } from './rest-catalog.ts';
 
 const operation = operationsOf('lake');
@@ -52,11 +52,7 @@ export const lakeRoutes =
       return { lake, engine };
     });
     const lake = async () => (await opened()).lake;
-    const query = async (
-      request: FastifyRequest,
-      reply: FastifyReply,
-      asked: z.output<typeof querySchema>,
-    ) => {
+    const query = async (request: FastifyRequest, reply: FastifyReply, asked: ReaderQuery) => {
       const limits = { seconds: config.SQL_API_SECONDS, signal: whileConnected(reply) };
       const deps = { db, clock, policies, engine: (await opened()).engine };
       return queryAsReader(deps, callerOf(request), asked, limits);
@@ -69,12 +65,24 @@ export const lakeRoutes =
     app.get(
       '/v1/tables',
       operation('lake:read', {
+        querystring: z.object({
+          q: z
+            .string()
+            .max(200)
+            .optional()
+            .describe(
+              'Words to find in the names and descriptions of tables and columns, ignoring case and accents.',
+            ),
+        }),
         response: { 200: tablePageSchema },
         operationId: 'listTables',
         summary: 'List the tables and views that the token can read, with their sources and readers',
       }),
       async (request) => ({
-        items: await listLake(await lake(), policies, { reader: principalOf(request) }),
+        items: await listLake(await lake(), policies, {
+          reader: principalOf(request),
+          search: request.query.q,
+        }),
       }),
     );
     app.get(

@@ -7,9 +7,11 @@
  */
 
 export { jdbcCatalog } from './catalog/jdbc.ts';
+export { declareViews } from './catalog/views.ts';
 export { alteredColumns, type Cluster } from './cluster/cluster.ts';
 export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
 export { type Change, type CommitDeps, commit } from './commit.ts';
+export { declareDescriptions } from './descriptions.ts';
 export { confineToFiles } from './engines/duckdb-confinement.ts';
 export { isNode, lower, type Node, parseStatement, text } from './engines/duckdb-statement.ts';
 export { rowsOf, typeName } from './engines/duckdb-values.ts';

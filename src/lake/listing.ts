@@ -1,8 +1,9 @@
 import type { z } from 'zod';
+import { foldText } from '../shared/wording/accents.ts';
 import type { Column } from './engines/engine.ts';
 import type { tablePageSchema } from './http-schema.ts';
 import type { LakeView } from './iceberg/catalog.ts';
-import { currentSnapshot } from './iceberg/metadata.ts';
+import { currentSchema, currentSnapshot } from './iceberg/metadata.ts';
 import type { Lake } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
 import { governedTables, policyOfTable } from './policies/decide.ts';
@@ -40,6 +41,27 @@ const listedView = ({ name, about }: LakeView) =>
     about,
   }) as const;
 
+type DescribedColumn = { name: string; about: string };
+
+/**
+ * Searches a table's text and columns for every word of `search`, ignoring case and accents. Returns null if a word
+ * is missing, and otherwise the columns that have one.
+ */
+const searchIn = (
+  search: string,
+  text: string,
+  columns: readonly DescribedColumn[],
+): DescribedColumn[] | null => {
+  const words = foldText(search).split(/\s+/).filter(Boolean);
+  const has = (where: string, word: string): boolean => foldText(where).includes(word);
+
+  const matches = columns.filter(({ name, about }) => words.some((word) => has(`${name} ${about}`, word)));
+  const all = [text, ...matches.flatMap(({ name, about }) => [name, about])].join(' ');
+  return words.every((word) => has(all, word)) ? matches : null;
+};
+
+type ListOptions = { namespace?: string | undefined; reader?: Reader; search?: string | undefined };
+
 /**
  * Lists tables and views from their metadata alone. With `reader`, lists only the tables that this reader may
  * read, and the views over those.
@@ -47,7 +69,7 @@ const listedView = ({ name, about }: LakeView) =>
 export const listLake = async (
   lake: Lake,
   policies: Policies,
-  { namespace, reader }: { namespace?: string | undefined; reader?: Reader } = {},
+  { namespace, reader, search }: ListOptions = {},
 ): Promise<ListedTable[]> => {
   const readable = (await governedTables(lake, policies)).filter(
     ({ policy }) => !reader || mayRead(policy, reader),
@@ -55,6 +77,13 @@ export const listLake = async (
   const listed = readable.map(({ name, table, policy }): ListedTable[] => {
     if ((namespace ?? table.name.namespace) !== table.name.namespace) return [];
     const { metadata } = table;
+    const columns = currentSchema(metadata).fields.map((field) => ({
+      name: field.name,
+      about: field.doc ?? '',
+    }));
+    const matches = search === undefined ? undefined : searchIn(search, `${name} ${policy.about}`, columns);
+    if (matches === null) return [];
+
     const total = (key: string): number => Number(currentSnapshot(metadata)?.summary[key] ?? 0);
     return [
       {
@@ -68,6 +97,7 @@ export const listLake = async (
         readers: readersOf(policy),
         source: policy.source,
         about: policy.about,
+        ...(matches && { matches }),
       },
     ];
   });
@@ -75,7 +105,11 @@ export const listLake = async (
   const names = new Set(readable.map(({ name }) => name));
   const views = ((await lake.catalog.views?.()) ?? [])
     .filter(({ name }) => namespace === undefined || name.startsWith(`${namespace}.`))
-    .filter((view) => !reader || sourcesOf(view).every((source) => names.has(source)));
+    .filter((view) => !reader || sourcesOf(view).every((source) => names.has(source)))
+    // A view's columns are known only once it is planned, but its SQL has their names.
+    .filter(
+      ({ name, about, sql }) => search === undefined || searchIn(search, `${name} ${about} ${sql}`, []),
+    );
   return [...listed.flat(), ...views.map((view) => ({ ...listedView(view), snapshots: null }))];
 };
 

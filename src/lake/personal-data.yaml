@@ -9,7 +9,7 @@
       redacted: motivo
       kept: cliente_id solicitante decidido_por
       plain: acesso_id tabela finalidade situacao
-    lake_views: { kept: sql, plain: name about }
+    lake_views: { kept: sql, plain: name about unmasks }
     sql_models: { plain: table_name reads grouping hash }
     sql_model_stale: { kept: group_key, plain: table_name }
     iceberg_tables: { plain: catalog_name table_namespace table_name metadata_location previous_metadata_location iceberg_type }

@@ -35,6 +35,7 @@ import { checkTypedFile } from './sources/typed-files.ts';
 import { type FileSummary, fileSummary, type LoadSummary, modeOf } from './summary.ts';
 import type { Work } from './work.ts';
 import { tableChanges } from './writing/changes.ts';
+import { keepComments } from './writing/comments.ts';
 import { checkRejects, quarantineChange, rejectsOf } from './writing/quarantine.ts';
 import { applyReaders, narrowReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
@@ -246,6 +247,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
     const problem = `${runId} loaded the rows, but could not open ${request.table} to its new readers`;
     throw new ExpectedError(`${problem}: ${messageOf(cause)}`, 1, { cause });
   });
+  await keepComments(deps.lake, request.table, reading);
   return committed;
 };
 

@@ -32,3 +32,23 @@ export const startOfDay = (day: number, zone = 'UTC'): Date => {
 /** When a date such as 2024-01-31 begins in a zone. */
 export const startOf = (date: string, zone?: string): Date =>
   startOfDay(Date.parse(`${date}T00:00:00Z`) / 86_400_000, zone);
+
+/** Whether a name, such as America/Sao_Paulo, is in the IANA database. Offsets such as -03:00 are not. */
+export const isTimeZone = (name: string): boolean => {
+  try {
+    return /^[A-Z]/i.test(new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions().timeZone);
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * Returns the instant at which a zone's clocks show the UTC fields of `local`. Near a change of the clocks, where
+ * engines disagree about that instant, it returns undefined.
+ */
+export const instantAt = (local: Date, zone: string): Date | undefined => {
+  const [before = 0, after] = [-1, 1].map((days) =>
+    offsetMs(new Date(local.getTime() + days * 86_400_000), zone),
+  );
+  return before === after ? new Date(local.getTime() - before) : undefined;
+};

@@ -38,7 +38,8 @@ export const adoptCommand = async (
   const next =
     file === undefined
       ? 'write the mapping with --out FILE, review it, and try it with --mapping FILE'
-      : `to use it: LASTRO_ORDERS_TABLE=${table} LASTRO_ORDERS_MAPPING=${resolve(file)}`;
+      : `to use it: LASTRO_ORDERS_TABLE=${table} LASTRO_ORDERS_MAPPING=${resolve(file)}\n` +
+        'for reports to include the orders that stay in DynamoDB: REPORT_CURRENT_ORDERS=dynamodb';
   await writeOutput(context, json, adoption, `${textOf(adoption)}\n${next}`);
 };
 

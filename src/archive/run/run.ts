@@ -1,6 +1,6 @@
 import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ensureTable, requireTransactions } from '../../lake/lake.ts';
+import { declareViews, ensureTable, requireTransactions } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openSerialQueue } from '../../platform/concurrency.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
@@ -13,6 +13,7 @@ import { recordTableKey } from '../erasure/live-copies.ts';
 import { openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../journal/runs.ts';
 import { remapArchived } from '../mapping/remap.ts';
+import { currentArchivedOrders } from '../table/current-view.ts';
 import { refreshOrderLookup } from '../table/lookup-index.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../table/schema.ts';
 import { type RunContext, resumeBatch } from './batch.ts';
@@ -140,6 +141,7 @@ const archiveAll = async (
   await using staging = await mkdtempDisposable(join(deps.stagingFolder, 'archive-'));
   const folder = staging.path;
   await ensureTable(deps.lake, archivedOrdersTable, archivedOrdersDefinition);
+  await declareViews(deps.pool, [currentArchivedOrders]);
   let opened: ReturnType<typeof openDuckDb> | undefined;
   const session = (): ReturnType<typeof openDuckDb> =>
     (opened ??= openDuckDb({ temporaryParent: folder, memoryLimit: '500MB' }));

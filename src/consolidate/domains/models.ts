@@ -51,13 +51,15 @@ export type Domain = {
   readonly refresh?: (typeof refreshModes)[number] | undefined;
   /** Whether `events` decodes documents that are JSON strings, and has a row for each element of an array. */
   readonly unwrap?: boolean;
+  /** What the model's table holds, from the file's `-- about:` line. */
+  readonly descriptions?: { readonly about: string };
   /** SHA-256 of the model's file. */
   readonly hash: string;
 };
 
 const setting = /^\s*--\s*(\w+)\s*:\s*(.*?)\s*$/;
 
-const settingNames = ['key', 'feedback', 'dialect', 'readers', 'declassify', 'refresh', 'unwrap'];
+const settingNames = ['key', 'about', 'feedback', 'dialect', 'readers', 'declassify', 'refresh', 'unwrap'];
 
 const refreshModes = ['incremental', 'full'] as const;
 
@@ -115,6 +117,7 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
   }
   if (stripEnd(sql) === '') throw wrong(file, 'expected a SELECT before the first test');
 
+  const about = settings.get('about');
   const unwrap = settings.get('unwrap') === 'true';
   const dialect = dialectOf(file, settings.get('dialect'));
   if (unwrap && dialect === 'trino')
@@ -133,6 +136,7 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
     dialect: unwrap ? 'duckdb' : dialect,
     readers: readersOf(file, settings.get('readers')),
     declassify: settings.get('declassify') || undefined,
+    ...(about !== undefined && { descriptions: { about } }),
     hash: createHash('sha256').update(text).digest('hex'),
   };
 };

@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
+import { archivedOrdersTable, currentArchivedOrders } from '../../archive/archive.ts';
 import {
   commit,
   createTable,
   currentSchema,
   currentSnapshot,
+  declareViews,
   findTable,
+  parseTableName,
   parseValue,
   stagedColumns,
   stageJson,
@@ -42,13 +45,9 @@ export const exportDimensions = async (deps: ExportDeps, { fence }: ExportLease)
 };
 
 /** Upserts the definitions of the desk's lake views, so that they match this release. */
-export const exportViews = async ({ pool }: Pick<ExportDeps, 'pool'>): Promise<void> => {
-  await pool.query(
-    `INSERT INTO lake_views SELECT * FROM json_to_recordset($1) AS v (name text, about text, sql text)
-     ON CONFLICT (name) DO UPDATE SET about = excluded.about, sql = excluded.sql
-     WHERE (lake_views.about, lake_views.sql) IS DISTINCT FROM (excluded.about, excluded.sql)`,
-    [JSON.stringify(deskViews)],
-  );
+export const exportViews = async ({ lake, pool }: Pick<ExportDeps, 'lake' | 'pool'>): Promise<void> => {
+  const hasArchive = (await lake.catalog.load(parseTableName(archivedOrdersTable))) !== null;
+  await declareViews(pool, hasArchive ? [...deskViews, currentArchivedOrders] : deskViews);
 };
 
 /** Maximum days of partner calls exported per commit. */

@@ -28,7 +28,9 @@ export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
   // Views are stored in Lastro's own `lake_views` table. Iceberg has a view format, but neither Trino nor
   // Athena reads it from a JDBC catalog.
   views: async () => {
-    const { rows } = await db.query<LakeView>('SELECT name, about, sql FROM lake_views ORDER BY name');
+    const { rows } = await db.query<LakeView>(
+      'SELECT name, about, sql, unmasks FROM lake_views ORDER BY name',
+    );
     return rows;
   },
 

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addReaderOptions, type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
@@ -11,6 +11,7 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
 import { readTextStream } from '../../platform/io/text-file.ts';
+import { isTimeZone } from '../../shared/zones.ts';
 import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
 import type { Guard } from '../engines/guard.ts';
 import type { Readers } from '../iceberg/governance.ts';
@@ -30,8 +31,14 @@ type Options = ReaderFlags & {
   into?: string;
   replace?: boolean;
   readers?: Readers;
+  zone?: string;
   timeout?: number;
   maxRows?: number;
+};
+
+const zoneOption = (name: string): string => {
+  if (!isTimeZone(name)) throw new InvalidArgumentError('expected a time zone such as America/Sao_Paulo');
+  return name;
 };
 
 /** `lastro sql`: one query over lake tables and local files. */
@@ -59,6 +66,11 @@ export const addSqlCommand = (program: Command, context: CliContext): void => {
         'the engine, which also sets the dialect (default: SQL_ENGINE)',
       ).choices(['duckdb', 'trino', 'athena']),
     )
+    .option(
+      '--zone <zone>',
+      'the time zone in which the query cuts days, such as America/Sao_Paulo (default: UTC)',
+      zoneOption,
+    )
     .option('--timeout <seconds>', 'cancel the query after this time', positiveOption)
     .option(
       '--max-rows <n>',
@@ -78,6 +90,7 @@ Examples:
   lastro sql --json "SELECT * FROM kconnect.events WHERE ingested_at >= DATE '2026-11-01' LIMIT 10" | jq '.[0]'
   lastro sql "SELECT * FROM gold.envelopes AT (VERSION => 5217643380914)"
   lastro sql --engine trino "SELECT * FROM gold.envelopes FOR VERSION AS OF 5217643380914"
+  lastro sql --zone America/Sao_Paulo "SELECT data_criacao::date AS dia, count(*) FROM gold.envelopes GROUP BY ALL"
   lastro sql --sheet Dezembro "SELECT sum(valor) FROM 'carteira.xlsx'"
   lastro sql --output ordens.parquet "SELECT * FROM ordens.ordens_arquivadas"
   lastro sql --output carteira.xlsx "FROM credito.carteira"
@@ -138,11 +151,13 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
     const limits = {
       signal,
       localFiles: true,
+      timeZone: options.zone,
       timeoutMs: options.timeout && options.timeout * 1_000,
       // Only DuckDB queries need this guard, which audits reads of columns with personal data. Trino and
       // Athena have their own access control and audit log.
       guard: engineName === 'duckdb' ? await terminalGuard(context) : undefined,
     };
+    if (options.zone) await write(stderr, `Time zone: ${options.zone}\n`);
     if (isInteractive) {
       const { runShell } = await import('./sql-shell.ts');
       return await runShell(context, { engine, lake: commandLake.lake, format, limits });

@@ -137,8 +137,12 @@ const startQuery = async (
   client: AthenaClient,
   options: AthenaOptions,
   statement: string,
-  { parameters = [], scratch }: QueryOptions,
+  { parameters = [], scratch, timeZone = 'UTC' }: QueryOptions,
 ): Promise<string> => {
+  if (timeZone !== 'UTC')
+    throw new QueryError(
+      `Athena cannot set a time zone; omit the zone and write AT TIME ZONE '${timeZone}' in the query, or use DuckDB`,
+    );
   // Athena expects each parameter as a SQL literal, so strings are quoted.
   const values = parameters.map(textLiteral);
   const tooLong = values.find((value) => value.length > longestParameter);

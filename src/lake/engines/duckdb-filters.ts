@@ -1,8 +1,10 @@
 import { decimalText } from '../../shared/decimal.ts';
+import { instantAt } from '../../shared/zones.ts';
 import type { Comparison, Condition, Predicate } from '../iceberg/scan/predicate.ts';
 import type { Schema, Type } from '../iceberg/schema/schema.ts';
 import type { Literal } from '../iceberg/values.ts';
 import { type Constant, constantOf, isNode, lower, type Node, text, visit } from './duckdb-statement.ts';
+import type { NamedValue } from './named-values.ts';
 
 /** A `column op constants` condition from a WHERE clause, for one table reference. */
 type Filter = {
@@ -19,12 +21,12 @@ type Filter = {
  * Comparisons reject nulls, so pruning is also safe on the nullable side of an outer join: a pruned row would
  * have become a null-extended row, which the same comparison removes.
  */
-export const findFilters = (tree: Node): Map<Node, Filter[]> => {
+export const findFilters = (tree: Node, named: readonly NamedValue[] = []): Map<Node, Filter[]> => {
   const filters = new Map<Node, Filter[]>();
   visit(tree, (node) => {
     if (node.type !== 'SELECT_NODE' || !isNode(node.from_table)) return;
     const relations = relationsOf(node.from_table);
-    for (const conjunct of conjunctsOf(node.where_clause)) {
+    for (const conjunct of conjunctsOf(withValues(node.where_clause, named))) {
       for (const { path, filter } of toFilters(conjunct)) {
         const relation = ownerOf(path, relations);
         if (relation) filters.set(relation, [...(filters.get(relation) ?? []), filter]);
@@ -33,6 +35,48 @@ export const findFilters = (tree: Node): Map<Node, Filter[]> => {
   });
   return filters;
 };
+
+const constantNode = (id: string, value: unknown): Node => ({
+  class: 'CONSTANT',
+  value: { is_null: false, type: { id }, value },
+});
+
+/** Returns the constant that a bound value compares like, or undefined if it cannot prune files. */
+const boundConstant = ({ type, value }: NamedValue): Node | undefined => {
+  if (value === null) return undefined;
+  if (type === 'integer') return constantNode('BIGINT', BigInt(value));
+  if (type !== 'date' && type !== 'text') return undefined;
+
+  const id = type === 'date' ? 'DATE' : 'VARCHAR';
+  return { class: 'CAST', try_cast: false, cast_type: { id }, child: constantNode('VARCHAR', value) };
+};
+
+/**
+ * Returns a copy of a condition with constants for its parameters. An optional filter, `$de IS NULL OR dia >= $de`,
+ * becomes its comparison if the parameter has a value.
+ */
+const withValues = (node: unknown, named: readonly NamedValue[]): unknown => {
+  if (named.length === 0) return node;
+  if (Array.isArray(node)) return node.map((child) => withValues(child, named));
+  if (!isNode(node)) return node;
+
+  const bound = node.class === 'PARAMETER' && named.find(({ name }) => name === lower(node.identifier));
+  if (bound) return boundConstant(bound) ?? node;
+
+  const copy = Object.fromEntries(
+    Object.entries(node).map(([key, child]) => [key, withValues(child, named)]),
+  );
+  if (copy.type !== 'CONJUNCTION_OR' || !Array.isArray(copy.children)) return copy;
+
+  const possible = copy.children.filter((child) => !isNullTestOfConstant(child));
+  return possible.length === 1 ? possible[0] : copy;
+};
+
+const isNullTestOfConstant = (node: unknown): boolean =>
+  isNode(node) &&
+  node.type === 'OPERATOR_IS_NULL' &&
+  Array.isArray(node.children) &&
+  constantOf(node.children[0]) !== undefined;
 
 type Relation = { readonly node: Node; readonly prunable: boolean };
 
@@ -121,12 +165,12 @@ const ownerOf = (path: readonly string[], relations: readonly Relation[]): Node 
  * with a constant of the same type, which excludes implicit casts of the column, ambiguous date strings, and
  * fractions against an integer column.
  */
-export const toPredicate = (filters: readonly Filter[], schema: Schema): Predicate =>
+export const toPredicate = (filters: readonly Filter[], schema: Schema, timeZone = 'UTC'): Predicate =>
   filters.flatMap(({ column, op, constants }): Condition[] => {
     const fields = schema.fields.filter((field) => lower(field.name) === lower(column));
     const field = fields[0];
     if (fields.length !== 1 || !field) return [];
-    const literals = constants.flatMap((constant) => toLiteral(constant, field.type, op) ?? []);
+    const literals = constants.flatMap((constant) => toLiteral(constant, field.type, op, timeZone) ?? []);
     if (literals.length !== constants.length) return [];
     if (op === 'in') return [{ column: field.name, op, values: literals }];
     return literals.map((value) => ({ column: field.name, op, value }));
@@ -143,7 +187,12 @@ const integers = new Set([
   'UBIGINT',
 ]);
 
-const toLiteral = (constant: Constant, type: Type, op: Filter['op']): Literal | undefined => {
+const toLiteral = (
+  constant: Constant,
+  type: Type,
+  op: Filter['op'],
+  timeZone: string,
+): Literal | undefined => {
   const { value, cast } = constant;
   if (type === 'string')
     return constant.type === 'VARCHAR' && (cast ?? 'VARCHAR') === 'VARCHAR' ? text(value) : undefined;
@@ -167,9 +216,9 @@ const toLiteral = (constant: Constant, type: Type, op: Filter['op']): Literal | 
   if (type === 'timestamptz') {
     const naive = cast === 'TIMESTAMP' || cast === 'DATE';
     if (!isText(constant, ['TIMESTAMP WITH TIME ZONE', 'TIMESTAMP', 'DATE'])) return undefined;
-    const at = instant(text(value), cast === 'DATE') ?? (naive ? undefined : zoned(text(value)));
-    // A time without a zone is in UTC, the DuckDB session's time zone.
-    return at === undefined || /(Z|[+-]\d\d:\d\d)$/.test(at) ? at : `${at}Z`;
+    const local = instant(text(value), cast === 'DATE');
+    if (local !== undefined) return inUtc(local, timeZone);
+    return naive ? undefined : zoned(text(value));
   }
   return undefined;
 };
@@ -197,6 +246,16 @@ const instant = (value: string, dateOnly: boolean): string | undefined => {
   return !dateOnly && /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d{1,6})?$/.test(value)
     ? value.replace(' ', 'T')
     : undefined;
+};
+
+/** Converts a local time in the query's zone to UTC, keeping its fraction of a second. */
+const inUtc = (local: string, timeZone: string): string | undefined => {
+  if (timeZone === 'UTC') return `${local}Z`;
+
+  const clock = new Date(`${local.slice(0, 19)}Z`);
+  // Before 1970, DuckDB's and Node's zone data may differ.
+  const at = clock.getTime() >= 0 && clock.getUTCFullYear() < 9999 ? instantAt(clock, timeZone) : undefined;
+  return at && `${at.toISOString().slice(0, 19)}${local.slice(19)}Z`;
 };
 
 const zoned = (value: string): string | undefined => {

@@ -3,8 +3,10 @@ import { parse as parseJson, stringify as stringifyJson } from 'lossless-json';
 import { withPivotLists } from '../../platform/duckdb/pivot.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { typedInstant } from '../../shared/written/date.ts';
+import { typedDate } from '../../shared/written/date.ts';
+import { instantAt } from '../../shared/zones.ts';
 import { QueryError } from './engine.ts';
+import type { NamedValue } from './named-values.ts';
 
 /** A node of DuckDB's syntax tree as `json_serialize_sql` writes it. Integers beyond 2^53 are bigint. */
 export type Node = { [key: string]: unknown };
@@ -26,6 +28,8 @@ export type Statement = {
   readonly tables: readonly TableReference[];
   /** True if a PIVOT takes its columns from the data. The tree then has placeholders for them. */
   readonly hasDynamicPivot?: boolean;
+  /** The given values that the statement uses. */
+  readonly named: readonly NamedValue[];
 };
 
 // Table functions allowed in FROM. This is an allowlist because each DuckDB version adds functions that read
@@ -67,6 +71,14 @@ const deniedFunctions = new Set([
   'currval',
 ]);
 
+type ParseOptions = {
+  /** The number of values for `?` placeholders. */
+  readonly parameters?: number;
+  readonly named?: readonly NamedValue[];
+  readonly localFiles?: boolean;
+  readonly timeZone?: string | undefined;
+};
+
 /**
  * Parses one SELECT (also `WITH`, `VALUES`, `FROM …`, `DESCRIBE`, `SUMMARIZE`) with DuckDB's parser, without
  * running it, and checks that it uses only tables and harmless functions. This is the first of two lines of
@@ -76,7 +88,7 @@ const deniedFunctions = new Set([
 export const parseStatement = async (
   connection: DuckDBConnection,
   sql: string,
-  { parameters = 0, localFiles = false }: { parameters?: number; localFiles?: boolean } = {},
+  { parameters = 0, named = [], localFiles = false, timeZone = 'UTC' }: ParseOptions = {},
 ): Promise<Statement> => {
   let pivot: ReturnType<typeof withPivotLists>;
   const tree = await serialize(connection, sql).catch((error: unknown) => {
@@ -87,6 +99,7 @@ export const parseStatement = async (
 
   const ctes = new Set<string>();
   const mentions: TableReference[] = [];
+  const used = new Set<NamedValue>();
   visit(tree, (node) => {
     if (pivot && typeof node.query_location === 'number')
       node.query_location = pivot.offsetOf(node.query_location);
@@ -95,10 +108,7 @@ export const parseStatement = async (
         if (isNode(entry) && typeof entry.key === 'string') ctes.add(lower(entry.key));
     }
     if (node.type === 'RECURSIVE_CTE_NODE' || node.type === 'CTE_NODE') ctes.add(lower(node.cte_name));
-    if (node.class === 'PARAMETER' && parameters === 0)
-      throw new QueryError(
-        'the query has parameters ($1, ?) but no values were provided: write the values into the query',
-      );
+    if (node.class === 'PARAMETER' && parameters === 0) used.add(valueFor(node, named));
     if (node.class === 'FUNCTION') checkFunction(node);
     if (node.type === 'TABLE_FUNCTION') checkTableFunction(node, localFiles);
     if (node.type === 'SHOW_REF' && !isNode(node.query)) {
@@ -106,7 +116,7 @@ export const parseStatement = async (
         'SHOW is not supported: use `lastro tables` to list tables, or DESCRIBE to show one',
       );
     }
-    if (node.type === 'BASE_TABLE') mentions.push(toMention(node));
+    if (node.type === 'BASE_TABLE') mentions.push(toMention(node, timeZone));
   });
   for (const name of ctes) checkCteName(name);
   // An unqualified name that matches a CTE refers to the CTE.
@@ -115,7 +125,18 @@ export const parseStatement = async (
       namespace !== '' || at !== undefined || !(ctes.has(lower(table)) || (localFiles && isFileName(table))),
   );
   if (pivot && tables.some(({ at }) => at)) throw new QueryError(unlistedPivot);
-  return { tree, tables, hasDynamicPivot: pivot !== undefined };
+  return { tree, tables, hasDynamicPivot: pivot !== undefined, named: [...used] };
+};
+
+const valueFor = ({ identifier }: Node, named: readonly NamedValue[]): NamedValue => {
+  const given = named.find(({ name }) => name === lower(identifier));
+  if (given) return given;
+
+  throw new QueryError(
+    /^\d*$/.test(text(identifier))
+      ? 'the query has parameters ($1, ?) but no values were provided: write the values into the query'
+      : `the query has the parameter $${text(identifier)}, which is not declared: declare it, or write its value into the query`,
+  );
 };
 
 const unlistedPivot =
@@ -194,7 +215,7 @@ const position = (offset: unknown, sql: string): string => {
   return ` (line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1})`;
 };
 
-const toMention = (node: Node): TableReference => {
+const toMention = (node: Node, timeZone: string): TableReference => {
   const [catalog, namespace, table] = [
     text(node.catalog_name),
     text(node.schema_name),
@@ -205,11 +226,20 @@ const toMention = (node: Node): TableReference => {
       `expected a table as namespace.table, found ${catalog}.${namespace}.${table}; if the namespace contains dots, write "${catalog}.${namespace}".${table}`,
     );
   }
-  const at = isNode(node.at_clause) ? toTravel(node.at_clause) : undefined;
+  const at = isNode(node.at_clause) ? toTravel(node.at_clause, timeZone) : undefined;
   return { namespace, table, node, at };
 };
 
-const toTravel = (clause: Node): TimeTravel => {
+/** Reads a date or a time. One without an offset is in the query's zone. */
+const instantIn = (written: string, timeZone: string): Date | undefined => {
+  const iso = typedDate(written);
+  if (iso === undefined) return undefined;
+  if (/T.*(Z|[+-][\d:]+)$/.test(iso)) return new Date(iso);
+
+  return instantAt(new Date(iso.includes('T') ? `${iso}Z` : iso), timeZone);
+};
+
+const toTravel = (clause: Node, timeZone: string): TimeTravel => {
   const constant = constantOf(clause.expr);
   if (clause.unit === 'VERSION' && constant && /^\d+$/.test(String(constant.value))) {
     return { snapshotId: String(constant.value) };
@@ -218,7 +248,7 @@ const toTravel = (clause: Node): TimeTravel => {
     return { ref: constant.value };
   }
   if (clause.unit === 'TIMESTAMP' && constant && typeof constant.value === 'string') {
-    const time = typedInstant(constant.value);
+    const time = instantIn(constant.value, timeZone);
     if (time) return { time };
   }
   throw new QueryError(

@@ -13,6 +13,7 @@ import {
   type Statement,
   type TableReference,
   type TimeTravel,
+  toSql,
 } from './duckdb-statement.ts';
 import { QueryError } from './engine.ts';
 import { type Guard, guardedSql, type TableAccess } from './guard.ts';
@@ -42,6 +43,8 @@ type PlanDeps = {
   readonly guard: Guard | undefined;
   /** Snapshot ids by full table name, for references without their own AT clause. */
   readonly snapshots?: Readonly<Record<string, string>> | undefined;
+  /** The zone in which the statement will run. Default: UTC. */
+  readonly timeZone?: string | undefined;
 };
 
 /** Maximum nesting depth of views. Anything deeper is treated as a cycle. */
@@ -53,7 +56,7 @@ const maxViewDepth = 10;
  * view stored in the catalog is read with the caller's access to its underlying tables.
  */
 export const planViews = async (deps: PlanDeps, statement: Statement): Promise<SessionView[]> => {
-  const { lake, connection, guard, snapshots = {} } = deps;
+  const { lake, connection, guard, snapshots = {}, timeZone } = deps;
   const tables = (await listTables(lake)).map(formatTableName);
   const declared = new Map<string, LakeView>(
     (await lake.catalog.views?.())?.map((view) => [view.name, view]),
@@ -66,20 +69,20 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
       ? tables
       : [...tables, ...declared.keys()];
 
-  const see = async ({ tree, tables: mentions }: Statement, depth: number): Promise<void> => {
-    const filters = findFilters(tree);
+  const see = async (
+    { tree, tables: mentions, named }: Statement,
+    depth: number,
+    within?: LakeView,
+  ): Promise<void> => {
+    const filters = findFilters(tree, named);
     for (const mention of mentions) {
       // DuckDB resolves a table name without a namespace in its default schema, `main`.
       const namespace = mention.namespace || 'main';
       const fullName = resolveTable(namesFor(mention), mention);
       const view = declared.get(fullName);
       if (view) {
-        await seeView(mention, view, depth);
-        planned.set(lower(`${namespace}.${mention.table}`), {
-          namespace,
-          name: mention.table,
-          sql: view.sql,
-        });
+        const sql = await seeView(mention, view, depth);
+        planned.set(lower(`${namespace}.${mention.table}`), { namespace, name: mention.table, sql });
         continue;
       }
       const table = loaded.get(fullName) ?? (await loadTable(lake, fullName));
@@ -92,7 +95,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
           ? currentSchema(table.metadata)
           : (await planMentioned(lake, table, mention, options)).schema;
       const versions = Object.keys(options).length === 0 ? 'current' : 'all';
-      const access = await guard?.({
+      const allowed = await guard?.({
         table: fullName,
         schema,
         current: currentSchema(table.metadata),
@@ -101,28 +104,38 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
         sequence: factsOf(table, versions).sequence,
         find: factsFinder(lake, versions),
       });
+      const unmasks = within?.unmasks ?? [];
+      const access = allowed && {
+        ...allowed,
+        masks: new Map(allowed.masks.entries().filter(([column]) => !unmasks.includes(column))),
+      };
       // Conditions on masked columns cannot prune files: they compare masked values, whereas a file's column
       // bounds describe the real values.
       const conditions = (filters.get(mention.node) ?? []).filter(
         ({ column }) => !access?.masks.keys().some((masked) => lower(masked) === lower(column)),
       );
-      const filter = [...toPredicate(conditions, schema), ...(access?.rows ?? [])];
+      const filter = [...toPredicate(conditions, schema, timeZone), ...(access?.rows ?? [])];
       const plan = await planMentioned(lake, table, mention, { ...options, filter });
-      const name = viewName(mention);
+      // The unmasked relation gets a name that no query can use, since it is not a table of the lake.
+      const name = unmasks.length > 0 ? `${mention.table}@@${within?.name}` : viewName(mention);
       const key = lower(`${namespace}.${name}`);
       const known = planned.get(key);
       const all = known && 'plan' in known ? union(known.plan, plan) : plan;
       planned.set(key, { namespace, name, plan: all, access });
-      if (mention.at !== undefined) redirect(mention, name);
+      if (name !== mention.table) redirect(mention, name);
     }
   };
 
-  const seeView = async ({ at }: TableReference, view: LakeView, depth: number): Promise<void> => {
+  /** Plans what a lake view reads, and returns its SQL. */
+  const seeView = async ({ at }: TableReference, view: LakeView, depth: number): Promise<string> => {
     if (at !== undefined)
       throw new QueryError(`${view.name} is a view and has no versions: use AT on the tables that it reads`);
     if (depth === maxViewDepth)
       throw new QueryError(`the view ${view.name} refers to itself`, { fault: 'engine' });
-    await see(await parseStatement(connection, view.sql), depth + 1);
+
+    const statement = await parseStatement(connection, view.sql);
+    await see(statement, depth + 1, view);
+    return view.unmasks?.length ? toSql(connection, statement.tree) : view.sql;
   };
 
   await see(statement, 0);
@@ -163,7 +176,7 @@ const viewName = ({ table, at }: TableReference): string => {
   return `${table}@${'time' in at ? at.time.toISOString() : 'ref' in at ? at.ref : at.snapshotId}`;
 };
 
-/** Rewrites a table reference with an AT clause to refer to its view, aliased to the original table name. */
+/** Rewrites a table reference to refer to a view of another name, aliased to the original table name. */
 const redirect = ({ node, table }: TableReference, view: string): void => {
   node.at_clause = null;
   node.table_name = view;

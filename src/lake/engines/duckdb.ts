@@ -9,13 +9,11 @@ import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
-import { confineToFiles } from './duckdb-confinement.ts';
-import { exportProjection } from './duckdb-export.ts';
 import { parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
-import { type CopyTarget, type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
-import { runInChildProcess } from './isolation/run-in-process.ts';
-import { runPreparedQuery } from './isolation/run-query.ts';
+import { type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
+import { copyInChildProcess, runInChildProcess } from './isolation/run-in-process.ts';
+import { copyPreparedQuery, type PreparedQuery, runPreparedQuery } from './isolation/run-query.ts';
 
 export type LakeParts = { readonly lake: Lake; readonly cache: FileCache };
 
@@ -72,9 +70,10 @@ export const openDuckDbEngine = ({
   return {
     query: (sql, options = {}) =>
       run(options, async function* (running) {
-        const { maxRows = Infinity, parameters = [], localFiles = false } = options;
-        const prepared = await prepare(open, running, sql, options);
-        const query = { ...prepared, parameters, maxRows, files: localFiles ? null : prepared.files };
+        const query = {
+          ...(await prepare(open, running, sql, options)),
+          maxRows: options.maxRows ?? Infinity,
+        };
         const { connection, signal } = running;
         yield* isolated
           ? runInChildProcess(query, limits, signal)
@@ -83,13 +82,17 @@ export const openDuckDbEngine = ({
 
     copyTo: async (sql, target, options = {}) => {
       const copying = run(options, async function* (running) {
-        const { parameters = [], localFiles = false } = options;
+        const query = await prepare(open, running, sql, options);
         const { connection, signal } = running;
-        const prepared = await prepare(open, running, sql, options);
-        for (const view of prepared.views) await connection.run(view);
-        if (!localFiles) await confineToFiles(connection, [...prepared.files, target.file]);
-        signal.throwIfAborted();
-        yield await copyOut(connection, prepared, target, parameters);
+        try {
+          const rows = await (isolated
+            ? copyInChildProcess(query, target, limits, signal)
+            : copyPreparedQuery(connection, query, target, signal));
+          yield { rows, bytes: (await stat(target.file)).size };
+        } catch (error) {
+          await rm(target.file, { force: true });
+          throw error;
+        }
       });
       for await (const copied of copying) return copied;
       throw new Error('COPY returned no result');
@@ -105,8 +108,6 @@ type Running = {
   /** Resources to release when the query ends. */
   readonly held: DisposableStack;
 };
-
-type Prepared = { sql: string; views: string[]; files: string[]; hasDynamicPivot?: boolean };
 
 /** Returns the query that answers SHOW TABLES. */
 const tablesQuery = async ({ lake }: LakeParts, namespace: string | undefined): Promise<string> => {
@@ -124,22 +125,30 @@ const prepare = async (
   open: DuckDbEngineDeps['open'],
   { connection, signal, held }: Running,
   sql: string,
-  { parameters = [], localFiles = false, guard, snapshots }: QueryOptions,
-): Promise<Prepared> => {
+  { parameters = [], named, timeZone, localFiles = false, guard, snapshots }: QueryOptions,
+): Promise<PreparedQuery> => {
+  const withoutTables = { sql, parameters, timeZone, views: [], files: localFiles ? null : [] };
   const show = localFiles && /^show\s+(?:all\s+)?tables(?:\s+from\s+([\w.]+))?\s*;?$/i.exec(sql.trim());
-  if (show) return { sql: await tablesQuery(await open(), show[1]), views: [], files: [] };
+  if (show) return { ...withoutTables, sql: await tablesQuery(await open(), show[1]) };
 
-  const statement = await parseStatement(connection, sql, { parameters: parameters.length, localFiles });
-  const { hasDynamicPivot } = statement;
-  if (statement.tables.length === 0) return { sql, hasDynamicPivot, views: [], files: [] };
+  const statement = await parseStatement(connection, sql, {
+    parameters: parameters.length,
+    named,
+    localFiles,
+    timeZone,
+  });
+  const parsed = { ...withoutTables, hasDynamicPivot: statement.hasDynamicPivot, named: statement.named };
+  if (statement.tables.length === 0) return parsed;
+
   const { lake, cache } = await open();
-  const views = await planViews({ lake, connection, guard, snapshots }, statement);
+  const views = await planViews({ lake, connection, guard, snapshots, timeZone }, statement);
   signal.throwIfAborted();
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
   const { localPath } = held.use(await cache.hold(locations, signal));
   const travels = statement.tables.some((mention) => mention.at !== undefined);
   return {
+    ...parsed,
     sql: travels ? await toSql(connection, statement.tree) : sql,
     views: views.flatMap((view) => {
       const [namespace, name] = [quoteName(view.namespace), quoteName(view.name)];
@@ -148,45 +157,9 @@ const prepare = async (
         `CREATE VIEW ${namespace}.${name} AS ${viewSql(view, localPath)}`,
       ];
     }),
-    hasDynamicPivot,
-    files: locations.map(localPath),
+    files: localFiles ? null : locations.map(localPath),
   };
 };
-
-const copyOut = async (
-  connection: DuckDBConnection,
-  { sql, hasDynamicPivot }: Prepared,
-  { file, format, isTemporary = false, hasExactSums }: CopyTarget,
-  parameters: readonly string[],
-): Promise<{ rows: number; bytes: number }> => {
-  try {
-    // CREATE … AS accepts the query with any trailing comment or semicolon. A view cannot have parameters or
-    // columns that depend on the data, so such a query uses a table, which must keep the rows' order.
-    const kind = parameters.length === 0 && !hasDynamicPivot ? 'VIEW' : 'TABLE';
-    if (hasDynamicPivot) await connection.run('SET preserve_insertion_order = true');
-    await connection.run(`CREATE TEMP ${kind} answer AS ${sql}`, [...parameters]);
-    const select = await exportProjection(connection, 'answer', format, hasExactSums);
-    const options = isTemporary && format === 'parquet' ? fastParquet : copyFormats[format];
-    const result = await connection.run(
-      `COPY (${select}) TO ${quoteText(file)} (${options}, USE_TMP_FILE false)`,
-    );
-    const rows = Number((await result.getRows())[0]?.[0] ?? 0);
-    return { rows, bytes: (await stat(file)).size };
-  } catch (error) {
-    await rm(file, { force: true });
-    throw error;
-  }
-};
-
-const fastParquet =
-  'FORMAT parquet, COMPRESSION snappy, DICTIONARY_SIZE_LIMIT 1024, WRITE_BLOOM_FILTER false';
-
-const copyFormats = {
-  parquet: 'FORMAT parquet, COMPRESSION zstd',
-  // RFC 4180 requires CRLF line endings, which DuckDB does not write, but all CSV parsers accept LF.
-  csv: "FORMAT csv, HEADER true, NULLSTR ''",
-  ndjson: 'FORMAT json',
-} as const;
 
 const toQueryError = (error: unknown): unknown => {
   // DuckDB's error messages start with their kind: `Binder Error: …`, `Out of Memory Error: …`.

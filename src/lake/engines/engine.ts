@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { Guard } from './guard.ts';
+import type { NamedValue } from './named-values.ts';
 
 /**
  * A column of a result set. `type` is in Trino's spelling, lower case: `bigint`, `decimal(12, 2)`,
@@ -36,6 +37,10 @@ export type QueryOptions = {
   readonly maxRows?: number;
   /** Values bound to the query's `?` placeholders, in order. They are never spliced into the query text. */
   readonly parameters?: readonly string[];
+  /** Typed values bound to the query's `$name` placeholders. It need not use all of them. DuckDB only. */
+  readonly named?: readonly NamedValue[];
+  /** The zone in which the query cuts days and reads times without an offset. Default: UTC. Athena refuses any other. */
+  readonly timeZone?: string | undefined;
   /**
    * Lets the query read local files as well as tables. Set it only for the CLI user, never for network
    * callers. DuckDB only.
@@ -81,6 +86,8 @@ export type CopyTarget = {
   readonly isTemporary?: boolean;
   /** Writes DuckDB's sums of integers to Parquet as 64-bit integers instead of doubles. A larger one is an error. */
   readonly hasExactSums?: boolean;
+  /** Stops after this many rows, so that an untrusted query cannot fill the disk. DuckDB only. */
+  readonly rowLimit?: number | undefined;
 };
 
 /**

@@ -43,7 +43,7 @@ type Answer = z.output<typeof responseSchema>;
 /**
  * A client for a Trino cluster's REST protocol: it posts one statement, then follows each result page's link
  * to the next. One page is in memory at a time; Trino itself waits for a slow reader. The session's time zone
- * is UTC.
+ * is the query's, or UTC.
  */
 export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
   const base = new URL(options.url);
@@ -56,7 +56,14 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
     url: URL,
     signal: AbortSignal,
     body?: string,
-  ): Promise<Answer | undefined> => callTrino({ dispatcher, headers, signal }, method, url, body);
+    timeZone = 'UTC',
+  ): Promise<Answer | undefined> =>
+    callTrino(
+      { dispatcher, headers: { ...headers, 'x-trino-time-zone': timeZone }, signal },
+      method,
+      url,
+      body,
+    );
 
   async function* pages(sql: string, queryOptions: QueryOptions): AsyncGenerator<Omit<Batch, 'truncated'>> {
     const text = withParameters(
@@ -66,7 +73,7 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
     const { signal, clear } = querySignal(queryOptions, closing.signal);
     let next: URL | undefined;
     try {
-      let page = await call('POST', new URL('/v1/statement', base), signal, text);
+      let page = await call('POST', new URL('/v1/statement', base), signal, text, queryOptions.timeZone);
       let columns: Answer['columns'];
       let types: readonly TrinoType[] = [];
       while (page) {
@@ -130,7 +137,6 @@ const headersOf = ({ user, password, catalog }: TrinoOptions, base: URL): Record
     'x-trino-user': user,
     'x-trino-source': 'lastro',
     'x-trino-catalog': catalog,
-    'x-trino-time-zone': 'UTC',
     'x-trino-client-capabilities': 'PARAMETRIC_DATETIME',
     ...(password === undefined
       ? {}

@@ -24,7 +24,13 @@ export type Swap = {
 };
 
 /** A query with a name, `namespace.name`, that other queries read like a table. Every engine understands its SQL. */
-export type LakeView = { readonly name: string; readonly about: string; readonly sql: string };
+export type LakeView = {
+  readonly name: string;
+  readonly about: string;
+  readonly sql: string;
+  /** Protected columns that the view's own SQL reads unmasked, because it returns nothing personal from them. */
+  readonly unmasks?: readonly string[];
+};
 
 /**
  * A catalog holds one metadata pointer per table. `swap` is the commit point of every change in the lake: it

@@ -27,6 +27,8 @@ export type TableFacts = {
   readonly sequence?: number | undefined;
 };
 
+/** A table's description. */
+export const descriptionProperty = 'comment';
 export const ownerProperty = 'lastro.owner';
 export const readersProperty = 'lastro.readers';
 

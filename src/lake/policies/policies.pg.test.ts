@@ -2,11 +2,16 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type TestLake, testLake } from '../../../test/services/lake.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { currentArchivedOrders } from '../../archive/table/current-view.ts';
+import { archivedOrdersDefinition, archivedOrdersTable } from '../../archive/table/schema.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { declareViews } from '../catalog/views.ts';
+import { declareDescriptions } from '../descriptions.ts';
 import { openDuckDbEngine } from '../engines/duckdb.ts';
 import type { LakeEngine } from '../engines/engine.ts';
 import { openFileCache } from '../file-cache.ts';
 import { changeSchema, loadTable } from '../iceberg/tables.ts';
+import { listLake } from '../listing.ts';
 import { decideAccess, listAccess, requestAccess } from './data-access.ts';
 import { guardForTerminal } from './personal-reads.ts';
 import { type Policies, readPolicies } from './policies.ts';
@@ -218,4 +223,65 @@ it("falls back from a table's policy to its namespace's, then to the default", (
   expect(about('gold.precos')).toBe(about('gold.*'));
   expect(ownPolicy(policies, 'bronze.x').readers).toBe('admin');
   expect(ownPolicy(policies, 'ordens.ordens_arquivadas_busca').readers).toBe('admin');
+});
+
+it('gives the latest version of each archived order with its amount, and keeps the metadata hidden', async () => {
+  await test.create(archivedOrdersTable, archivedOrdersDefinition);
+  const empty = [
+    'contrato_id',
+    'regras_ordem',
+    'notificacoes_ordem',
+    'logs_eventos_ordem',
+    'metadados_participante',
+    'logs_eventos_participante',
+  ];
+  await test.add(
+    archivedOrdersTable,
+    `(SELECT *, '${ownCpf}' AS cliente_requisitante_id, now() AS data_criacao, 'concluida' AS status_ordem,
+        ['x'] AS cliente_participante_id,
+        ordem_id || versao AS hash_versao, now() AS arquivado_em, ${empty.map((name) => `NULL::VARCHAR AS ${name}`).join(', ')}
+      FROM (VALUES ('a', 'CRD01', 1, '{"valor_centavos": 100}'), ('a', 'CRD01', 2, '{"_atributos": {"valor_centavos": "125050"}}'),
+        ('b', 'CRD01', 1, '{"valor_centavos": 1.5}'), ('c', 'CRD02', 1, '{}')) t (ordem_id, area_id, versao, metadados_ordem))`,
+  );
+  await declareViews(database.pool, [currentArchivedOrders]);
+
+  const { rows } = await ask(`SELECT DISTINCT ordem_id, valor, v.cliente_requisitante_id, t.metadados_ordem
+    FROM ordens.arquivadas_atuais v JOIN ${archivedOrdersTable} t USING (ordem_id) ORDER BY 1`);
+
+  expect(rows).toEqual([
+    ['a', '1250.50', '***.982.247-**', null],
+    ['b', null, '***.982.247-**', null],
+  ]);
+  expect(
+    await learned('FROM ordens."ordens_arquivadas@@ordens.arquivadas_atuais", ordens.arquivadas_atuais'),
+  ).toMatch(/^refused/);
+});
+
+it('finds a table by its description and by its columns, without accents, among those that the reader may read', async () => {
+  const columns = [
+    { name: 'taxa', type: 'double' },
+    { name: 'uf', type: 'string' },
+  ] as const;
+  for (const [name, readers] of [
+    ['silver.producao_mensal', 'lake'],
+    ['silver.fechada', 'admin'],
+  ] as const) {
+    await test.create(name, { columns, owner: 'pipeline erp', readers });
+    await declareDescriptions(test.lake, await loadTable(test.lake, name), {
+      about: 'Contratos de crédito do ERP',
+      columns: { taxa: { doc: 'Juros ao mês' } },
+    });
+  }
+  const find = async (search: string) =>
+    (await listLake(test.lake, policies, { reader: reader().principal, search })).map(
+      ({ table, about, matches }) => ({ table, about, matches }),
+    );
+  const found = { table: 'silver.producao_mensal', about: 'Contratos de crédito do ERP' };
+
+  expect(await find('PRODUÇÃO')).toEqual([{ ...found, matches: [] }]);
+  expect(await find('credito juros')).toEqual([
+    { ...found, matches: [{ name: 'taxa', about: 'Juros ao mês' }] },
+  ]);
+  expect(await find('taxa')).toHaveLength(1);
+  expect(await find('juros consórcio')).toEqual([]);
 });

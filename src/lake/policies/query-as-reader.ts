@@ -8,6 +8,7 @@ import {
   QueryTimeoutError,
   type SqlValue,
 } from '../engines/engine.ts';
+import type { NamedValue } from '../engines/named-values.ts';
 import { grantedTables } from './data-access.ts';
 import { guardTables } from './guard-tables.ts';
 import { recordPersonalRead } from './personal-reads.ts';
@@ -20,12 +21,20 @@ export type ReaderQueryDeps = {
   readonly engine: Pick<LakeEngine, 'query'>;
 };
 
+export type ReaderQuery = {
+  readonly sql: string;
+  readonly maxRows: number;
+  readonly parameters?: readonly NamedValue[] | undefined;
+  readonly timeZone?: string;
+};
+
 export type ReaderQueryResult = {
   readonly columns: Column[];
   readonly rows: SqlValue[][];
   /** True if rows were omitted because of the row limit or the response size limit. */
   readonly truncated: boolean;
   readonly elapsedMs: number;
+  readonly timeZone: string;
 };
 
 /** Maximum size of a result, which is built in memory and displayed in a web page. */
@@ -39,17 +48,18 @@ const maxBytes = 8 * 1024 * 1024;
 export const queryAsReader = async (
   { db, clock, policies, engine }: ReaderQueryDeps,
   { principal, requestId }: { principal: Principal; requestId: string },
-  { sql, maxRows }: { sql: string; maxRows: number },
+  { sql, maxRows, parameters: named = [], timeZone = 'UTC' }: ReaderQuery,
   { seconds, signal }: { seconds: number; signal: AbortSignal },
 ): Promise<ReaderQueryResult> => {
   const begun = performance.now();
   const granted = await grantedTables(db, principal, clock());
   const record = recordPersonalRead({ db, clock }, { by: principal.subject, requestId, sql });
   const guard = guardTables(policies, { ...principal, granted }, record);
-  const result: Omit<ReaderQueryResult, 'elapsedMs'> = { columns: [], rows: [], truncated: false };
+  const result: Omit<ReaderQueryResult, 'elapsedMs'> = { columns: [], rows: [], truncated: false, timeZone };
+  const options = { guard, maxRows, named, timeZone, signal, timeoutMs: seconds * 1_000 };
   let bytes = 0;
   try {
-    for await (const batch of engine.query(sql, { guard, maxRows, signal, timeoutMs: seconds * 1_000 })) {
+    for await (const batch of engine.query(sql, options)) {
       Object.assign(result, { columns: batch.columns, truncated: batch.truncated });
       for (const row of batch.rows) {
         bytes += JSON.stringify(row).length;

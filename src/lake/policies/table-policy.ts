@@ -2,6 +2,7 @@ import { isForEveryArea } from '../../platform/http/every-area.ts';
 import {
   declaredPersonal,
   declaredReaders,
+  descriptionProperty,
   formatReaders,
   type PersonalColumn,
   parsePersonal,
@@ -119,7 +120,8 @@ export const ownPolicy = (
   const area = entry.area ?? matched.area;
   const origin = builtIn || !policies.builtIn ? 'the built-in policies' : `the entry ${name}`;
   return {
-    about: entry.about,
+    // An entry for this very table overrides its writer's description; one for a whole namespace does not.
+    about: (builtIn || name === table ? undefined : properties[descriptionProperty]) ?? entry.about,
     source: entry.source,
     readers,
     area,

@@ -2,6 +2,7 @@ import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { Change } from '../commit.ts';
+import { declareDescriptions, withDescriptions } from '../descriptions.ts';
 import { parseStatement } from '../engines/duckdb-statement.ts';
 import { QueryError } from '../engines/engine.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
@@ -63,7 +64,10 @@ export const buildModel = async (
   const part = found && groups ? partOf(model, found, groups) : undefined;
   await using result = await runModel(deps, model, part);
   const rows = await checkResult(model, result, part);
-  const columns = found && !model.isRedefined ? await keptColumns(result, found) : result.columns;
+  const columns = withDescriptions(
+    found && !model.isRedefined ? await keptColumns(result, found) : result.columns,
+    model.descriptions,
+  );
   const schema = found ? changedColumns(columns, found) : [];
   // After a schema change, rebuild the whole table, because the partitions that were not recomputed have no
   // values for the new columns.
@@ -124,7 +128,7 @@ export const buildModel = async (
  */
 export const claimModelTable = async (
   { lake, pool }: Pick<ModelDeps, 'lake' | 'pool'>,
-  model: Pick<SqlModel, 'table' | 'owner' | 'readers' | 'personal' | 'declassify'>,
+  model: Pick<SqlModel, 'table' | 'owner' | 'readers' | 'personal' | 'declassify' | 'descriptions'>,
 ): Promise<Table | null> => {
   const table = await findTable(lake, model.table);
   if (!table) return null;
@@ -133,7 +137,11 @@ export const claimModelTable = async (
     ...model,
     adopts: ({ metadata }) => wasBuilt || metadata.snapshots.length === 0,
   });
-  return declareProtection({ lake, pool }, claimed, model);
+  return declareProtection(
+    { lake, pool },
+    await declareDescriptions(lake, claimed, model.descriptions),
+    model,
+  );
 };
 
 /** Marks a model as stale if an earlier release built it without lineage, so that the rebuild records it. */
@@ -283,7 +291,11 @@ const prepareTable = async (
       { owner, readers, columns, partitionBy, sortBy: key.map((column) => ({ column })) },
       () => false,
     ));
-  const declared = await declareProtection({ lake, pool }, table, model);
+  const declared = await declareProtection(
+    { lake, pool },
+    await declareDescriptions(lake, table, model.descriptions),
+    model,
+  );
   if (isPartitioned(model, table)) return declared;
   // The column must exist, with its final type, before the table can be partitioned by it.
   const column = columns.find((each) => each.name === incremental?.column);

@@ -29,7 +29,15 @@ export const runModel = async (
   if (dialect === 'trino' && !engine) {
     throw new ModelError(model, "it is written in Trino's dialect; set TRANSFORM_ENGINE to trino or athena");
   }
-  if (dialect === 'duckdb' || !engine) return runOnDuckDb(deps, model, part);
+  const hasZone = model.zone !== undefined;
+  if (dialect === 'trino' && hasZone)
+    throw new ModelError(
+      model,
+      `only DuckDB runs a model in a time zone; remove its zone, and write AT TIME ZONE '${model.zone}' in its SQL`,
+    );
+  if (hasZone && engine && dialect !== 'duckdb')
+    deps.notice?.(`${model.label} runs on DuckDB: it has a time zone`);
+  if (dialect === 'duckdb' || hasZone || !engine) return runOnDuckDb(deps, model, part);
   await cluster?.publish(model.reads);
   const columns =
     dialect === 'trino' ? undefined : await describeOnDuckDb(deps, model).catch(refusedByDuckDb);
@@ -107,7 +115,7 @@ export const onBothEngines = async <T>(
   compare: (relations: { duckdb: string; cluster: string }) => Promise<T>,
 ): Promise<T | undefined> => {
   const { cluster } = deps.lake;
-  if (!cluster || model.dialect === 'duckdb' || model.dialect === 'trino') return undefined;
+  if (!cluster || model.dialect === 'duckdb' || model.dialect === 'trino' || model.zone) return undefined;
   await cluster.publish(model.reads);
   await using local = await runOnDuckDb(deps, model, undefined);
   await using remote = await runOnCluster(deps, cluster, model, { part: undefined, columns: local.columns });

@@ -1,4 +1,5 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import type { Descriptions } from '../descriptions.ts';
 import type { Personal, Readers } from '../iceberg/governance.ts';
 import type { Predicate } from '../iceberg/scan/predicate.ts';
 
@@ -29,7 +30,10 @@ export type SqlModel = {
   readonly personal?: Personal | undefined;
   /** The justification for not inheriting the masks and row filters of the model's sources. */
   readonly declassify?: string | undefined;
+  readonly descriptions?: Descriptions | undefined;
   readonly sql: string;
+  /** The time zone in which the SQL and its tests cut days. Default: UTC. A model with a zone runs on DuckDB. */
+  readonly zone?: string | undefined;
   /**
    * The model's SQL dialect. By default it runs on the configured engine if the SQL is portable (see
    * `engineSpecific`), otherwise on DuckDB.

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
-import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { allRows, inTimeZone, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { parseStatement, toSql } from '../engines/duckdb-statement.ts';
 import { planViews, viewSql } from '../engines/duckdb-views.ts';
@@ -47,10 +47,10 @@ const showInputs = async (
     await show(quoteName(input.name), input.select(scanSql(plan, await hold([plan])), 'duckdb', groups));
     return model.sql;
   }
-  const statement = await parseStatement(connection, model.sql);
-  const views = (await planViews({ lake, connection, guard: undefined }, statement)).map((view) =>
-    'plan' in view ? { ...view, plan: chosen(view.plan) } : view,
-  );
+  const statement = await parseStatement(connection, model.sql, { timeZone: model.zone });
+  const views = (
+    await planViews({ lake, connection, guard: undefined, timeZone: model.zone }, statement)
+  ).map((view) => ('plan' in view ? { ...view, plan: chosen(view.plan) } : view));
   const localPath = await hold(views.flatMap((view) => ('plan' in view ? [view.plan] : [])));
   for (const view of views) {
     await connection.run(`CREATE SCHEMA IF NOT EXISTS ${quoteName(view.namespace)}`);
@@ -150,13 +150,15 @@ export const runOnDuckDb = async (
       sql = restricted(await showInputs(deps, model, { groups: part?.groups ?? null, empty: false }, held));
     }
     const { columns, select } = await inLakeTypes(deps, model, sql);
-    await connection.run(`CREATE OR REPLACE TABLE result AS ${select}`);
+    await inTimeZone(connection, model.zone, () =>
+      connection.run(`CREATE OR REPLACE TABLE result AS ${select}`),
+    );
     held.defer(async () => void (await connection.run('DROP TABLE IF EXISTS result')));
     const kept = held.move();
     return {
       columns,
       relation: 'result',
-      rows: (query) => allRows(connection, query),
+      rows: (query) => inTimeZone(connection, model.zone, () => allRows(connection, query)),
       local: async () => 'result',
       previous: async (table) => kept.use(await scan(deps, table, { filter: part?.filter })).relation,
       write: (table) => writeDataFiles(deps, table, inTableTypes(columns, table)),

@@ -15,6 +15,8 @@ export type PostgresSource = { readonly url: string } & (
 /** A query's result as a CSV file without a header. A `numeric` without a declared scale has no type yet. */
 export type PostgresFile = LocalFile & {
   readonly fields: readonly { readonly title: string; readonly type: PrimitiveType | 'numeric' }[];
+  /** The comment of the table, and of each field that is a column of a table or view. */
+  readonly comments: { readonly table: string | null; readonly fields: readonly (string | null)[] };
 };
 
 export const isPostgresUrl = (text: string): boolean => /^postgres(ql)?:\/\//.test(text);
@@ -51,6 +53,24 @@ const typeOf = ({ dataTypeID, dataTypeModifier }: pg.FieldDef): PrimitiveType | 
     : 'numeric';
 };
 
+const readComments = async (
+  client: pg.Client,
+  source: PostgresSource,
+  fields: readonly pg.FieldDef[],
+): Promise<PostgresFile['comments']> => {
+  const { rows } = await client.query(
+    `SELECT obj_description($1::regclass, 'pg_class') AS "table", ARRAY(
+       SELECT col_description(relation, number)
+       FROM unnest($2::oid[], $3::int[]) WITH ORDINALITY AS f (relation, number, at) ORDER BY at) AS fields`,
+    [
+      'table' in source ? source.table : null,
+      fields.map(({ tableID }) => tableID),
+      fields.map(({ columnID }) => columnID),
+    ],
+  );
+  return rows[0];
+};
+
 const copyQuery = async (
   scratch: Scratch,
   client: pg.Client,
@@ -81,6 +101,7 @@ const copyQuery = async (
   return {
     ...file,
     fields: fields.map((field) => ({ title: field.name, type: typeOf(field) })),
+    comments: await readComments(client, source, fields),
   };
 };
 

@@ -179,6 +179,24 @@ describe('PostgreSQL sources', () => {
     ]);
   });
 
+  it("keeps the comments of a table and its columns, under the columns' new names", async () => {
+    const { pool, url } = t.database;
+    await pool.query(`CREATE TABLE taxas (id int, "TaxaMensal" float8); INSERT INTO taxas VALUES (1, 0.02);
+      COMMENT ON TABLE taxas IS 'Taxas do ERP'; COMMENT ON COLUMN taxas."TaxaMensal" IS 'Juros ao mês'`);
+
+    await t.load(url, 'pg.taxas', '--source-table', 'taxas');
+    await t.load(url, 'pg.taxas', '--query', 'SELECT 2 AS id, 0.5::float8 AS "TaxaMensal"');
+
+    expect(JSON.parse((await t.lastro(['table', 'pg.taxas', '--json'])).stdout)).toMatchObject({
+      rows: 2,
+      properties: { comment: 'Taxas do ERP' },
+      schema: [
+        { name: 'id', about: '' },
+        { name: 'taxa_mensal', about: 'Juros ao mês' },
+      ],
+    });
+  });
+
   it('uses a read-only transaction, and keeps the password out of messages and run records', async () => {
     const { pool, url } = t.database;
     await pool.query('CREATE SEQUENCE counter');

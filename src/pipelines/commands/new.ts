@@ -72,8 +72,10 @@ export default definePipeline({
   ],
   gold: [
     {
-      // The same SQL runs on DuckDB, Trino and Athena.
       name: '${name}_mensal',
+      about: 'Taxa média de cada moeda, por mês',
+      // Time zone in which the SQL cuts timestamps into days. Without it: UTC, on DuckDB, Trino or Athena.
+      zone: 'America/Sao_Paulo',
       sql: \`SELECT moeda, CAST(date_trunc('month', dia) AS DATE) AS mes, count(*) AS dias,
      CAST(avg(taxa) AS DECIMAL(18, 6)) AS media
 FROM silver.${name} GROUP BY moeda, CAST(date_trunc('month', dia) AS DATE)\`,

@@ -42,8 +42,14 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
  * Hashes the parts of a gold model that determine its rows. The SQL dialect is included only if it is
  * `trino`, since no other value can affect the rows.
  */
-export const goldQueryHash = ({ sql, key, incremental, dialect }: Gold): string =>
-  hash({ sql, key, incremental: incremental ?? null, dialect: dialect === 'trino' ? dialect : undefined });
+export const goldQueryHash = ({ sql, key, incremental, dialect, zone }: Gold): string =>
+  hash({
+    sql,
+    key,
+    incremental: incremental ?? null,
+    dialect: dialect === 'trino' ? dialect : undefined,
+    zone,
+  });
 
 /**
  * Hashes a gold model's query, and appends a hash of its data tests, so that adding a test triggers a refresh

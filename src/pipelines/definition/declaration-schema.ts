@@ -204,6 +204,9 @@ const text = z.string();
 
 const gold = z.strictObject({
   name: z.string().regex(/^[a-z][a-z0-9_]{0,60}$/, 'expected a name such as selic_acumulada'),
+  about: text.optional(),
+  columns: z.record(text, z.strictObject({ doc: text })).optional(),
+  zone: zone.optional(),
   sql: text,
   dialect: z.enum(dialects).optional(),
   key: someNames,

@@ -353,6 +353,12 @@ export type Silver = {
 export type Gold = {
   /** The table's name without its namespace: the full name is `gold.<name>`. */
   readonly name: string;
+  /** What the table holds, for those who search the lake. */
+  readonly about?: string;
+  /** Descriptions of the result's columns, such as `{ media: { doc: 'Taxa média do mês' } }`. */
+  readonly columns?: Readonly<Record<string, { readonly doc: string }>>;
+  /** The time zone in which `sql`, `tests` and `incremental.of` cut days, such as `America/Sao_Paulo`. Default: UTC. */
+  readonly zone?: string;
   /** A SELECT over any tables of the lake. It is run again whenever one of them changes. */
   readonly sql: string;
   /**

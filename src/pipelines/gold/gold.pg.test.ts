@@ -7,6 +7,7 @@ import { setProperties } from '../../lake/iceberg/tables.ts';
 import {
   commit,
   createTable,
+  currentSchema,
   ensureTable,
   guardTables,
   loadTable,
@@ -210,4 +211,46 @@ it('queues one refresh of a gold model per change to its inputs, and at most one
   await addOrder(7);
   expect([await queuedAt(2), await queuedAt(10)]).toEqual([1, 2]);
   expect(inputs[0]).toMatchObject({ input: { pipeline: 'bcb_ptax' } });
+});
+
+it("cuts a model's days in its zone, also to find the groups that changed, and stores the descriptions", async () => {
+  // Record 1 is at 01:00 on 1 March in UTC, which is still February in São Paulo.
+  const day = "CAST(TIMESTAMPTZ '2026-03-01 00:00:00+00' + to_hours(id) AS DATE)";
+  const model = {
+    key: ['dia'],
+    sql: `SELECT ${day} AS dia, count(*) AS n FROM silver.cobrancas GROUP BY 1`,
+    incremental: { column: 'dia', of: day },
+  };
+  const local = {
+    ...model,
+    name: 'por_dia_local',
+    zone: 'America/Sao_Paulo',
+    about: 'Cobranças por dia',
+    columns: { n: { doc: 'Quantas' } },
+  };
+  const table = changingTable(fixture, 'cobrancas', { gold: [local, { ...model, name: 'por_dia_utc' }] });
+  const described = async (name: string) => {
+    const { metadata } = await loadTable(fixture.lake, name);
+    return [
+      metadata.properties['comment'],
+      currentSchema(metadata).fields.find((field) => field.name === 'n')?.doc,
+    ];
+  };
+
+  await table.take([record(1)]);
+  await table.take([record(1), record(2)]);
+
+  expect(await fixture.rows('gold.por_dia_local')).toEqual([{ dia: '2026-02-28', n: '2' }]);
+  expect(await fixture.rows('gold.por_dia_utc')).toEqual([{ dia: '2026-03-01', n: '2' }]);
+  expect(await described('gold.por_dia_local')).toEqual(['Cobranças por dia', 'Quantas']);
+  expect(await described('silver.cobrancas')).toEqual([table.pipeline.about, undefined]);
+
+  await fixture.run(
+    definePipeline({
+      ...table.pipeline,
+      gold: [{ ...local, about: 'Por dia', columns: { n: { doc: 'Total' } } }],
+    }),
+    { layer: 'gold' },
+  );
+  expect(await described('gold.por_dia_local')).toEqual(['Por dia', 'Total']);
 });

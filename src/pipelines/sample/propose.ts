@@ -86,6 +86,7 @@ export const definitionFor = (name: string, proposal: Proposal): string => {
       ? `    pagination: ${literal(paging.pagination)},`
       : "    // The sample shows no pagination. For a Link header, add pagination: { kind: 'link' }.",
     '  },',
+    "  zone: 'America/Sao_Paulo',",
     '  // Loads the whole list each day, and removes the rows that it lacks.',
     "  windows: { full: true, every: 'day' },",
     '  silver: {',

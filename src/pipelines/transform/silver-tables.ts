@@ -6,6 +6,7 @@ import {
   changeSchema,
   claimTable,
   currentSchema,
+  declareDescriptions,
   declarePersonal,
   ensureTable,
   findTable,
@@ -213,7 +214,12 @@ const sourceLayoutOf = ({ source, silver }: Pipeline): SourceLayout => {
   };
 };
 
-const describeSource = async (lake: Lake, pipeline: Pipeline, table: Table): Promise<Table> => {
+/** Records what silver and its columns mean, and where those columns are in bronze. */
+const describeSource = async (lake: Lake, pipeline: Pipeline, silver: Table): Promise<Table> => {
+  const table = await declareDescriptions(lake, silver, {
+    about: pipeline.about,
+    columns: pipeline.silver.columns,
+  });
   const layout = JSON.stringify(sourceLayoutOf(pipeline));
   return table.metadata.properties[sourceProperty] === layout
     ? table

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type ChangedGroups, commit, maxGroups, retryConflicts } from '../../lake/lake.ts';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
-import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import { allRows, type DuckSession, inTimeZone, quoteName } from '../../platform/duckdb/session.ts';
 import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -422,10 +422,8 @@ const changedGroups = async (
   const changed: Record<string, string[]> = {};
   for (const { owner, reads, gold, model } of merged.rebuild ? [] : graph) {
     if (!gold.incremental || owner !== pipeline.name || reads.join() !== silverTable(pipeline.name)) continue;
-    const rows = await allRows(
-      session.connection,
-      `SELECT DISTINCT CAST((${gold.incremental.of}) AS VARCHAR) AS g FROM ${await merged.versions()} LIMIT ${maxGroups + 1}`,
-    );
+    const groups = `SELECT DISTINCT CAST((${gold.incremental.of}) AS VARCHAR) AS g FROM ${await merged.versions()} LIMIT ${maxGroups + 1}`;
+    const rows = await inTimeZone(session.connection, gold.zone, () => allRows(session.connection, groups));
     if (rows.length <= maxGroups && rows.every(({ g }) => g !== null))
       changed[model.table] = rows.map(({ g }) => String(g));
   }

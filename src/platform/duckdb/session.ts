@@ -85,6 +85,22 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
   }
 };
 
+/** Runs `work` with the connection in a time zone, and returns it to UTC afterwards. */
+export const inTimeZone = async <T>(
+  connection: DuckDBConnection,
+  zone: string | undefined,
+  work: () => Promise<T>,
+): Promise<T> => {
+  if (zone === undefined) return work();
+
+  await connection.run(`SET SESSION TimeZone = ${quoteText(zone)}`);
+  try {
+    return await work();
+  } finally {
+    await connection.run("SET SESSION TimeZone = 'UTC'");
+  }
+};
+
 /** The bytes of a size such as `400MB` or `2GB`. */
 export const bytesOf = (size: string): number => Number.parseFloat(size) * (/gi?b$/i.test(size) ? 1e9 : 1e6);
 

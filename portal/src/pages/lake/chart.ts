@@ -1,54 +1,125 @@
 import type { LakeAnswer } from '../../../../src/client/openapi.ts';
-
-export const isNumeric = (type: string): boolean => /int|decimal|double|float|real|numeric/i.test(type);
+import { cellText, isNumeric, isTemporal, isWhole } from './cells.ts';
 
 /** Maximum number of series that stay distinguishable in a chart. */
 const maxSeries = 6;
 
-/** One position on the x-axis, with the value of each series by name. */
-type Point = { axis: string; [series: string]: number | string };
+/** The columns that a chart draws, by name. Without `value`, each other numeric column is a series. */
+export type ChartChoice = { axis: string; value?: string | undefined; split?: string | undefined };
+
+/** One position on the x-axis, with a value for each series. */
+type Point = { readonly label: string; readonly values: readonly (number | null)[] };
 
 export type Chart = {
   /** The title, built from the column names: `com_quorum por mes`. */
   readonly title: string;
   readonly isTime: boolean;
   readonly series: readonly string[];
-  readonly points: readonly Readonly<Point>[];
+  readonly points: readonly Point[];
+  /** Sentences about whatever the chart does not show row by row. */
+  readonly notes: readonly string[];
 };
 
+type Result = Pick<LakeAnswer, 'columns' | 'rows' | 'truncated' | 'timeZone'>;
+
+const columnsOf = ({ columns }: Result) => columns.map((column, at) => ({ ...column, at }));
+
 /**
- * Derives a chart from a query result. The x-axis is the first date column, or else the first non-numeric
- * one. If there is another non-numeric column, it splits the last numeric column into series; otherwise each
- * numeric column is a series. Returns null if there is nothing to draw.
+ * Guesses what to draw, or returns null if nothing can be. The axis is the first date, or else the first text, or
+ * else the last number before the value. If the axis repeats, another text or whole number splits the value.
  */
-export const chartOf = ({ columns, rows }: LakeAnswer): Chart | null => {
-  const all = columns.map(({ name, type }, at) => ({ name, type, at }));
-  const numbers = all.filter(({ type }) => isNumeric(type));
-  const others = all.filter(({ type }) => !isNumeric(type));
-  const time = others.find(({ type }) => /date|timestamp/i.test(type));
-  const axis = time ?? others[0];
-  const last = numbers.at(-1);
-  if (!axis || !last) return null;
-  const group = others.find((one) => one !== axis);
-  const points = new Map<string, Point>();
-  const series = new Set<string>();
-  for (const row of rows) {
-    const place = String(row[axis.at]);
-    const point: Point = points.get(place) ?? { axis: place };
-    points.set(place, point);
-    for (const { name, at } of group ? [last] : numbers) {
-      const line = group ? String(row[group.at] ?? 'sem valor') : name;
-      if (!series.has(line) && series.size === maxSeries) continue;
-      series.add(line);
-      if (row[at] !== null) point[line] = Number(row[at]);
-    }
-  }
-  const places = [...points.values()];
-  if (places.length < 2) return null;
+export const guessChart = (result: Result): ChartChoice | null => {
+  const columns = columnsOf(result);
+  const numbers = columns.filter(({ type }) => isNumeric(type));
+  const others = columns.filter(({ type }) => !isNumeric(type));
+  const value = numbers.at(-1);
+  const keys = numbers.slice(0, -1).filter(({ type }) => isWhole(type));
+  const axis = others.find(({ type }) => isTemporal(type)) ?? others[0] ?? keys.at(-1) ?? numbers.at(-2);
+  if (!axis || !value || result.rows.length < 2) return null;
+
+  const repeats = new Set(result.rows.map((row) => JSON.stringify(row[axis.at]))).size < result.rows.length;
+  const split = [...others, ...(repeats || others.length === 0 ? keys : [])].find(
+    (column) => column !== axis,
+  );
+  return split ? { axis: axis.name, value: value.name, split: split.name } : { axis: axis.name };
+};
+
+/** Whether the result has the chosen columns. A saved choice may be older than the query. */
+export const fitsResult = ({ columns }: Result, { axis, value, split }: ChartChoice): boolean =>
+  [axis, value, split].every((name) => name === undefined || columns.some((column) => column.name === name));
+
+/** One number to draw. `place` and `series` are JSON, so that a null and the text "null" stay apart. */
+type Cell = { readonly place: string; readonly series: string; readonly value: number | null };
+
+const sumOf = (cells: readonly Cell[]): number | null =>
+  cells.reduce<number | null>((sum, { value }) => (value === null ? sum : (sum ?? 0) + value), null);
+
+/** Returns the series that keep their own name: all, or the largest ones, leaving room for "outros". */
+const largestSeries = (bySeries: ReadonlyMap<string, readonly Cell[]>): string[] => {
+  const names = [...bySeries.keys()];
+  if (names.length <= maxSeries) return names;
+
+  const sizeOf = (cells: readonly Cell[]): number =>
+    cells.reduce((sum, { value }) => sum + Math.abs(value ?? 0), 0);
+  return [...bySeries]
+    .map(([name, cells]) => ({ name, size: sizeOf(cells) }))
+    .toSorted((a, b) => b.size - a.size)
+    .slice(0, maxSeries - 1)
+    .map(({ name }) => name);
+};
+
+/** Draws every row of a result: rows at the same place are added up, and the smallest series become "outros". */
+export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
+  const { rows, timeZone } = result;
+  const columns = columnsOf(result);
+  const [axis, split] = [choice.axis, choice.split].map((name) =>
+    columns.find((column) => column.name === name),
+  );
+  const numbers = columns.filter((column) => isNumeric(column.type) && column !== axis && column !== split);
+  const chosen = numbers.filter(({ name }) => name === (choice.value ?? name));
+  const measures = split ? chosen.slice(-1) : chosen;
+  if (!axis || measures.length === 0) return null;
+
+  const cells = rows.flatMap((row) =>
+    measures.map(
+      ({ name, at }): Cell => ({
+        place: JSON.stringify(row[axis.at]),
+        series: JSON.stringify(split ? row[split.at] : name),
+        value: row[at] !== null && Number.isFinite(Number(row[at])) ? Number(row[at]) : null,
+      }),
+    ),
+  );
+  const bySeries = Map.groupBy(cells, ({ series }) => series);
+  const named = largestSeries(bySeries);
+  const smallCount = bySeries.size - named.length;
+
+  const isTime = isTemporal(axis.type);
+  const places = [...Map.groupBy(cells, ({ place }) => place)];
+  const points = (isTime ? places.toSorted(([a], [b]) => (a < b ? -1 : 1)) : places).map(([place, here]) => ({
+    label: cellText(JSON.parse(place), axis, timeZone),
+    values: [
+      ...named.map((name) => sumOf(here.filter(({ series }) => series === name))),
+      ...(smallCount > 0 ? [sumOf(here.filter(({ series }) => !named.includes(series)))] : []),
+    ],
+  }));
+
+  const nameOf = (series: string): string =>
+    split ? cellText(JSON.parse(series), split, timeZone) : JSON.parse(series);
+  const isSummed = new Set(cells.map(({ place, series }) => `${place} ${series}`)).size < cells.length;
+  const keys = split ? `${axis.name} e ${split.name}` : axis.name;
   return {
-    title: `${group ? last.name : numbers.map(({ name }) => name).join(', ')} por ${axis.name}`,
-    isTime: time !== undefined,
-    series: [...series],
-    points: time ? places.toSorted((one, other) => one.axis.localeCompare(other.axis)) : places,
+    title: `${measures.map(({ name }) => name).join(', ')} por ${keys}`,
+    isTime,
+    series: [...named.map(nameOf), ...(smallCount > 0 ? ['outros'] : [])],
+    points,
+    notes: [
+      ...(result.truncated
+        ? [
+            'O resultado foi cortado, e o gráfico mostra só as primeiras linhas. Agrupe na consulta para ver tudo.',
+          ]
+        : []),
+      ...(isSummed ? [`Linhas iguais em ${keys} foram somadas.`] : []),
+      ...(smallCount > 0 ? [`“outros” é a soma das ${smallCount} menores séries.`] : []),
+    ],
   };
 };

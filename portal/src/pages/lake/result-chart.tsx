@@ -8,8 +8,8 @@ import {
   XAxis,
   YAxis,
 } from 'recharts';
-import { date } from '../../format.ts';
 import { axis, tooltip } from '../../styles/charts.ts';
+import { floatText } from './cells.ts';
 import type { Chart } from './chart.ts';
 
 const colours = [
@@ -21,19 +21,19 @@ const colours = [
   'var(--faint)',
 ];
 
-const number = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 3 });
+const number = new Intl.NumberFormat('pt-BR', { notation: 'compact', maximumSignificantDigits: 4 });
 
 /**
  * Draws lines for a time axis and bars otherwise. Screen readers use the result table, which has the same
  * data.
  */
-const ResultChart = ({ chart: { title, isTime, series, points } }: { chart: Chart }) => (
+const ResultChart = ({ chart: { title, isTime, series, points, notes } }: { chart: Chart }) => (
   <figure aria-label={title}>
     <figcaption>
       <span className="soft">{title}</span>
       <span className="legend">
         {series.map((name, at) => (
-          <span key={name}>
+          <span key={colours[at]}>
             <i style={{ background: colours[at] }} /> {name}
           </span>
         ))}
@@ -47,30 +47,25 @@ const ResultChart = ({ chart: { title, isTime, series, points } }: { chart: Char
           accessibilityLayer={false}
         >
           <CartesianGrid vertical={false} stroke="var(--line)" />
-          <XAxis
-            dataKey="axis"
-            tickFormatter={(text: string) => (isTime ? date(text) : text)}
-            {...axis}
-            minTickGap={24}
-          />
+          <XAxis dataKey="label" {...axis} minTickGap={24} />
           <YAxis tickFormatter={(value: number) => number.format(value)} {...axis} width={64} />
-          <Tooltip {...tooltip} />
+          <Tooltip {...tooltip} formatter={(value) => floatText(Number(value))} />
           {series.map((name, at) =>
             isTime ? (
               <Line
-                key={name}
-                // Use a function, because Recharts would read a dot in a string key as a path.
-                dataKey={(point) => point[name]}
+                key={colours[at]}
+                dataKey={(point) => point.values[at]}
                 name={name}
                 stroke={colours[at] ?? ''}
                 strokeWidth={1.8}
-                dot={points.length < 3}
+                connectNulls
+                dot={points.length < 40 && { r: 1.5, fill: colours[at] }}
                 isAnimationActive={false}
               />
             ) : (
               <Bar
-                key={name}
-                dataKey={(point) => point[name]}
+                key={colours[at]}
+                dataKey={(point) => point.values[at]}
                 name={name}
                 fill={colours[at] ?? ''}
                 maxBarSize={28}
@@ -81,6 +76,7 @@ const ResultChart = ({ chart: { title, isTime, series, points } }: { chart: Char
         </ComposedChart>
       </ResponsiveContainer>
     </div>
+    {notes.length > 0 && <p className="soft">{notes.join(' ')}</p>}
   </figure>
 );
 

@@ -1,16 +1,18 @@
 import type { LakeAnswer } from '../../../../src/client/openapi.ts';
-import { isNumeric } from './chart.ts';
-
-/** Formats a cell exactly, without locale formatting. */
-const textOf = (value: unknown): string =>
-  value === null ? 'NULL' : typeof value === 'object' ? JSON.stringify(value) : String(value);
+import { cellText, isNumeric } from './cells.ts';
 
 /** Maximum number of rows rendered, because more are slow to lay out. A report gives the full result. */
 const maxShown = 500;
 
-export const ResultTable = ({ answer: { columns, rows } }: { answer: LakeAnswer }) => (
+export const ResultTable = ({
+  answer: { columns, rows, timeZone },
+  label = 'Resultado da consulta',
+}: {
+  answer: LakeAnswer;
+  label?: string;
+}) => (
   // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reachable
-  <section className="result" aria-label="Resultado da consulta" tabIndex={0}>
+  <section className="result" aria-label={label} tabIndex={0}>
     <table className="grid">
       <thead>
         <tr>
@@ -27,7 +29,9 @@ export const ResultTable = ({ answer: { columns, rows } }: { answer: LakeAnswer 
           <tr key={index}>
             {columns.map(({ name, type }, at) => (
               <td key={name} className={isNumeric(type) ? 'number' : undefined}>
-                {row[at] === null ? <span className="faint">NULL</span> : textOf(row[at])}
+                <span className={row[at] === null ? 'faint' : undefined}>
+                  {cellText(row[at], { name, type }, timeZone)}
+                </span>
               </td>
             ))}
           </tr>

@@ -53,11 +53,12 @@ export const TablePanel = ({ table, insert }: { table: string; insert: (text: st
             />
             <Writers table={table} />
             <Section title="Colunas">
-              <ul className="pairs">
+              <ul className="pairs described">
                 {data.columns.map(({ name, type, about, shown }) => (
-                  <li key={name} title={about}>
+                  <li key={name}>
                     <code>{name}</code>
                     <small>{shownAs[shown] ?? type}</small>
+                    {about !== '' && <p className="soft">{about}</p>}
                   </li>
                 ))}
               </ul>

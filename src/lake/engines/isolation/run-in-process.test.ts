@@ -32,6 +32,8 @@ it('kills a query that exceeds the memory limit through allocations that DuckDB 
 
 it('a query whose child process cannot be started fails with the spawn error, without crashing the parent process', async () => {
   const { execPath } = process;
+  // A failed query ends the child that an earlier one left idle.
+  await expect(ask('SELECT x')).rejects.toThrow('Binder Error');
   process.execPath = join(folder, 'nothing');
   await expect(ask('SELECT 1').finally(() => (process.execPath = execPath))).rejects.toThrow('ENOENT');
 });

@@ -1,7 +1,17 @@
-import type { DuckDBConnection } from '@duckdb/node-api';
+import {
+  BIGINT,
+  type DuckDBConnection,
+  DuckDBDateValue,
+  DuckDBDecimalValue,
+  type DuckDBType,
+  type DuckDBValue,
+} from '@duckdb/node-api';
+import { quoteText } from '../../../platform/duckdb/session.ts';
 import { confineToFiles } from '../duckdb-confinement.ts';
+import { exportProjection } from '../duckdb-export.ts';
 import { rowsOf, typeName } from '../duckdb-values.ts';
-import { type Batch, limitRows, QueryError } from '../engine.ts';
+import { type Batch, type CopyTarget, limitRows, QueryError } from '../engine.ts';
+import type { NamedValue } from '../named-values.ts';
 
 /** A validated and planned query, which needs only a DuckDB connection to run. */
 export type PreparedQuery = {
@@ -11,7 +21,42 @@ export type PreparedQuery = {
   readonly views: readonly string[];
   /** The only files that the query may open. Null allows any file, for the CLI user. */
   readonly files: readonly string[] | null;
-  readonly maxRows: number;
+  readonly named?: readonly NamedValue[];
+  readonly timeZone?: string | undefined;
+  readonly hasDynamicPivot?: boolean | undefined;
+  readonly maxRows?: number;
+};
+
+const toDuckValue = ({ type, value }: NamedValue): DuckDBValue => {
+  if (value === null || type === 'text') return value;
+  if (type === 'boolean') return value === 'true';
+  if (type === 'integer') return BigInt(value);
+  if (type === 'date') return new DuckDBDateValue(Date.parse(value) / 86_400_000);
+
+  const [whole = '', fraction = ''] = value.split('.');
+  return new DuckDBDecimalValue(BigInt(whole + fraction), 18 + fraction.length, fraction.length);
+};
+
+type Bindings = [values: string[] | Record<string, DuckDBValue>, types?: Record<string, DuckDBType>];
+
+/** What the driver binds. Integers get a type, because it would take them for HUGEINT. */
+const bindingsOf = ({ parameters, named = [] }: PreparedQuery): Bindings =>
+  named.length === 0
+    ? [[...parameters]]
+    : [
+        Object.fromEntries(named.map((each) => [each.name, toDuckValue(each)])),
+        Object.fromEntries(named.filter(({ type }) => type === 'integer').map(({ name }) => [name, BIGINT])),
+      ];
+
+/** Gives a connection the query's zone and views, and confines it to the query's files and to `outputs`. */
+const setUp = async (
+  connection: DuckDBConnection,
+  { timeZone, views, files }: PreparedQuery,
+  outputs: readonly string[] = [],
+): Promise<void> => {
+  if (timeZone !== undefined) await connection.run(`SET TimeZone = ${quoteText(timeZone)}`);
+  for (const view of views) await connection.run(view);
+  if (files) await confineToFiles(connection, [...files, ...outputs]);
 };
 
 /** Runs a prepared query. It always yields at least one batch. */
@@ -23,14 +68,14 @@ export const runPreparedQuery = (
 
 async function* allRows(
   connection: DuckDBConnection,
-  { sql, parameters, views, files }: PreparedQuery,
+  query: PreparedQuery,
   signal: AbortSignal,
 ): AsyncGenerator<Omit<Batch, 'truncated'>> {
-  for (const view of views) await connection.run(view);
-  if (files) await confineToFiles(connection, files);
+  await setUp(connection, query);
   signal.throwIfAborted();
   await connection.run('BEGIN');
-  const result = await connection.stream(sql, [...parameters]);
+  const [values, boundTypes] = bindingsOf(query);
+  const result = await connection.stream(query.sql, values, boundTypes);
   const types = result.columnTypes();
   const columns = result.deduplicatedColumnNames().map((name, n) => {
     const type = types[n];
@@ -40,7 +85,7 @@ async function* allRows(
     const chunk = await result.fetchChunk();
     signal.throwIfAborted();
     if (!chunk || chunk.rowCount === 0) {
-      await assertWhole(connection, { sql, parameters }, signal);
+      await assertWhole(connection, query, signal);
       if (first) yield { columns, rows: [] };
       return;
     }
@@ -56,7 +101,7 @@ async function* allRows(
  */
 const assertWhole = async (
   connection: DuckDBConnection,
-  { sql, parameters }: Pick<PreparedQuery, 'sql' | 'parameters'>,
+  query: PreparedQuery,
   signal: AbortSignal,
 ): Promise<void> => {
   try {
@@ -66,9 +111,46 @@ const assertWhole = async (
     signal.throwIfAborted();
   }
   await connection.run('ROLLBACK');
-  await connection.run(`CREATE TEMP TABLE again AS ${sql}`, [...parameters]);
+  const [values, types] = bindingsOf(query);
+  await connection.run(`CREATE TEMP TABLE again AS ${query.sql}`, values, types);
   throw new QueryError(
     'the query stopped before all rows were read, and the error could not be reproduced; run it again',
     { fault: 'engine' },
   );
 };
+
+/** Writes a prepared query's result to a file, and returns the number of rows. */
+export const copyPreparedQuery = async (
+  connection: DuckDBConnection,
+  query: PreparedQuery,
+  { file, format, isTemporary = false, hasExactSums, rowLimit }: CopyTarget,
+  signal: AbortSignal,
+): Promise<number> => {
+  // CREATE … AS accepts the query with any trailing comment or semicolon. A view cannot have parameters or
+  // columns that depend on the data, so such a query uses a table, which must keep the rows' order.
+  const needsTable = query.parameters.length > 0 || query.named?.length || query.hasDynamicPivot;
+  if (needsTable || rowLimit !== undefined) await connection.run('SET preserve_insertion_order = true');
+  await setUp(connection, query, [file]);
+  signal.throwIfAborted();
+
+  const [values, types] = bindingsOf(query);
+  await connection.run(`CREATE TEMP ${needsTable ? 'TABLE' : 'VIEW'} answer AS ${query.sql}`, values, types);
+
+  const select = await exportProjection(connection, 'answer', format, hasExactSums);
+  const limit = rowLimit === undefined ? '' : ` LIMIT ${rowLimit}`;
+  const options = isTemporary && format === 'parquet' ? fastParquet : copyFormats[format];
+  const result = await connection.run(
+    `COPY (${select}${limit}) TO ${quoteText(file)} (${options}, USE_TMP_FILE false)`,
+  );
+  return Number((await result.getRows())[0]?.[0] ?? 0);
+};
+
+const fastParquet =
+  'FORMAT parquet, COMPRESSION snappy, DICTIONARY_SIZE_LIMIT 1024, WRITE_BLOOM_FILTER false';
+
+const copyFormats = {
+  parquet: 'FORMAT parquet, COMPRESSION zstd',
+  // RFC 4180 requires CRLF line endings, which DuckDB does not write, but all CSV parsers accept LF.
+  csv: "FORMAT csv, HEADER true, NULLSTR ''",
+  ndjson: 'FORMAT json',
+} as const;

@@ -21,6 +21,8 @@ export type SchemaChange =
   /** int → long, float → double, decimal(P, S) → more digits with the same scale. */
   | { readonly widen: string; readonly to: PrimitiveType }
   | { readonly drop: string }
+  /** Sets a column's description. Empty text removes it. */
+  | { readonly describe: string; readonly doc: string }
   /**
    * Gives the table exactly these columns (see `fieldsFor`). A replaced column loses its values, so commit
    * this change together with a rewrite of all rows.
@@ -68,6 +70,7 @@ const applyChange = (
     fields.map((field) => (field.id === old.id ? { ...field, ...next } : field));
   if ('columns' in change) return fieldsFor(fields, change.columns, nextId);
   if ('restore' in change) return change.restore.fields;
+  if ('describe' in change) return replace(named(change.describe), { doc: change.doc || undefined });
   if ('add' in change) {
     const { name, required } = change.add;
     if (required)

@@ -1,0 +1,14 @@
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { LakeView } from '../iceberg/catalog.ts';
+
+/** Stores the definitions of Lastro's own views, so that they match this release. */
+export const declareViews = async (db: Db, views: readonly LakeView[]): Promise<void> => {
+  await db.query(
+    `INSERT INTO lake_views (name, about, sql, unmasks)
+     SELECT name, about, sql, coalesce(unmasks, '{}')
+     FROM json_to_recordset($1) AS v (name text, about text, sql text, unmasks text[])
+     ON CONFLICT (name) DO UPDATE SET about = excluded.about, sql = excluded.sql, unmasks = excluded.unmasks
+     WHERE lake_views IS DISTINCT FROM excluded`,
+    [JSON.stringify(views)],
+  );
+};

@@ -1,0 +1,19 @@
+import { declareDescriptions, type Lake, loadTable } from '../../lake/lake.ts';
+import type { Reading } from '../reading.ts';
+import { matchColumns } from './schema.ts';
+
+/** Stores a PostgreSQL source's comments as the descriptions of the table and its columns. */
+export const keepComments = async (lake: Lake, table: string, { inputs, schema }: Reading): Promise<void> => {
+  for (const { input } of inputs) {
+    if (!('comments' in input.file)) continue;
+
+    const { comments } = input.file;
+    const columns = matchColumns(schema.columns, input).flatMap((column, at) =>
+      column ? [[column.name, { doc: comments.fields[at] ?? undefined }] as const] : [],
+    );
+    await declareDescriptions(lake, await loadTable(lake, table), {
+      about: comments.table ?? undefined,
+      columns: Object.fromEntries(columns),
+    });
+  }
+};
