@@ -853,6 +853,8 @@ export type SignatureReport = {
   }[];
 };
 
+export type ReminderPreview = { items: { to: string | null; subject: string; text: string }[] };
+
 export type OrderCounts = {
   waitingPartner: number;
   needsReview: number;
@@ -1083,6 +1085,7 @@ export type WaitingReview = {
   createdBy: { id: string; name: string | null };
   updatedAt: string;
   doubts: { reservations: number; rules: number };
+  owner: { id: string; name: string | null } | null;
 };
 
 export type WaitingReviews = { items: WaitingReview[]; total: number };
@@ -2617,6 +2620,19 @@ export type CompanyPage = {
   next: string | null;
 };
 
+export type PersonPowers = {
+  name: string;
+  companies: {
+    cnpj: string;
+    name: string;
+    isClosed: boolean;
+    terms: { role: string; paper: string | null; limits: string[]; state: MandateEntryState }[];
+    acts: { act: string; amount: string; signers: string[] }[];
+    isWhole: boolean;
+  }[];
+  isWhole: boolean;
+};
+
 export type WorkItem = {
   kind:
     | 'term'
@@ -2660,6 +2676,8 @@ export type MandateChangeSummary = {
   subjects: string[];
   reason: string;
   author: { id: string; name: string | null };
+  owner: { id: string; name: string | null };
+  contributors: string[];
   proposedAt: string;
   decidedBy: { id: string; name: string | null } | null;
   decidedAt: string | null;
@@ -2684,6 +2702,7 @@ export type MandatePreview = {
   gains: string[];
   loses: string[];
   losesCosigner: string[];
+  departures: { name: string; day: string; keeps: { role: string; until: string | null }[] }[];
   acts: {
     power: string | null;
     channel: string | null;
@@ -2712,6 +2731,8 @@ export type MandateChange = {
   subjects: string[];
   reason: string;
   author: { id: string; name: string | null };
+  owner: { id: string; name: string | null };
+  contributors: string[];
   proposedAt: string;
   decidedBy: { id: string; name: string | null } | null;
   decidedAt: string | null;
@@ -2733,6 +2754,16 @@ export type MandateChange = {
       signatures: number;
     }[];
   };
+  resubmits: {
+    id: string;
+    decidedBy: { id: string; name: string | null } | null;
+    note: string | null;
+    differences: {
+      section: string | null;
+      before: Record<string, unknown> | null;
+      after: Record<string, unknown> | null;
+    }[];
+  } | null;
   correction: { version: number; content: Record<string, unknown>; skipped: number } | null;
 };
 
@@ -2751,6 +2782,8 @@ export type MandateTemplate = {
   parameters: { name: string; kind: 'people' | 'cents' | 'count' | 'powers'; label: string }[];
   facts: { id: string; text: string }[];
 };
+
+export type Colleagues = { items: { id: string; name: string | null }[] };
 
 export type ReviewCeiling = {
   reviewId: string;
@@ -3884,6 +3917,7 @@ export type Api = {
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
   'POST /v1/orders/{orderKey}/not-signed': { body?: { reason?: string | null } | null; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
+  'GET /v1/orders/{orderKey}/remind': { answer: ReminderPreview };
   'POST /v1/orders/{orderKey}/remind': { answer: Order };
   'POST /v1/orders/{orderKey}/revalidate': { query: { hold?: 'true' | 'false' }; answer: Order };
   'GET /v1/orders/counts': { query: { areaId?: string }; answer: OrderCounts };
@@ -4011,6 +4045,7 @@ export type Api = {
         formerRoles: string[];
         record: MandatePerson | null;
       }[];
+      pending: { changeId: string; cnpj: string; name: string; isNew: boolean }[];
     };
   };
   'GET /v1/mandates/companies/{cnpj}': {
@@ -4024,7 +4059,16 @@ export type Api = {
     body: { cpf: string };
     answer: { version: number; record: MandatePerson | null; documents: MandateDocument[] };
   };
+  'POST /v1/mandates/people/contact': {
+    body: { cpf: string };
+    answer: { name: string | null; email: string | null };
+  };
   'GET /v1/mandates/people/documents/{sha256}': { answer: Response };
+  'POST /v1/mandates/people/powers': { body: { cpf: string }; answer: PersonPowers };
+  'POST /v1/mandates/people/powers/export': {
+    body: { cpf: string; format?: 'xlsx' | 'csv' };
+    answer: Response;
+  };
   'GET /v1/mandates/catalog': {
     answer: {
       powers: {
@@ -4088,6 +4132,8 @@ export type Api = {
         subjects: string[];
         reason: string;
         author: { id: string; name: string | null };
+        owner: { id: string; name: string | null };
+        contributors: string[];
         proposedAt: string;
         decidedBy: { id: string; name: string | null } | null;
         decidedAt: string | null;
@@ -4097,11 +4143,18 @@ export type Api = {
     };
   };
   'POST /v1/mandates/changes': {
-    body: { records: MandateRecords; basedOn?: Record<string, number>; reason: string; document?: string };
+    body: {
+      records: MandateRecords;
+      basedOn?: Record<string, number>;
+      merges?: boolean;
+      resubmits?: string;
+      reason: string;
+      document?: string;
+    };
     answer: MandateChange;
   };
   'POST /v1/mandates/changes/preview': {
-    body: { records: MandateRecords };
+    body: { records: MandateRecords; basedOn?: Record<string, number>; merges?: boolean };
     answer: {
       names: Record<string, string>;
       records: MandatePreview[];
@@ -4135,12 +4188,34 @@ export type Api = {
       };
     };
   };
+  'GET /v1/mandates/drafts': {
+    answer: { items: { name: string; title: string; page: string; savedAt: string }[] };
+  };
+  'GET /v1/mandates/drafts/{name}': { answer: { content: Record<string, unknown> | null } };
+  'PUT /v1/mandates/drafts/{name}': {
+    body: { title: string; page: string; content: Record<string, unknown> };
+    answer: { name: string };
+  };
+  'DELETE /v1/mandates/drafts/{name}': { answer: { name: string } };
+  'GET /v1/mandates/colleagues': { answer: Colleagues };
+  'POST /v1/mandates/changes/{changeId}/owner': { body: { owner: string }; answer: MandateChangeSummary };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };
   'POST /v1/mandates/changes/{changeId}/approve': { body: { digest: string }; answer: MandateChangeSummary };
   'POST /v1/mandates/changes/{changeId}/reject': { body: { reason: string }; answer: MandateChangeSummary };
   'POST /v1/mandates/approvals/{approvalId}/revoke': { answer: { id: string } };
   'GET /v1/reviews/ceilings': { answer: { items: ReviewCeiling[] } };
   'POST /v1/reviews/ceilings/{reviewId}/approve': { answer: { reviewId: string } };
+  'GET /v1/orders/{orderKey}/review/colleagues': { answer: Colleagues };
+  'POST /v1/orders/{orderKey}/review/owner': {
+    body: { owner: string | null };
+    answer: { owner: string | null };
+  };
+  'GET /v1/orders/{orderKey}/authorisations': { answer: { items: MandateDocument[] } };
+  'POST /v1/orders/{orderKey}/authorisations': {
+    query: { name: string; party?: number };
+    body: Blob;
+    answer: MandateDocument;
+  };
   'GET /v1/orders/{orderKey}/review/documents/{sha256}': { answer: Response };
   'GET /v1/orders/{orderKey}/papers': {
     answer: {

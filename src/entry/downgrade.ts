@@ -91,7 +91,13 @@ const addedAfterFourthRelease: Restriction[] = [
   },
 ];
 
-const addedAfterFifthRelease: Restriction[] = [];
+const addedAfterFifthRelease: Restriction[] = [
+  {
+    what: 'Pending changes that others than their author wrote or owned',
+    advice: 'Approve or reject them',
+    sql: "SELECT alteracao_id AS name FROM alteracoes_mandato WHERE situacao = 'pending' AND contributors <> '{}'",
+  },
+];
 
 /** The restrictions that each release is the last to ignore. */
 const ignoredBy: Record<RollbackTarget, Restriction[]> = {

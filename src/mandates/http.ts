@@ -16,6 +16,7 @@ import { addChangeRoutes } from './changes/routes.ts';
 import { cnpj, day } from './model/fields.ts';
 import { sections } from './model/schema.ts';
 import { addCompanyListRoute } from './records/company-list.ts';
+import { addPersonPowerRoutes } from './records/person-powers.ts';
 import { addPersonRoutes } from './records/person-routes.ts';
 import { addReferenceRoutes } from './records/reference-routes.ts';
 import { addSheetRoute } from './sheet/routes.ts';
@@ -37,7 +38,7 @@ import {
 import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts';
 import { companyViewExample, documentExample, searchExample } from './view/examples.ts';
 import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
-import { searchMandates } from './view/search.ts';
+import { searchMandates, searchPending } from './view/search.ts';
 import { withStandings } from './view/standing.ts';
 import { addWorkListRoutes } from './worklist/routes.ts';
 
@@ -72,6 +73,7 @@ export const mandateRoutes =
     addDocuments(app, deps);
     addCompanyListRoute(app, deps);
     addPersonRoutes(app, deps);
+    addPersonPowerRoutes(app, deps);
     addReferenceRoutes(app, deps);
     addStatementRoute(app, { ...deps, bank: deps.config.BANK_NAME });
     addWorkListRoutes(app, { ...deps, sendsMail: deps.config.SMTP_URL !== undefined });
@@ -128,7 +130,8 @@ const addReading = (app: App, deps: MandateRoutesDeps): void => {
       );
       if (found.people.length > 0)
         await audit(deps, request, 'mandate.search', 'people', { found: found.people.length });
-      return withStandings(deps.db, found, deps.clock());
+      const pending = isStaff(principal) ? await searchPending(deps.db, request.body.q) : [];
+      return { ...(await withStandings(deps.db, found, deps.clock())), pending };
     },
   );
   app.get(

@@ -7,6 +7,7 @@ import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { openBudget } from './analysis/acts.ts';
+import { removeOldDrafts } from './changes/saved-drafts.ts';
 import { objectKey } from './store/documents.ts';
 import { lockMandates } from './store/records.ts';
 import { analyseCompanies } from './worklist/analyse-companies.ts';
@@ -84,6 +85,7 @@ export const removeExpiredMandates = async ({
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
   let versions = await removeBatches(db, supersededSql, before);
   await removeBatches(db, decidedSql, before);
+  await removeOldDrafts(db, clock());
   await transaction(db, async (tx) => {
     await lockMandates(tx);
     versions += (await tx.query(closedSql, [before])).rowCount ?? 0;

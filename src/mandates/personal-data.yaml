@@ -11,13 +11,14 @@
     alteracoes_mandato:
       erased: registros chaves
       redacted: motivo justificativa
-      kept: autor decidida_por
-      plain: alteracao_id situacao documento
+      kept: autor decidida_por owner contributors
+      plain: alteracao_id situacao documento resubmits
     documentos_mandato: { erased: parte nome, kept: enviado_por, plain: hash_sha256 tipo_midia }
     unconfirmed_mandates: { erased: chave, plain: tipo hash_sha256 }
     lost_subject_keys: { plain: inner_pad outer_pad }
     mandate_work_items: { plain: list cnpj kind ref }
     mandate_analyses: { plain: cnpj }
+    mandate_drafts: { deleted: name title page content, kept: owner }
     mandate_subscriptions: { deleted: email, kept: client_id subject rights }
     documentos_a_remover: { plain: hash_sha256 }
     released_files: { plain: sha256 person_id }

@@ -25,7 +25,7 @@ export type OrdersDeps = Subscribers & {
 };
 
 /** The dependencies of orders, plus the quorum engine, which decides orders and explains decisions. */
-export type DecidingDeps = OrdersDeps & { decisions: Pick<Decisions, 'decide' | 'explain'> };
+export type DecidingDeps = OrdersDeps & { decisions: Pick<Decisions, 'decide' | 'explain' | 'present'> };
 
 /**
  * The dependencies for deciding orders, plus the certificate signing keys, which are needed to re-decide a

@@ -17,6 +17,7 @@ import { areaKey, orderRequestSchema } from './request/request.ts';
 import { resolutionSchema } from './review/review.ts';
 import { previewReview, waitingReviews } from './review/waiting-reviews.ts';
 import { sheetRoutes } from './sheet/routes.ts';
+import { addReminderPreview } from './signing/reminder-preview.ts';
 import { addAuditRoutes } from './view/audit-routes.ts';
 import { readCompany, search } from './view/company.ts';
 import {
@@ -136,6 +137,7 @@ export const deskRoutes =
     addAuditRoutes(app, deps);
     void feedbackRoutes(deps)(app);
     addReviews(app, deps);
+    addReminderPreview(app, deps);
     addBatches(app, deps);
     void sheetRoutes(app);
   };

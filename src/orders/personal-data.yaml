@@ -33,6 +33,8 @@
       plain: envelope_id veredito certificado signatarios
     evidencias: { order: envelope_id, erased: consulta endereco corpo, plain: envelope_id parceiro hash_sha256 }
     revisoes: { order: envelope_id, erased: autor motivo evidencia acertos documento, plain: revisao_id envelope_id }
+    review_owners: { kept: owner, plain: envelope_id }
+    order_authorisations: { plain: envelope_id sha256 }
     eventos_envelope: { order: envelope_id, erased: autor detalhe, plain: envelope_id tipo_evento }
     usos_de_limite: { order: envelope_id, erased: empresa, plain: envelope_id pessoa_id poder outro_poder canal produto }
     mensagens: { order: envelope_id, erased: corpo, plain: mensagem_id area_id envelope_id tipo }

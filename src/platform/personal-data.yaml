@@ -18,7 +18,7 @@
   ground: Legal obligation (LGPD, art. 7, II; art. 46)
   retention: No limit; sessions for PORTAL_SESSION_HOURS
   tables:
-    usuarios_portal: { kept: usuario_id nome }
+    usuarios_portal: { kept: usuario_id nome, plain: staff_scopes staff_areas }
     sessoes_portal: { expires: usuario_id tokens_cifrados, expiresAfter: PORTAL_SESSION_HOURS, plain: sessao_id }
     known_callers: { kept: subject client_id, plain: name_hash }
     direitos_retirados:

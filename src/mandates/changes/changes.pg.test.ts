@@ -122,7 +122,7 @@ describe('a change over HTTP', () => {
   it('rejects a change based on an outdated version, and lets its author withdraw it', async () => {
     const cnpj = await stored(4);
     const { body: change } = await propose({ companies: [company(4, { name: 'Nova' })] });
-    await stored(4, { people: [ana] });
+    await stored(4, { name: 'Outra' });
     expect((await approve(change)).status).toBe(409);
     expect((await propose({ companies: [company(4)] }, { basedOn: { [cnpj]: 1 } })).status).toBe(409);
     const reject = (as: string) =>
@@ -193,7 +193,7 @@ describe("a company's page", () => {
     expect((await search(`${cnpj.slice(0, 2)}.${cnpj.slice(2, 8)}`)).companies).toMatchObject([{ cnpj }]);
     expect((await search("zule d'avila")).people).toMatchObject([{ company: { cnpj }, roles: ['diretor'] }]);
     expect((await search(cpfNumber(12))).people).toMatchObject([{ name: "Zuleide d'Ávila" }]);
-    expect(await search("x':* | '")).toEqual({ companies: [], people: [] });
+    expect(await search("x':* | '")).toEqual({ companies: [], people: [], pending: [] });
   });
 
   it("staff can preview who could sign under an unsaved draft of a company's mandate, and a client gets a 403", async () => {

@@ -18,9 +18,11 @@ import { actorSql, readKeyNames } from '../view/company.ts';
 import type { ChangeSummary, ChangeView, OpenOrders, Preview } from '../view/schema.ts';
 import { mayApproveFromOutside, mayChange, requireOutsider } from './access.ts';
 import { reapply } from './correction.ts';
+import { differencesOf } from './differences.ts';
 import type { InForceDeps } from './in-force.ts';
 import { loosenedAreas, type Proposed, previewRecords } from './preview.ts';
 import { checkProposal, invalid, type Proposal, recordName } from './proposal.ts';
+import { rebase } from './rebase.ts';
 
 export type ChangeDeps = InForceDeps & {
   clock: () => Date;
@@ -37,6 +39,7 @@ type Row = Omit<ChangeSummary, 'proposedAt' | 'decidedAt'> & {
 };
 
 const summaryColumns = `alteracao_id AS id, situacao AS status, motivo AS reason, ${actorSql('autor')} AS author,
+  ${actorSql('coalesce(owner, autor)')} AS owner, contributors,
   proposta_em AS "proposedAt", ${actorSql('decidida_por')} AS "decidedBy", decidida_em AS "decidedAt", justificativa AS note, chaves,
   ARRAY(SELECT r->'content'->>'name' FROM json_array_elements(registros::json) r) AS subjects`;
 
@@ -64,9 +67,11 @@ export const readChangeSummaries = async (db: Db, ids: readonly string[]): Promi
     ])
   ).rows.map(summaryOf);
 
-const loadChange = async (db: Db, principal: Principal, id: string) => {
-  const { rows } = await db.query<Row & { registros: string; documento: string | null; loosens: boolean }>(
-    `SELECT ${summaryColumns}, registros, documento, afrouxa_area AS loosens FROM alteracoes_mandato WHERE alteracao_id = $1`,
+export const loadChange = async (db: Db, principal: Principal, id: string) => {
+  const { rows } = await db.query<
+    Row & { registros: string; documento: string | null; loosens: boolean; resubmits: string | null }
+  >(
+    `SELECT ${summaryColumns}, registros, documento, afrouxa_area AS loosens, resubmits FROM alteracoes_mandato WHERE alteracao_id = $1`,
     [id],
   );
   const [found] = rows;
@@ -77,22 +82,45 @@ const loadChange = async (db: Db, principal: Principal, id: string) => {
     )
   )
     throw new Problem('not-found', 'No such change.');
-  const { registros, documento, loosens: _, ...row } = found;
-  const records: Proposed[] = JSON.parse(registros);
+
+  const { registros, documento, loosens: _, resubmits, ...row } = found;
+  const proposed: Proposed[] = JSON.parse(registros);
+  // A pending change is read, and approved, as it applies to the current records.
+  const current = row.status === 'pending' ? await rebase(db, proposed) : proposed;
+  const records = current ?? proposed;
   return {
     summary: summaryOf(row),
     records,
     document: documento,
-    digest: hash('sha256', `${id} ${registros}`),
+    resubmits,
+    isOutdated: current === undefined,
+    digest: hash('sha256', `${id} ${JSON.stringify(records)}`),
   };
 };
 
-const isOutdated = async (db: Db, records: readonly Proposed[]): Promise<boolean> => {
-  const current = await readRecords(
-    db,
-    records.map((record) => ({ kind: record.kind, key: keyOf(record) })),
+/** Compares a resubmitted record with the rejected one, apart from what others have changed meanwhile. */
+const comparedWithRejected = async (
+  db: Db,
+  [record]: readonly Proposed[],
+  id: string | null,
+): Promise<ChangeView['resubmits']> => {
+  if (id === null) return null;
+
+  const { rows } = await db.query<Pick<Row, 'decidedBy' | 'note'> & { records: Proposed[] }>(
+    `SELECT ${actorSql('decidida_por')} AS "decidedBy", justificativa AS note, registros::json AS records
+     FROM alteracoes_mandato WHERE alteracao_id = $1`,
+    [id],
   );
-  return records.some(({ basedOn }, index) => basedOn !== (current[index]?.version ?? 0));
+  const [rejected] = rows;
+  const earlier = rejected?.records.find((other) => record && recordName(other) === recordName(record));
+  if (!rejected || !earlier || !record) return null;
+
+  const [base] = earlier.basedOn === record.basedOn ? [earlier] : ((await rebase(db, [earlier])) ?? []);
+  const differences =
+    base?.basedOn === record.basedOn
+      ? differencesOf(base.content, record.content, record.kind === 'companies')
+      : [];
+  return { id, decidedBy: rejected.decidedBy, note: rejected.note, differences };
 };
 
 const findDocument = async (
@@ -139,7 +167,7 @@ const correctionOf = async (
  */
 export const readChange = async (deps: ChangeDeps, principal: Principal, id: string): Promise<ChangeView> => {
   const { db, clock } = deps;
-  const { summary, records, document, digest } = await loadChange(db, principal, id);
+  const { summary, records, document, digest, isOutdated, resubmits } = await loadChange(db, principal, id);
   const previews = await previewRecords(
     { ...deps, caller: callerKey(principal) },
     records,
@@ -151,7 +179,8 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
     ...summary,
     digest,
     document: await findDocument(db, records, document),
-    isOutdated: summary.status === 'pending' && (await isOutdated(db, records)),
+    isOutdated,
+    resubmits: await comparedWithRejected(db, records, resubmits),
     names: await readKeyNames(db),
     records: previews,
     correction: summary.status === 'rejected' ? await correctionOf(db, records, previews) : null,
@@ -194,11 +223,11 @@ export const listReturned = async (
 ): Promise<(ChangeSummary & { companies: string[] })[]> => {
   const { rows } = await db.query<Row>(
     `SELECT ${summaryColumns} FROM alteracoes_mandato a
-     WHERE situacao = 'rejected' AND autor = $1 AND decidida_por <> $1 AND decidida_em > $2
+     WHERE situacao = 'rejected' AND coalesce(owner, autor) = $1 AND decidida_por <> $1 AND decidida_em > $2
        AND ${visibleChangeSql('$3', 'false')}
        AND NOT EXISTS (SELECT FROM alteracoes_mandato later
          WHERE later.alteracao_id > a.alteracao_id AND later.proposta_em >= a.decidida_em
-           AND later.autor = $1 AND later.chaves && a.chaves)
+           AND (later.resubmits = a.alteracao_id OR (later.autor = $1 AND later.chaves && a.chaves)))
      ORDER BY decidida_em DESC LIMIT ${pageSize}`,
     [
       principal.subject,
@@ -214,6 +243,19 @@ export const listReturned = async (
 };
 
 /**
+ * Returns everybody but the caller who wrote or owned a rejected change.
+ * @throws Problem `not-found`; `validation-failed` if the change was not rejected
+ */
+const authorsOfRejected = async (db: Db, principal: Principal, id: string | undefined): Promise<string[]> => {
+  if (id === undefined) return [];
+
+  const { status, author, contributors } = (await loadChange(db, principal, id)).summary;
+  if (status !== 'rejected')
+    throw invalid([{ pointer: '/resubmits', message: 'expected a rejected change' }]);
+  return [author.id, ...contributors].filter((subject) => subject !== principal.subject);
+};
+
+/**
  * Stores a change for a second person to approve. If the caller proposed the same before and it is still pending, that
  * one is returned, so a retry is safe.
  * @throws Problem as `checkProposal` does; `conflict` if nothing would change
@@ -221,7 +263,7 @@ export const listReturned = async (
 export const proposeChange = async (
   deps: ChangeDeps,
   { principal, requestId }: Caller,
-  proposal: Proposal & { reason: string; document?: string | undefined },
+  proposal: Proposal & { reason: string; document?: string | undefined; resubmits?: string | undefined },
 ): Promise<ChangeView> => {
   const records = await checkProposal(deps, principal, proposal);
   if (records.length === 0)
@@ -234,6 +276,7 @@ export const proposeChange = async (
       { pointer: '/document', message: 'expected a document that was uploaded for one of these companies' },
     ]);
   const loosens = (await loosenedAreas(deps, records)).length > 0;
+  const contributors = await authorsOfRejected(deps.db, principal, proposal.resubmits);
   const id = await transaction(deps.db, async (tx) => {
     const by = principal.subject;
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('proposals of ' || $1, 0))", [by]);
@@ -251,6 +294,11 @@ export const proposeChange = async (
        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, 'pending')`,
       [...same, created, records.map(recordName), at, loosens],
     );
+    if (proposal.resubmits)
+      await tx.query(
+        'UPDATE alteracoes_mandato SET resubmits = $2, contributors = $3 WHERE alteracao_id = $1',
+        [created, proposal.resubmits, contributors],
+      );
     await recordAudit(tx, { at, by, action: 'mandate.propose', resource: created, requestId });
     return created;
   });
@@ -305,16 +353,23 @@ export const approveChange = async (
   return transaction(db, async (tx) => {
     const { summary, records, document, ...change } = await loadPending(tx, principal, id);
     await requireSecondPerson(tx, principal, summary.author.id, 'The author of a change cannot approve it.');
+    for (const contributor of summary.contributors)
+      await requireSecondPerson(
+        tx,
+        principal,
+        contributor,
+        'Whoever wrote or owned a change cannot approve it.',
+      );
     requireOutsider(principal, loosened);
+    if (change.isOutdated)
+      throw new Problem(
+        'conflict',
+        'A record has changed since this change was proposed. Reject it and propose it again.',
+      );
     if (digest !== change.digest)
       throw new Problem(
         'conflict',
         'The digest does not match this change. Retrieve the change and send its digest.',
-      );
-    if (await isOutdated(tx, records))
-      throw new Problem(
-        'conflict',
-        'A record has changed since this change was proposed. Reject it and propose it again.',
       );
     const at = clock();
     const provenance = {
@@ -327,6 +382,10 @@ export const approveChange = async (
       requestId,
     };
     await activateKeepingPowers(tx, { rows: records.map(rowOf) }, provenance);
+    await tx.query('UPDATE alteracoes_mandato SET registros = $2 WHERE alteracao_id = $1', [
+      id,
+      JSON.stringify(records),
+    ]);
     // Attach the supporting document to every company in the change, so that each can display it.
     await tx.query(
       `INSERT INTO documentos_mandato (parte, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)
@@ -338,7 +397,7 @@ export const approveChange = async (
   });
 };
 
-/** Closes a change without effect. Its author may withdraw it; anyone else needs `mandates:approve`. */
+/** Closes a change without effect. Its author or owner may withdraw it; anyone else needs `mandates:approve`. */
 export const rejectChange = (
   { db, clock }: ChangeDeps,
   caller: Caller,
@@ -348,7 +407,8 @@ export const rejectChange = (
   transaction(db, async (tx) => {
     const { principal } = caller;
     const { summary } = await loadPending(tx, principal, id);
-    if (summary.author.id !== principal.subject && !hasScope(principal, 'mandates:approve'))
+    const isOwn = [summary.author.id, summary.owner.id].includes(principal.subject);
+    if (!isOwn && !hasScope(principal, 'mandates:approve'))
       throw new Problem('forbidden', "Rejecting another person's change needs the scope mandates:approve.");
     return decide(tx, caller, { id, status: 'rejected', at: clock(), note });
   });

@@ -4,7 +4,6 @@ import { yieldAfter } from '../../platform/event-loop.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { canonicalJson } from '../../shared/canonical-json.ts';
 import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
@@ -27,8 +26,11 @@ import { listDocuments } from '../store/documents.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
+import { ruleName } from '../view/ends.ts';
 import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
+import { departuresOf } from './departures.ts';
+import { differencesOf } from './differences.ts';
 import { grantFindings } from './grant-findings.ts';
 import {
   type Compared,
@@ -44,45 +46,6 @@ import {
 export type Proposed = Entry & { basedOn: number };
 
 type Item = Record<string, unknown>;
-type Difference = Preview['differences'][number];
-
-const listSections = ['instruments', 'people', 'rules', 'approvals'] as const;
-
-/**
- * Returns the differences between two versions of a record. Lists are compared item by item, so that an
- * edited person shows as one difference. Fields outside those lists are reported together, with `section:
- * null`.
- */
-const differencesOf = (before: Item | null, after: Item, isCompany: boolean): Difference[] => {
-  const lists: readonly string[] = isCompany ? listSections : [];
-  const fields = [...new Set([...Object.keys(before ?? {}), ...Object.keys(after)])].filter(
-    (field) =>
-      !lists.includes(field) &&
-      canonicalJson(before?.[field] ?? null) !== canonicalJson(after[field] ?? null),
-  );
-  const picked = (record: Item): Item =>
-    Object.fromEntries(fields.flatMap((field) => (field in record ? [[field, record[field]]] : [])));
-  return [
-    ...(fields.length > 0 ? [{ section: null, before: before && picked(before), after: picked(after) }] : []),
-    ...lists.flatMap((section) =>
-      listDifferences(section, (before?.[section] ?? []) as Item[], (after[section] ?? []) as Item[]),
-    ),
-  ];
-};
-
-const listDifferences = (section: string, before: readonly Item[], after: readonly Item[]): Difference[] => {
-  const without = (items: readonly Item[], others: readonly Item[]): Item[] => {
-    const known = new Set(others.map((item) => canonicalJson(item)));
-    return items.filter((item) => !known.has(canonicalJson(item)));
-  };
-  const removed = without(before, after);
-  const identity = (item: Item): unknown => item.cpf ?? item.cnpj ?? item.id ?? item.fact;
-  const changed = without(after, before).map((item): Difference => {
-    const index = removed.findIndex((old) => identity(old) !== undefined && identity(old) === identity(item));
-    return { section, before: index < 0 ? null : (removed.splice(index, 1)[0] ?? null), after: item };
-  });
-  return [...changed, ...removed.map((item) => ({ section, before: item, after: null }))];
-};
 
 const readVersion = async (db: Db, { kind, ...proposed }: Proposed, key: string): Promise<Item | null> => {
   const { rows } = await db.query<{ conteudo: string }>(
@@ -100,6 +63,7 @@ const noImpact: CompanyImpact = {
   gains: [],
   loses: [],
   losesCosigner: [],
+  departures: [],
   acts: [],
   isWhole: true,
   findings: [],
@@ -309,6 +273,10 @@ const companyImpact = async (
       ...[before, after]
         .flatMap((one) => one?.instruments ?? [])
         .map((one) => [`instrument ${one.id}`, instrumentName(one)]),
+      ...(after.rules ?? []).map((_, index) => [
+        `name of ${fieldOf(['rules', index])}`,
+        ruleName(after, index),
+      ]),
       ...Object.entries(boundNames(after.instruments)),
       ...(after.instruments ?? []).flatMap(({ id }) => {
         const { until } = termOf(after, { instrument: id });
@@ -330,6 +298,7 @@ const companyImpact = async (
     gains: impact?.gains.map(nameOf) ?? [],
     loses: impact?.loses.map(nameOf) ?? [],
     losesCosigner: impact?.losesCosigner.map(nameOf) ?? [],
+    departures: departuresOf(before, after, at),
     acts: (impact?.rows ?? []).map((row) => ({
       ...row,
       from: row.from && dayInBrazil(new Date(row.from)),

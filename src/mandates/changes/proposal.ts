@@ -11,10 +11,12 @@ import { hashOfContent, readRecords, readStoredCatalog } from '../store/records.
 import { maxChangeRecords } from '../view/schema.ts';
 import { mayChange } from './access.ts';
 import type { Proposed } from './preview.ts';
+import { rebase } from './rebase.ts';
 
 export type Proposal = {
   records: Partial<Record<Kind, unknown[]>>;
   basedOn?: Record<string, number> | undefined;
+  merges?: boolean | undefined;
 };
 
 export const recordName = (entry: Entry): string => `${entry.kind} ${keyOf(entry)}`;
@@ -29,7 +31,7 @@ export const invalid = (violations: FieldViolation[]): Problem =>
 export const checkProposal = async (
   { db, clock, checksKeys }: { db: Db; clock: () => Date; checksKeys: boolean },
   principal: Principal,
-  { records, basedOn = {} }: Proposal,
+  { records, basedOn = {}, merges = false }: Proposal,
 ): Promise<Proposed[]> => {
   const given = kinds.flatMap((kind) =>
     (records[kind] ?? []).map((value, index) => ({ kind, value, index })),
@@ -72,15 +74,21 @@ export const checkProposal = async (
     db,
     all.map((entry) => ({ kind: entry.kind, key: keyOf(entry) })),
   );
-  return all.flatMap((entry, index): Proposed[] => {
+
+  const proposed: Proposed[] = [];
+  for (const [index, entry] of all.entries()) {
     const { version = 0, content } = current[index] ?? {};
-    if (Object.hasOwn(basedOn, keyOf(entry)) && basedOn[keyOf(entry)] !== version)
+    const record = {
+      ...entry,
+      basedOn: Object.hasOwn(basedOn, keyOf(entry)) ? Number(basedOn[keyOf(entry)]) : version,
+    };
+    const [latest] = record.basedOn === version ? [record] : (merges && (await rebase(db, [record]))) || [];
+    if (!latest)
       throw new Problem(
         'conflict',
         `A record is now at version ${version}. Read it again and repeat the edit.`,
       );
-    return content && hashOfContent(content) === hashOfContent(entry.content)
-      ? []
-      : [{ ...entry, basedOn: version }];
-  });
+    if (!content || hashOfContent(content) !== hashOfContent(latest.content)) proposed.push(latest);
+  }
+  return proposed;
 };

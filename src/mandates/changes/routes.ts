@@ -34,8 +34,10 @@ import {
   returnedDays,
 } from './changes.ts';
 import { addDraftRoutes } from './drafts.ts';
+import { addOwnerRoutes } from './owners.ts';
 import { previewRecords } from './preview.ts';
 import { checkProposal, invalid } from './proposal.ts';
+import { addSavedDraftRoutes } from './saved-drafts.ts';
 
 const operation = operationsOf('mandates');
 const changeParams = z.object({ changeId: storableText(64) });
@@ -48,6 +50,7 @@ const records = { companies: [companyExample] };
  * because it gives better messages.
  */
 const unread = z.partialRecord(z.enum(kinds), z.array(z.unknown()));
+const baseFields = { basedOn: proposalFields.basedOn, merges: proposalFields.merges };
 const ownCheck = { validatorCompiler: checkedByRoute, bodyLimit: 1_048_576 };
 
 const staffOf = (request: FastifyRequest): Caller => {
@@ -65,6 +68,8 @@ const read = <Schema extends z.ZodType>(schema: Schema, body: unknown): z.output
 export const addChangeRoutes = (app: App, deps: ChangeDeps): void => {
   addProposing(app, deps);
   addDraftRoutes(app, deps);
+  addSavedDraftRoutes(app, deps);
+  addOwnerRoutes(app, deps);
   addListing(app, deps);
   addDeciding(app, deps);
 };
@@ -108,7 +113,7 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       ...operation(
         'mandates:write',
         {
-          body: z.strictObject({ records: recordsSchema }).meta({ examples: [{ records }] }),
+          body: z.strictObject({ records: recordsSchema, ...baseFields }).meta({ examples: [{ records }] }),
           response: {
             200: z
               .object({
@@ -130,7 +135,7 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       const proposed = await checkProposal(
         deps,
         staffOf(request).principal,
-        read(z.strictObject({ records: unread }), request.body),
+        read(z.strictObject({ records: unread, ...baseFields }), request.body),
       );
       const previews = await previewRecords(
         { ...deps, caller: callerKey(principalOf(request)) },
@@ -182,7 +187,7 @@ const addListing = (app: App, deps: ChangeDeps): void => {
             returned: z
               .array(z.object({ ...changeSummarySchema.shape, companies: z.array(z.string()) }))
               .describe(
-                `The caller's changes that somebody else rejected in the last ${returnedDays} days, until the caller proposes again for one of their records.`,
+                `The changes that the caller owns and somebody else rejected in the last ${returnedDays} days, until the caller proposes again for one of their records.`,
               ),
           })
           .meta({ examples: [{ items: [changeSummaryExample], next: null, received: [], returned: [] }] }),
@@ -229,7 +234,7 @@ const addDeciding = (app: App, deps: ChangeDeps): void => {
       operationId: 'approveMandateChange',
       summary: 'Approve a change; it takes effect immediately',
       description:
-        'Only a person can approve, and not the author. If the change loosens an area, it must be an administrator or a person from outside that area.',
+        'Only a person can approve, and nobody who wrote or owned the change. If the change loosens an area, it must be an administrator or a person from outside that area.',
     }),
     async (request) => approveChange(deps, staffOf(request), request.params.changeId, request.body.digest),
   );
@@ -244,7 +249,7 @@ const addDeciding = (app: App, deps: ChangeDeps): void => {
       problems: ['conflict'],
       operationId: 'rejectMandateChange',
       summary: 'Reject a change, or withdraw your own',
-      description: 'Anyone but the author also needs `mandates:approve`.',
+      description: 'Anyone but the author and the owner also needs `mandates:approve`.',
     }),
     async (request) => rejectChange(deps, staffOf(request), request.params.changeId, request.body.reason),
   );

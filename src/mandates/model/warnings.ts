@@ -61,6 +61,9 @@ const unconfirmedRole = (
     : undefined;
 };
 
+/** Owners and board members, who usually do not sign. */
+const nonSigningRoles = ['sócio', 'quotista', 'acionista', 'conselheiro'].map(roleStem);
+
 /**
  * Warns about roles that no rule names. Delegators and mandatory people need no such rule, and a free-text clause may
  * name any role.
@@ -84,6 +87,7 @@ const unnamedRoles = (company: Company): Warning[] => {
       return [];
 
     const similar = named.find((role) => roleStem(role) === roleStem(entry.role));
+    if (!similar && nonSigningRoles.includes(roleStem(entry.role))) return [];
     if (!similar && (mayBeNamed || mandatory.has(documentOf(entry)) || delegators.has(entry))) return [];
     reported.add(roleId(entry.role));
     const effect = similar ? `; it counts as "${similar}" only for "all" and "majority"` : '';

@@ -8,6 +8,7 @@ import { audit } from '../audit.ts';
 import { requireStaff } from '../changes/access.ts';
 import { cpf } from '../model/fields.ts';
 import { sections } from '../model/schema.ts';
+import { readContacts } from '../source/people.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readRecord } from '../store/records.ts';
 import {
@@ -78,7 +79,27 @@ export const addPersonRoutes = (app: App, deps: Deps): void => {
       return { version: stored.version, record: stored.content, documents };
     },
   );
+  addContact(app, deps);
   addDocuments(app, deps);
+};
+
+const addContact = (app: App, deps: Deps): void => {
+  const contact = z.object({ name: z.string().nullable(), email: z.string().nullable() });
+  app.post(
+    '/v1/mandates/people/contact',
+    operation('mandates:write', {
+      body: z.strictObject({ cpf }).meta({ examples: [{ cpf: '52998224725' }] }),
+      response: { 200: contact.meta({ examples: [{ name: 'Ana Prado', email: 'ana@example.com' }] }) },
+      operationId: 'getStoredContact',
+      summary: 'Get the name that is stored for a CPF, and the address that is used if an entry has none',
+    }),
+    async (request) => {
+      requireStaff(principalOf(request));
+      const [found] = await readContacts(deps.db, { documents: [request.body.cpf], companies: [] });
+      if (found) await audit(deps, request, 'mandate.read', 'people');
+      return { name: found?.name ?? null, email: found?.email ?? null };
+    },
+  );
 };
 
 const addDocuments = (app: App, deps: Deps): void => {

@@ -16,6 +16,7 @@ import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readStoredCatalog } from '../store/records.ts';
 import { endsOf, lastDayOf, ruleName, statesOf, subjectOf } from './ends.ts';
 import { momentOf, type Records, readRecordsAt } from './reading.ts';
+import { renewalsOf } from './renewals.ts';
 import type { CompanyView, Reading } from './schema.ts';
 
 /**
@@ -50,7 +51,7 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
  * Returns the state (in force, expired, …) of each entry of a company's record. A representative also gets a
  * `doubt` if their personal record shows death or incapacity.
  */
-const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['states'] => {
+export const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['states'] => {
   const states = statesOf(stored.content, at);
   const people = states.people.map((state, index) => {
     const written = stored.content.people?.[index]?.reservations?.length ?? 0;
@@ -180,13 +181,17 @@ export const overviewOf = async (
     subjectTo: row.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
   }));
   const isWhole = found?.isWhole ?? false;
+  const renewals = new Map(
+    [own, ...holdings.values()].map(({ content }) => [content, renewalsOf(content, at)]),
+  );
+  const needsAction = (end: (typeof ending)[number]): boolean => !renewals.get(end.content)?.(end);
   return {
     signing,
     mergedSigning: mergeRows(signing),
     isWhole,
     // The expiry of a legal instrument is not listed itself; the terms of office, rules and approvals that
     // end with it are.
-    lapses: ending.flatMap(({ kind, day, name, role, at: end, content, index }) =>
+    lapses: ending.filter(needsAction).flatMap(({ kind, day, name, role, at: end, content, index }) =>
       kind === 'instrument'
         ? []
         : [

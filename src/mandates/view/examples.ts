@@ -64,6 +64,7 @@ export const companyEntryExample = { cnpj, name, version: 1, changedAt: at };
 export const searchExample = {
   companies: [{ ...companyEntryExample, standing: 'active', quorumUntil: null }],
   people: [],
+  pending: [],
 };
 
 export const previewExample: Preview = {
@@ -79,6 +80,7 @@ export const previewExample: Preview = {
   parameters: [],
   needsOutsideApprover: false,
   namedPowers: [],
+  departures: [],
   gains: ['Helena Prado'],
   loses: [],
   losesCosigner: [],
@@ -94,6 +96,8 @@ export const changeSummaryExample: ChangeSummary = {
   subjects: [name],
   reason: 'Contrato social de 10/11/2026.',
   author: { id: 'ana.operadora', name: 'Ana Moreira' },
+  owner: { id: 'ana.operadora', name: 'Ana Moreira' },
+  contributors: [],
   proposedAt: at,
   decidedBy: null,
   decidedAt: null,
@@ -109,4 +113,5 @@ export const changeExample: ChangeView = {
   records: [previewExample],
   openOrders: { total: 0, items: [] },
   correction: null,
+  resubmits: null,
 };

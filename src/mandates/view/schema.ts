@@ -80,6 +80,7 @@ const entryState = z
   })
   .meta({ title: 'MandateEntryState' });
 
+export { entryState as entryStateSchema };
 export type EntryState = z.output<typeof entryState>;
 
 const entryStates = z.array(entryState);
@@ -186,6 +187,9 @@ export const searchSchema = z.object({
       record: sections.people.nullable().describe("The person's own record, if `company` is null."),
     }),
   ),
+  pending: z
+    .array(z.object({ changeId: z.string(), cnpj: z.string(), name: z.string(), isNew: z.boolean() }))
+    .describe('The changes to matching companies that await approval. Empty for a client.'),
 });
 
 export const maxChangeRecords = 100;
@@ -210,11 +214,24 @@ export const proposalFields = {
     .describe(
       'The version that each record was edited from, by key; 0 for a new one. A later version is a conflict.',
     ),
+  merges: z
+    .boolean()
+    .optional()
+    .describe(
+      "true: a company's later version is no conflict, if it changed other fields and entries than the proposal.",
+    ),
+  resubmits: text(64)
+    .optional()
+    .describe('The rejected change that this one corrects. Its authors cannot approve this one.'),
   reason: text(4_000).min(5),
   document: documentReference.optional().describe('A previously uploaded document of one of the companies.'),
 };
 
 const item = z.record(z.string(), z.unknown());
+
+const differences = z.array(
+  z.object({ section: z.string().nullable(), before: item.nullable(), after: item.nullable() }),
+);
 
 export const previewSchema = z
   .object({
@@ -222,9 +239,7 @@ export const previewSchema = z
     key: z.string(),
     name: z.string(),
     basedOn: z.int().describe('0: the record is new.'),
-    differences: z.array(
-      z.object({ section: z.string().nullable(), before: item.nullable(), after: item.nullable() }),
-    ),
+    differences,
     comparedWith: z
       .enum(['stored', 'source', 'nothing', 'unavailable'])
       .describe(
@@ -249,6 +264,15 @@ export const previewSchema = z
     losesCosigner: z
       .array(z.string())
       .describe("Those of `loses` who lose only because a co-signer's grant changes."),
+    departures: z
+      .array(
+        z.object({
+          name: z.string(),
+          day: isoDay,
+          keeps: z.array(z.object({ role: z.string(), until: isoDay.nullable() })),
+        }),
+      )
+      .describe('The people who are revoked, from which day, and the roles that they still hold afterwards.'),
     acts: z.array(
       z.object({
         ...actKind,
@@ -289,6 +313,8 @@ export const changeSummarySchema = z
     subjects: z.array(z.string()).describe('The names of the records.'),
     reason: z.string(),
     author: actor,
+    owner: actor.describe('Who follows it up: the author, until somebody takes it or is handed it.'),
+    contributors: z.array(z.string()).describe('The ids of those who, like the author, cannot approve it.'),
     proposedAt: instant,
     decidedBy: actor.nullable(),
     decidedAt: instant.nullable(),
@@ -324,10 +350,16 @@ export const changeSchema = z
     digest: z.string().describe('Send it with the approval to confirm which content was reviewed.'),
     isOutdated: z
       .boolean()
-      .describe('A record has changed since the proposal, which can no longer be approved.'),
+      .describe(
+        'A record has changed in a way that cannot be merged, so the proposal can no longer be approved.',
+      ),
     names,
     records: z.array(previewSchema),
     openOrders: openOrdersSchema,
+    resubmits: z
+      .object({ id: z.string(), decidedBy: actor.nullable(), note: z.string().nullable(), differences })
+      .nullable()
+      .describe('The rejected change that this one corrects, and what differs from it.'),
     correction: z
       .object({
         version: z.int().describe("The record's current version, for `basedOn`."),

@@ -37,6 +37,29 @@ export const searchMandates = (pool: Pool, text: string, only: readonly string[]
     };
   });
 
+type Pending = { changeId: string; cnpj: string; name: string; isNew: boolean };
+
+/** Searches the companies of pending changes. They have no index, because few changes wait at a time. */
+export const searchPending = async (db: Db, text: string): Promise<Pending[]> => {
+  const words = searchWords(text);
+  if (words.length === 0) return [];
+
+  const { rows } = await db.query<Pending>(
+    `SELECT alteracao_id AS "changeId", r->'content'->>'cnpj' AS cnpj, r->'content'->>'name' AS name,
+       r->>'basedOn' = '0' AS "isNew"
+     FROM alteracoes_mandato, json_array_elements(registros::json) r
+     WHERE situacao = 'pending' AND r->>'kind' = 'companies'
+       AND NOT EXISTS (SELECT FROM unnest(chaves) c WHERE split_part(c, ' ', 1) NOT IN ('companies', 'people'))
+     ORDER BY alteracao_id`,
+  );
+
+  const document = plainDocument(text);
+  const matches = ({ cnpj, name }: Pending): boolean =>
+    (document.length >= 8 && cnpj.startsWith(document)) ||
+    words.every((word) => searchWords(name).some((own) => own.startsWith(word)));
+  return rows.filter(matches).slice(0, listed);
+};
+
 /**
  * `ofKind` lets a caller write the record type filter in a form that the query planner cannot index. The
  * planner would otherwise scan the primary key instead of the full-text index.

@@ -7,7 +7,7 @@ import { readRecords } from '../store/records.ts';
 import { statesOf } from './ends.ts';
 import type { searchSchema } from './schema.ts';
 
-type Found = z.output<typeof searchSchema>;
+type Found = Omit<z.output<typeof searchSchema>, 'pending'>;
 
 /** What a search finds, before the records are read. */
 export type Matches = {

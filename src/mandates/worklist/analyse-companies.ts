@@ -11,6 +11,7 @@ import type { Company } from '../model/schema.ts';
 import { type RecordAge, readRecordAges, requestAnalysesAfterUpgrade } from '../store/upgrade.ts';
 import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
+import { renewalsOf } from '../view/renewals.ts';
 import { questionsOf } from './questions.ts';
 import { vacantTerms, withoutRepeats } from './terms.ts';
 
@@ -78,7 +79,9 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   // Skips terms of office, instruments, rules and approvals that were revoked earlier today, which would
   // otherwise appear valid until the end of the day.
   const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
-  const lapses = withoutRepeats(records.own.content, ahead).map(({ day, kind, index, at }) => ({
+  const isRenewed = renewalsOf(records.own.content, now);
+  const unrenewed = ahead.filter((end) => !isRenewed(end));
+  const lapses = withoutRepeats(records.own.content, unrenewed).map(({ day, kind, index, at }) => ({
     list: 'lapses',
     day,
     kind,

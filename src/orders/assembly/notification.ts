@@ -167,7 +167,7 @@ const readNotifiedOrder = async (db: Pool, orderKey: string): Promise<NotifiedOr
 };
 
 const withMessages = async (
-  { decisions }: NotificationDeps,
+  { decisions }: Pick<NotificationDeps, 'decisions'>,
   order: NotifiedOrder,
   notices: readonly Notice[],
   { signal }: Call,
@@ -186,6 +186,25 @@ const withMessages = async (
     ...notice,
     message: noticeMessage({ ...order, parties }, notice.template, notice.to),
   }));
+};
+
+/** Returns the messages that would tell these people of an order's missing quorum. */
+export const previewMessages = async (
+  deps: Pick<NotificationDeps, 'db' | 'decisions'>,
+  orderKey: string,
+  people: string[],
+  call: Call,
+): Promise<{ to: string | null; subject: string; text: string }[]> => {
+  // No notification has this round, so nobody is left out as already notified.
+  const reminder = { round: 2 ** 31 - 1, template: 'quorum_missing' as const, people };
+  const pending = await readPendingNotices(deps.db, { orderKey, requestId: call.requestId, reminder });
+  const order = await readNotifiedOrder(deps.db, orderKey);
+  if (!order) return [];
+
+  const notices = pending.map(({ reason: _, ...notice }) => notice);
+  return (await withMessages(deps, order, notices, call)).flatMap(({ recipient, message }) =>
+    message ? [{ to: recipient.name, ...message }] : [],
+  );
 };
 
 type Sent = {

@@ -20,6 +20,7 @@ import { readerOf } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { addCeilingRoutes } from './ceilings.ts';
+import { addAuthorisationRoutes, addReviewOwnerRoutes } from './handover.ts';
 import { questionsSchema, reviewQuestions } from './questions.ts';
 import { getOrderAwaitingReview } from './review-order.ts';
 
@@ -48,6 +49,8 @@ export const reviewRoutes =
   (deps: DecidingDeps & { store: Store }): Routes =>
   (app) => {
     addCeilingRoutes(app, deps);
+    addReviewOwnerRoutes(app, deps);
+    addAuthorisationRoutes(app, deps);
     app.get(
       '/v1/orders/:orderKey/review',
       operation('orders:review', {

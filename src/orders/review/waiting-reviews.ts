@@ -27,12 +27,16 @@ const countDoubts = (parties: readonly Undetermined[]): WaitingReviews['items'][
 
 /** Returns the orders that are waiting for a review, earliest deadline first, and their total count. */
 export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal): Promise<WaitingReviews> => {
-  const { rows } = await db.query<SummaryRow & { indecisas: Undetermined[]; total: number }>(
+  const { rows } = await db.query<
+    SummaryRow & { indecisas: Undetermined[]; total: number; owner: WaitingReviews['items'][number]['owner'] }
+  >(
     `SELECT ${summaryColumns}, e.pedido - '{metadata,representatives,signing}'::text[] AS pedido, e.total,
        (SELECT coalesce(json_agg(json_build_object('input', p.entrada::json, 'output', p.saida::json)), '[]')
         FROM (SELECT veredito, entrada, saida FROM partes WHERE envelope_id = e.envelope_id
           UNION ALL SELECT h->>'verdict', h->>'input', h->>'output' FROM json_array_elements(e.held_parties) h) p
-        WHERE p.veredito = 'undetermined') AS indecisas
+        WHERE p.veredito = 'undetermined') AS indecisas,
+       (SELECT json_build_object('id', o.owner, 'name', u.nome) FROM review_owners o
+          LEFT JOIN usuarios_portal u ON u.usuario_id = o.owner WHERE o.envelope_id = e.envelope_id) AS owner
      FROM (
        SELECT *, count(*) OVER ()::int AS total FROM order_states
        WHERE wait_reason IS NOT NULL AND wait_reason = 'needs_review' AND ($1::text[] IS NULL OR area_id = ANY ($1))
@@ -41,7 +45,7 @@ export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal)
     [visibleAreas(principal)],
   );
   return {
-    items: rows.map((row) => ({ ...summaryOf(row), doubts: countDoubts(row.indecisas) })),
+    items: rows.map((row) => ({ ...summaryOf(row), doubts: countDoubts(row.indecisas), owner: row.owner })),
     total: rows[0]?.total ?? 0,
   };
 };

@@ -97,14 +97,22 @@ export const waitingReviewsSchema = z
   .object({
     items: z.array(
       orderSummarySchema
-        .extend({ doubts: z.object({ reservations: z.int(), rules: z.int() }) })
+        .extend({
+          doubts: z.object({ reservations: z.int(), rules: z.int() }),
+          owner: z
+            .object({ id: z.string(), name: z.string().nullable() })
+            .nullable()
+            .describe('Who has taken the review.'),
+        })
         .meta({ title: 'WaitingReview' }),
     ),
     total: z.int(),
   })
   .meta({
     title: 'WaitingReviews',
-    examples: [{ items: [{ ...summaryExample, doubts: { reservations: 1, rules: 0 } }], total: 1 }],
+    examples: [
+      { items: [{ ...summaryExample, doubts: { reservations: 1, rules: 0 }, owner: null }], total: 1 },
+    ],
   });
 
 export const checkedOrdersSchema = z

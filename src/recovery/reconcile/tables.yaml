@@ -80,6 +80,7 @@ back:
   - lost_limit_uses
   - lost_subject_keys
   - mandate_analyses
+  - mandate_drafts
   - mandate_work_items
   - mandatos
   - meios_assinatura
@@ -99,6 +100,7 @@ back:
   - notificacoes
   - opinioes
   - ordens_por_dia
+  - order_authorisations
   - outras_decisoes
   - partes
   - participantes
@@ -116,6 +118,7 @@ back:
   - reconferencias
   - recovery_state
   - released_files
+  - review_owners
   - revisoes
   - revisoes_decisao
   - run_tasks

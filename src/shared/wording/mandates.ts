@@ -1,3 +1,5 @@
+import { pluralRole } from './roles.ts';
+
 /** The Portuguese phrases about signing powers that the portal, statements and explanations share. */
 
 /** Display names, by the identifier of what they name, such as a power, a person or an instrument. */
@@ -129,6 +131,17 @@ export const restrictionWords = (
     ...reservations.map((text) => `ressalva: “${text}”`),
   ]);
 
+/** Describes the acts and the ceiling of a power of attorney. */
+export const grantLimitWords = (
+  { powers, upTo }: { powers?: readonly string[] | undefined; upTo?: string | undefined },
+  names: Names,
+): string[] =>
+  given([
+    powers &&
+      (powers.length > 0 ? `só para ${named(powers, names)}` : 'não dá poderes para nenhum ato no banco'),
+    upTo && `até ${reais(upTo)} por ato`,
+  ]);
+
 export type Count = number | string | { weight: number | string };
 
 /** One alternative of a rule's signers, in its long form. */
@@ -142,10 +155,13 @@ export type Alternative = {
   needs?: string[];
 };
 
-const seatWords = ([role, count]: [string, Count]): string =>
-  typeof count === 'object'
-    ? `${{ all: 'todas as', majority: 'a maioria das' }[count.weight] ?? count.weight} quotas do cargo ${role}`
-    : `${{ all: 'todos', majority: 'a maioria' }[count] ?? count} do cargo ${role}`;
+const seatWords = ([role, count]: [string, Count]): string => {
+  if (typeof count === 'object')
+    return `${{ all: 'todas as', majority: 'a maioria das' }[count.weight] ?? count.weight} quotas dos ${pluralRole(role)}`;
+  return count === 1
+    ? `1 ${role}`
+    : `${{ all: 'todos os', majority: 'a maioria dos' }[count] ?? count} ${pluralRole(role)}`;
+};
 
 export const alternativeWords = (alternative: Alternative, names: Names): string => {
   const { roles = {}, mandatory = [], notTogether = [], needs } = alternative;

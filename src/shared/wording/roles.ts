@@ -33,3 +33,16 @@ export const roleForTitle = (title: string, roles: readonly string[]): string | 
     ? undefined
     : [...new Set(roles)].find((role) => offices.includes(roleStem(role)));
 };
+
+const pluralWord = (word: string): string => {
+  if (word.length < 4 || /^vice$|s$/i.test(word)) return word;
+  if (/[rz]$/.test(word)) return `${word}es`;
+  return /[aeo]$/.test(word) ? `${word}s` : word.replace(/al$/, 'ais').replace(/[eé]l$/, 'eis');
+};
+
+/** Returns a role in the plural: "diretores de vendas". A label such as "classe A" becomes "ocupantes do cargo classe A". */
+export const pluralRole = (role: string): string => {
+  const [, head = '', rest = ''] = /^(.*?)( d[aeo]s? .*)?$/s.exec(role) ?? [];
+  const isLabel = !/^\p{L}{4,}([ -]\p{L}{4,})*$/u.test(head) || head.includes('ão');
+  return isLabel ? `ocupantes do cargo ${role}` : head.replaceAll(/\p{L}+/gu, pluralWord) + rest;
+};

@@ -4,7 +4,13 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { messageOf } from '../../../shared/errors.ts';
 import { recordCallers } from '../../identity/known-callers.ts';
-import { type Authenticate, nullIfSignedOut, type SessionAuthorization, scopes } from '../auth.ts';
+import {
+  type Authenticate,
+  isLimitedToCustomers,
+  nullIfSignedOut,
+  type SessionAuthorization,
+  scopes,
+} from '../auth.ts';
 import { Problem } from '../problem.ts';
 import type { Routes } from '../server.ts';
 import { type OpenIssuerClient, SignInRefused, type Tokens } from './issuer.ts';
@@ -319,6 +325,10 @@ export const sessionRoutes =
           now,
           expiresAt,
           requestId: request.id,
+          ...(principal.areas.size > 0 &&
+            !isLimitedToCustomers(principal) && {
+              staff: { scopes: [...principal.scopes], areas: [...principal.areas] },
+            }),
         });
         setCookie(reply, { name: cookieName, value: secret });
         return reply.redirect(safeReturn(pendingSignIn.returnTo), 302);

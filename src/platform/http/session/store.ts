@@ -36,15 +36,16 @@ export const createSession = async (
     now,
     expiresAt,
     requestId,
-  }: Session & { name: string; now: Date; requestId: string },
+    staff,
+  }: Session & { name: string; now: Date; requestId: string; staff?: { scopes: string[]; areas: string[] } },
 ): Promise<string> => {
   const secret = randomBytes(32).toString('base64url');
   const sealed = await seal(secret, tokens);
   await transaction(db, async (tx) => {
     await tx.query(
-      `INSERT INTO usuarios_portal (usuario_id, nome, ultima_entrada) VALUES ($1, $2, $3)
-       ON CONFLICT (usuario_id) DO UPDATE SET nome = excluded.nome, ultima_entrada = excluded.ultima_entrada`,
-      [subject, name, now],
+      `INSERT INTO usuarios_portal (usuario_id, nome, ultima_entrada, staff_scopes, staff_areas) VALUES ($1, $2, $3, $4, $5)
+       ON CONFLICT (usuario_id) DO UPDATE SET nome = $2, ultima_entrada = $3, staff_scopes = $4, staff_areas = $5`,
+      [subject, name, now, staff?.scopes ?? null, staff?.areas ?? null],
     );
     await tx.query('DELETE FROM sessoes_portal WHERE expira_em <= $1', [now]);
     await tx.query(

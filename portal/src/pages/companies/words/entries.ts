@@ -9,9 +9,9 @@ import type {
 } from '../../../../../src/client/openapi.ts';
 import {
   given,
+  grantLimitWords,
   instrumentName,
   type Names,
-  named,
   reais,
   restrictionWords,
   scopeWords,
@@ -78,12 +78,10 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
   ]).join(' · ');
 
 /** Describes the acts and the ceiling of a power of attorney, and who granted it. */
-export const grantWords = ({ powers, upTo, grantedBy }: MandateInstrument, names: Names): string[] =>
+export const grantWords = (paper: MandateInstrument, names: Names): string[] =>
   given([
-    powers &&
-      (powers.length > 0 ? `só para ${named(powers, names)}` : 'não dá poderes para nenhum ato no banco'),
-    upTo && `até ${reais(upTo)} por ato`,
-    grantedBy && `outorgada por ${who(grantedBy, names)}`,
+    ...grantLimitWords(paper, names),
+    paper.grantedBy && `outorgada por ${who(paper.grantedBy, names)}`,
   ]);
 
 export const instrumentWords = (one: MandateInstrument, names: Names): string =>
