@@ -217,7 +217,10 @@ export type QuorumOutput = {
     group: string;
     person: string;
     status: 'eligible' | 'uncertain' | 'blocked';
-    reasons: (ReservationReason | { code: 'ended' | 'not_begun' | 'extended' | 'unconfirmed' | 'source' })[];
+    reasons: (
+      | ReservationReason
+      | { code: 'ended' | 'not_begun' | 'extended' | 'unconfirmed' | 'source' | 'not_granted' }
+    )[];
   }[];
   alternatives: {
     rule: string;
@@ -233,8 +236,10 @@ export type QuorumOutput = {
       | 'overlap'
       | 'empty_group'
       | 'above_group_size'
+      | 'restricted'
     )[];
   }[];
+  restrictions?: { id: string; version: number; status: 'met' | 'open' | 'unmet' }[];
   nearest: {
     repairs: (
       | { person: string; action: 'lift_reservation'; reservation: number; group?: string }
@@ -873,7 +878,7 @@ export type Found = {
 export type Company = { document: string; name: string | null; orders: number; last: OrderSummary | null };
 
 export type QuorumInput = {
-  version?: 2;
+  version?: 2 | 3;
   at: string;
   act: { power: string; amountCents: number | null; openAmount?: boolean; channel: string; product?: string };
   context?: Record<string, unknown>;
@@ -890,6 +895,8 @@ export type QuorumInput = {
       to?: string | null;
       extension?: { status: 'in_force' | 'unconfirmed'; to?: string | null };
       source?: { group: string; person: string };
+      sourceRules?: { rule: string; group?: string }[];
+      seat?: string;
       weight?: number;
       reservations?: (
         | {
@@ -916,10 +923,20 @@ export type QuorumInput = {
             channels?: string[];
             products?: string[];
           }
-        | { kind: 'suspended'; powers?: string[]; channels?: string[]; products?: string[] }
+        | {
+            kind: 'suspended';
+            from?: string | null;
+            to?: string | null;
+            powers?: string[];
+            channels?: string[];
+            products?: string[];
+          }
         | { kind: 'other'; text?: string; powers?: string[]; channels?: string[]; products?: string[] }
       )[];
     }[];
+    partOf?: string[];
+    under?: string[];
+    inherits?: { groups: string[]; onlyLimits?: boolean };
   }[];
   rules: {
     id: string;
@@ -929,16 +946,22 @@ export type QuorumInput = {
     power: string;
     exceptPowers?: string[];
     for?: string;
-    unless?: string[];
-    text?: string;
+    under?: string;
     channels?: string[];
     products?: string[];
     from?: string | null;
     to?: string | null;
     band?: { minCents?: number | null; maxCents?: number | null };
+    unless?: string[];
+    text?: string;
     alternatives?: {
       id: string;
-      requires?: { group: string; min: number | 'all' | 'majority'; by?: 'heads' | 'weight' }[];
+      requires?: {
+        group: string;
+        min: number | 'all' | 'majority';
+        by?: 'heads' | 'weight';
+        holdersOnly?: boolean;
+      }[];
       counting?: 'distinct' | 'cumulative';
       mandatory?: string[];
       notTogether?: string[][];
@@ -946,6 +969,21 @@ export type QuorumInput = {
       mandatoryCounts?: boolean;
       needs?: string[];
     }[];
+  }[];
+  restrictions?: {
+    id: string;
+    version: number;
+    kind: 'special_clause' | 'clause_in_words' | 'approval' | 'prohibition' | 'granted_acts';
+    power: string;
+    exceptPowers?: string[];
+    for?: string;
+    under?: string;
+    channels?: string[];
+    products?: string[];
+    from?: string | null;
+    to?: string | null;
+    band?: { minCents?: number | null; maxCents?: number | null };
+    metBy?: { rule?: string; as?: string; needs?: string[] }[];
   }[];
   people: {
     id: string;
@@ -969,7 +1007,14 @@ export type QuorumInput = {
           channels?: string[];
           products?: string[];
         }
-      | { kind: 'suspended'; powers?: string[]; channels?: string[]; products?: string[] }
+      | {
+          kind: 'suspended';
+          from?: string | null;
+          to?: string | null;
+          powers?: string[];
+          channels?: string[];
+          products?: string[];
+        }
       | { kind: 'other'; text?: string; powers?: string[]; channels?: string[]; products?: string[] }
     )[];
     company?: boolean;
@@ -3152,6 +3197,8 @@ export type QuorumRules = {
       to?: string | null;
       extension?: { status: 'in_force' | 'unconfirmed'; to?: string | null };
       source?: { group: string; person: string };
+      sourceRules?: { rule: string; group?: string }[];
+      seat?: string;
       weight?: number;
       reservations?: (
         | {
@@ -3178,10 +3225,20 @@ export type QuorumRules = {
             channels?: string[];
             products?: string[];
           }
-        | { kind: 'suspended'; powers?: string[]; channels?: string[]; products?: string[] }
+        | {
+            kind: 'suspended';
+            from?: string | null;
+            to?: string | null;
+            powers?: string[];
+            channels?: string[];
+            products?: string[];
+          }
         | { kind: 'other'; text?: string; powers?: string[]; channels?: string[]; products?: string[] }
       )[];
     }[];
+    partOf?: string[];
+    under?: string[];
+    inherits?: { groups: string[]; onlyLimits?: boolean };
   }[];
   rules: {
     id: string;
@@ -3191,16 +3248,22 @@ export type QuorumRules = {
     power: string;
     exceptPowers?: string[];
     for?: string;
-    unless?: string[];
-    text?: string;
+    under?: string;
     channels?: string[];
     products?: string[];
     from?: string | null;
     to?: string | null;
     band?: { minCents?: number | null; maxCents?: number | null };
+    unless?: string[];
+    text?: string;
     alternatives?: {
       id: string;
-      requires?: { group: string; min: number | 'all' | 'majority'; by?: 'heads' | 'weight' }[];
+      requires?: {
+        group: string;
+        min: number | 'all' | 'majority';
+        by?: 'heads' | 'weight';
+        holdersOnly?: boolean;
+      }[];
       counting?: 'distinct' | 'cumulative';
       mandatory?: string[];
       notTogether?: string[][];
@@ -3231,7 +3294,14 @@ export type QuorumRules = {
           channels?: string[];
           products?: string[];
         }
-      | { kind: 'suspended'; powers?: string[]; channels?: string[]; products?: string[] }
+      | {
+          kind: 'suspended';
+          from?: string | null;
+          to?: string | null;
+          powers?: string[];
+          channels?: string[];
+          products?: string[];
+        }
       | { kind: 'other'; text?: string; powers?: string[]; channels?: string[]; products?: string[] }
     )[];
     company?: boolean;

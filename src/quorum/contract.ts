@@ -76,12 +76,18 @@ const pairs = z
     },
   });
 
-const newInputSchema = (version: 1 | 2) => {
-  /** Declares a field that exists only in version 2. */
-  const second = <S extends z.ZodType>(schema: S, description = 'Version 2 only.') => {
-    const member = schema.optional().describe(description);
-    return version === 2 ? member : (z.undefined('no such member').optional() as unknown as typeof member);
-  };
+const newInputSchema = (version: 1 | 2 | 3) => {
+  /** Declares a field that exists from version `first` on. */
+  const since =
+    (first: 2 | 3) =>
+    <S extends z.ZodType>(schema: S, description = `From version ${first}.`) => {
+      const member = schema.optional().describe(description);
+      return version >= first
+        ? member
+        : (z.undefined('no such member').optional() as unknown as typeof member);
+    };
+  const [second, third] = [since(2), since(3)];
+  const maxEntries = version === 3 ? 2_000 : 200;
   const facts = second(z.array(id));
 
   const requirement = z.strictObject({
@@ -90,6 +96,8 @@ const newInputSchema = (version: 1 | 2) => {
       error: 'an integer >= 1, "all" or "majority"',
     }),
     by: second(z.enum(['heads', 'weight'])),
+    /** Whether only the holders of the rule's power of attorney (`under`) can fill it. */
+    holdersOnly: third(z.boolean()),
   });
   const alternative = z
     .strictObject({
@@ -109,7 +117,7 @@ const newInputSchema = (version: 1 | 2) => {
       expected('"requires" or "mandatory"'),
     );
 
-  const kinds = `"value_limit"${version === 2 ? ' or "period_limit"' : ''} or "validity" or "suspended" or "other"`;
+  const kinds = `"value_limit"${version >= 2 ? ' or "period_limit"' : ''} or "validity" or "suspended" or "other"`;
   const reservation = z
     .discriminatedUnion(
       'kind',
@@ -124,14 +132,21 @@ const newInputSchema = (version: 1 | 2) => {
             period: z.enum(['day', 'week', 'month', 'quarter', 'half_year', 'year']),
             ...scope,
           })
-          .describe('Version 2 only.'),
+          .describe('From version 2.'),
         z.strictObject({ kind: z.literal('validity'), ...validity, ...scope }).refine(isOrdered, afterFrom),
-        z.strictObject({ kind: z.literal('suspended'), ...scope }),
+        z
+          .strictObject({
+            kind: z.literal('suspended'),
+            from: third(instant.nullable()),
+            to: third(instant.nullable()),
+            ...scope,
+          })
+          .refine(isOrdered, afterFrom),
         z.strictObject({ kind: z.literal('other'), text: z.string().optional(), ...scope }),
       ],
       { error: ({ code }) => (code === 'invalid_union' ? kinds : undefined) },
     )
-    .refine(({ kind }) => version === 2 || kind !== 'period_limit', expected(kinds, 'kind'));
+    .refine(({ kind }) => version >= 2 || kind !== 'period_limit', expected(kinds, 'kind'));
   const reservations = z.array(reservation).optional();
 
   const membership = z
@@ -147,6 +162,13 @@ const newInputSchema = (version: 1 | 2) => {
       ),
       /** The membership from which this one was delegated, and on whose validity it depends. */
       source: second(z.strictObject({ group: id, person: id })),
+      /**
+       * The rules that empower the delegator. The membership counts only for acts to which one of them applies. If
+       * the first of those names a `group`, that replaces the group of `source`.
+       */
+      sourceRules: third(z.array(z.strictObject({ rule: id, group: id.optional() }))),
+      /** Memberships with the same `seat` share one grant, so that only one of them fills a seat. */
+      seat: third(id),
       /** The member's voting weight: the number of company shares or quotas that the member holds. */
       weight: second(z.int().min(0).max(1_000_000_000_000)),
       /** Restrictions (such as an amount limit or a suspension) that apply only to this membership. */
@@ -162,31 +184,76 @@ const newInputSchema = (version: 1 | 2) => {
       expected('an instant after the end of the term', 'extension', 'to'),
     );
 
+  /** The acts to which a rule or restriction applies. */
+  const reach = {
+    /** From version 2 on, `"*"` is every power but those of `exceptPowers`. */
+    power: z.string(),
+    exceptPowers: second(z.array(z.string())),
+    /** The company whose representation it governs. Default: the party itself. */
+    for: second(id),
+    /** The power of attorney that states it. */
+    under: third(id),
+    channels: names,
+    products: names,
+    ...validity,
+    /** The amount range `[minCents, maxCents)`. A null bound is open. */
+    band: z
+      .strictObject({ minCents: cents.nullable().optional(), maxCents: cents.nullable().optional() })
+      .refine(({ minCents, maxCents }) => minCents == null || maxCents == null || minCents < maxCents, {
+        error: 'minCents < maxCents',
+      })
+      .optional(),
+  };
+
+  const restriction = z
+    .strictObject({
+      id,
+      version: z.int().min(0),
+      /** What it is in the company's documents. It affects only the explanation. */
+      kind: z.enum(['special_clause', 'clause_in_words', 'approval', 'prohibition', 'granted_acts']),
+      ...reach,
+      /**
+       * The ways to meet it, of which one is enough: the facts in `needs` hold, and the signers satisfy `rule`. That
+       * rule must apply to the act or, with `as`, to the same act under that power.
+       */
+      metBy: z
+        .array(
+          z.strictObject({ rule: id.optional(), as: z.string().optional(), needs: z.array(id).optional() }),
+        )
+        .max(maxEntries)
+        .optional(),
+    })
+    .refine(isOrdered, afterFrom)
+    .refine(
+      ({ power, exceptPowers }) => isEmpty(exceptPowers) || power === '*',
+      expected('it only with the power "*"', 'exceptPowers'),
+    );
+
+  const group = z.strictObject({
+    id,
+    members: z.array(membership),
+    /** The groups whose requirements its members also fill. */
+    partOf: third(z.array(id)),
+    /** The powers of attorney that its members hold. */
+    under: third(z.array(id)),
+    /**
+     * The groups whose requirements its members fill in the rules of those powers of attorney. With `onlyLimits`,
+     * they do so only to meet the restrictions of those instruments.
+     */
+    inherits: third(z.strictObject({ groups: z.array(id), onlyLimits: z.boolean().optional() })),
+  });
+
   const rule = z
     .strictObject({
       id,
       version: z.int().min(0),
       effect: z.enum(['permit', 'forbid']).optional(),
       coverage: z.enum(['complete', 'unknown']),
-      /** In version 2 `"*"` is every power but those of `exceptPowers`. */
-      power: z.string(),
-      exceptPowers: second(z.array(z.string())),
-      /** The company whose representation the rule governs. Default: the party itself. */
-      for: second(id),
+      ...reach,
       /** Facts that lift a prohibition. */
       unless: facts,
       /** The clause as written, for the reviewer of a rule that could not be read. */
       text: second(z.string()),
-      channels: names,
-      products: names,
-      ...validity,
-      /** The amount range `[minCents, maxCents)`. A null bound is open. */
-      band: z
-        .strictObject({ minCents: cents.nullable().optional(), maxCents: cents.nullable().optional() })
-        .refine(({ minCents, maxCents }) => minCents == null || maxCents == null || minCents < maxCents, {
-          error: 'minCents < maxCents',
-        })
-        .optional(),
       alternatives: z.array(alternative).optional(),
     })
     .refine(isOrdered, afterFrom)
@@ -200,12 +267,16 @@ const newInputSchema = (version: 1 | 2) => {
       expected('it only on a rule that forbids', 'unless'),
     )
     .refine(
+      ({ effect, under }) => under === undefined || effect !== 'forbid',
+      expected('a restriction in place of a rule that forbids', 'under'),
+    )
+    .refine(
       ({ power, exceptPowers }) => isEmpty(exceptPowers) || power === '*',
       expected('it only with the power "*"', 'exceptPowers'),
     );
 
   return z.strictObject({
-    version: second(z.literal(2), 'Contract version. Default: 1.'),
+    version: second(z.literal([2, 3]), 'Contract version. Default: 1.'),
     at: instant.describe('The time to decide for (RFC 3339).'),
     act: z
       .strictObject({
@@ -236,14 +307,16 @@ const newInputSchema = (version: 1 | 2) => {
             to: validity.to,
           }),
         )
-        .max(200),
+        .max(maxEntries),
     ),
     requester: id.optional(),
     requiresChannelAccess: z.boolean(),
     unavailable: z.array(z.enum(['rules', 'groups'])).optional(),
     signed: z.array(id).optional(),
-    groups: z.array(z.strictObject({ id, members: z.array(membership) })).max(200),
-    rules: z.array(rule).max(200),
+    groups: z.array(group).max(maxEntries),
+    rules: z.array(rule).max(maxEntries),
+    /** What the signers must meet beside a rule. One `under` a power of attorney binds only its holders. */
+    restrictions: third(z.array(restriction).max(5_000)),
     people: z
       .array(
         z.strictObject({
@@ -265,9 +338,10 @@ const newInputSchema = (version: 1 | 2) => {
   });
 };
 
-/** Schema of version 1 inputs, which rejects the fields of version 2. */
+/** The schemas of the earlier versions reject the fields that later ones added. */
 export const version1InputSchema = newInputSchema(1);
-export const quorumInputSchema = newInputSchema(2).meta({ title: 'QuorumInput' });
+export const version2InputSchema = newInputSchema(2);
+export const quorumInputSchema = newInputSchema(3).meta({ title: 'QuorumInput' });
 
 const people = z.array(anyId);
 const status = z.enum(['eligible', 'uncertain', 'blocked']);
@@ -284,8 +358,8 @@ const personReason = z
   .union([byReservation, z.object({ code: operatorReason }), z.object({ code: companyReason })])
   .meta({ title: 'PersonReason' });
 /** Reasons why a membership does not count, or does not count fully. */
-const termReason = z.enum(['ended', 'not_begun', 'extended', 'unconfirmed', 'source']);
-const inVersion2 = <S extends z.ZodType>(schema: S) => schema.optional().describe('Version 2 only.');
+const termReason = z.enum(['ended', 'not_begun', 'extended', 'unconfirmed', 'source', 'not_granted']);
+const inVersion2 = <S extends z.ZodType>(schema: S) => schema.optional().describe('From version 2.');
 
 export const quorumOutputSchema = z
   .object({
@@ -336,10 +410,18 @@ export const quorumOutputSchema = z
             'overlap',
             'empty_group',
             'above_group_size',
+            // Only in version 3: its signers do not meet a restriction.
+            'restricted',
           ]),
         ),
       }),
     ),
+    restrictions: z
+      .array(z.object({ id: anyId, version: z.int(), status: z.enum(['met', 'open', 'unmet']) }))
+      .optional()
+      .describe(
+        'From version 3. Each prohibition and restriction that applies, and whether the eligible people can meet it.',
+      ),
     nearest: z.array(
       z.object({
         repairs: z.array(
@@ -386,6 +468,7 @@ export type Fact = NonNullable<QuorumInput['facts']>[number];
 export type Group = QuorumInput['groups'][number];
 export type Membership = Group['members'][number];
 export type Rule = QuorumInput['rules'][number];
+export type Restriction = NonNullable<QuorumInput['restrictions']>[number];
 export type Validity = Pick<Rule, 'from' | 'to'>;
 export type Alternative = NonNullable<Rule['alternatives']>[number];
 export type Requirement = NonNullable<Alternative['requires']>[number];
@@ -403,6 +486,7 @@ export type ReservationReason = z.output<typeof byReservation>;
 export type MembershipResult = NonNullable<QuorumOutput['memberships']>[number];
 export type MembershipReason = MembershipResult['reasons'][number];
 export type AlternativeResult = QuorumOutput['alternatives'][number];
+export type RestrictionResult = NonNullable<QuorumOutput['restrictions']>[number];
 export type Cause = AlternativeResult['causes'][number];
 export type Repair = QuorumOutput['nearest'][number]['repairs'][number];
 

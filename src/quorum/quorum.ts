@@ -10,8 +10,15 @@ export {
 } from './certificate/statement.ts';
 export { quorumInputSchema, quorumOutputSchema } from './contract.ts';
 export { decide, decideUnhashed } from './engine/engine.ts';
-export { isInside, ruleApplies } from './engine/rule-scope.ts';
+export { isInside, type Reach, ruleApplies, sourceFor } from './engine/rule-scope.ts';
+export { checkSigners, standingOf } from './engine/version-2/decide.ts';
 export { toVersion2 } from './engine/version-2/upgrade.ts';
+export {
+  type CountedAlternative,
+  type CountedRule,
+  factsOfRestrictions,
+  rulesInPlay,
+} from './engine/version-3/in-play.ts';
 export { describeRules, type Explained, type Language, present } from './explain/explain.ts';
 export { namesIn } from './explain/named-ids.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';

@@ -33,6 +33,7 @@ export const personReason: Record<string, string> = {
   not_begun: 'Mandato ainda não começou',
   unconfirmed: 'Mandato vencido, talvez renovado',
   source: 'Quem delegou não pode mais assinar',
+  not_granted: 'A procuração não abrange o ato',
 };
 
 export const parameterName = {

@@ -29,6 +29,7 @@ export type Verification =
 const engines = new Map([
   ['1', decide],
   ['2', decide],
+  ['3', decide],
 ]);
 
 /**

@@ -35,7 +35,7 @@ export const decide = (input: QuorumInput, inputHash = hashOf(input)): QuorumOut
 
 /** Like `decide`, but omits the input hash, which takes most of the time for large inputs. */
 export const decideUnhashed = (input: QuorumInput): Decision =>
-  input.version === 2 ? decideVersion2(input) : decidePrepared(prepare(input));
+  input.version ? decideVersion2(input) : decidePrepared(prepare(input));
 
 /** `sha256:` and the hash, in lower-case hex, of the canonical form of the input as received. */
 export const hashOf = (input: QuorumInput): string => {

@@ -1,5 +1,8 @@
-import type { QuorumInput, Reservation, Rule, Validity } from '../contract.ts';
+import type { Membership, QuorumInput, Reservation, Rule, Validity } from '../contract.ts';
 import { compareInstants, instantOf } from '../input/instant.ts';
+
+/** The acts and dates to which a rule or restriction applies. */
+export type Reach = Pick<Rule, 'power' | 'exceptPowers' | 'channels' | 'products' | 'band' | 'from' | 'to'>;
 
 /** Compares two RFC 3339 timestamps chronologically. */
 export const compareTexts = (a: string, b: string): number => compareInstants(instantOf(a), instantOf(b));
@@ -35,7 +38,7 @@ export const bandHolds = (band: Rule['band'], amountCents: number | null): boole
 };
 
 /** Whether a rule covers a power, by name or, in version 2, through `"*"` minus `exceptPowers`. */
-export const isForPower = ({ power, exceptPowers }: Rule, asked: string): boolean =>
+export const isForPower = ({ power, exceptPowers }: Reach, asked: string): boolean =>
   power === asked || (power === '*' && !exceptPowers?.includes(asked));
 
 /** Returns the amount to compare with bands and limits. An open (not yet known) amount is infinity. */
@@ -43,7 +46,7 @@ export const amountOf = ({ openAmount, amountCents }: QuorumInput['act']): numbe
   openAmount ? Number.POSITIVE_INFINITY : amountCents;
 
 /** Whether a rule matches an act, ignoring its validity dates. */
-export const isAbout = (rule: Rule, act: QuorumInput['act']): boolean =>
+export const isAbout = (rule: Reach, act: QuorumInput['act']): boolean =>
   isForPower(rule, act.power) &&
   covers(rule.channels, act.channel) &&
   covers(rule.products, act.product) &&
@@ -54,5 +57,21 @@ export const isAbout = (rule: Rule, act: QuorumInput['act']): boolean =>
  * lint findings use this to name rules. The version 1 engine has its own implementation, and a test checks
  * that the two agree.
  */
-export const ruleApplies = (rule: Rule, { act, at }: Pick<QuorumInput, 'act' | 'at'>): boolean =>
+export const ruleApplies = (rule: Reach, { act, at }: Pick<QuorumInput, 'act' | 'at'>): boolean =>
   isAbout(rule, act) && isInside(rule, at);
+
+/**
+ * Returns the membership that a sub-delegation depends on for a case's act, and whether the delegator has a power for
+ * that act to delegate.
+ */
+export const sourceFor = (
+  input: QuorumInput,
+  { source, sourceRules }: Pick<Membership, 'source' | 'sourceRules'>,
+): { source: Membership['source']; isGranted: boolean } => {
+  if (!source || !sourceRules) return { source, isGranted: true };
+
+  const first = sourceRules.find(({ rule }) =>
+    input.rules.some((one) => one.id === rule && ruleApplies(one, input)),
+  );
+  return { source: { ...source, group: first?.group ?? source.group }, isGranted: first !== undefined };
+};

@@ -168,7 +168,7 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
  * would add nothing, and can take a hundred times as long as the version 1 decision.
  */
 const inVersion2 = (input: QuorumInput, output: QuorumOutput): Facts['full'] => {
-  if (input.version === 2) return output;
+  if (input.version) return output;
   const same = toVersion2(input);
   return output.verdict === 'quorum' && output.coalitions.total > 0
     ? { ...output, memberships: membershipsOf(same) }

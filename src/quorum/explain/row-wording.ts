@@ -68,6 +68,7 @@ const ptBr = {
       `Mandato no grupo ${group} terminou em ${end}; a prorrogação não foi confirmada`,
     source: (group: string, _end: string) =>
       `A procuração de que depende no grupo ${group} não vale por inteiro`,
+    not_granted: (_group: string, _end: string) => 'A procuração não abrange este ato ou valor',
   },
 };
 
@@ -116,6 +117,7 @@ const english: RowWording = {
       `Term in group ${group} ended on ${end} and runs until a successor takes office`,
     unconfirmed: (group, end) => `Term in group ${group} ended on ${end}; its renewal is not confirmed`,
     source: (group) => `The source power of attorney in group ${group} is not fully valid`,
+    not_granted: () => 'The power of attorney does not cover this act or amount',
   },
 };
 

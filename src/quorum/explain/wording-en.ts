@@ -124,6 +124,7 @@ export const english: Wording = {
       `ended on ${end} and continues until the successors take office; the minutes of the election are not on record`,
     unconfirmed: (end) => `ended on ${end} and may have been renewed; confirmation is required`,
     source: () => 'the source power of attorney is not fully valid',
+    not_granted: () => 'the power of attorney does not cover this act or amount',
   },
   revoked: (when) => `powers revoked on ${when}`,
   grantAgain: (name, group) => `record new minutes or a new power of attorney for ${name} in group ${group}`,
@@ -196,6 +197,7 @@ export const english: Wording = {
     overlap: 'Each count is met on its own, but there are not enough different people to fill them all.',
     empty_group: 'A required group has no members on this date.',
     above_group_size: 'It requires more people than the group has.',
+    restricted: 'Its signers do not meet a restriction of the company or of their power of attorney.',
   },
 
   nearest: 'Shortest ways to reach a quorum',

@@ -157,6 +157,7 @@ export const ptBr = {
       `terminou em ${end} e continua até a investidura de quem suceder; falta registrar a ata da eleição`,
     unconfirmed: (end: string) => `terminou em ${end} e pode ter sido prorrogado; falta confirmar`,
     source: (_end: string) => 'a procuração de que este depende não vale, ou não vale por inteiro',
+    not_granted: (_end: string) => 'a procuração não abrange este ato ou valor',
   },
   revoked: (when: string) => `poderes revogados em ${when}`,
   grantAgain: (name: string, group: string) =>
@@ -238,6 +239,7 @@ export const ptBr = {
     overlap: 'As contagens bastam em separado, mas faltam pessoas diferentes para preencher todas.',
     empty_group: 'Um dos grupos exigidos não tem membros nesta data.',
     above_group_size: 'Exige mais pessoas do que o grupo tem.',
+    restricted: 'Quem a atende não cumpre uma restrição da empresa ou da própria procuração.',
   },
 
   nearest: 'O que falta: os caminhos mais curtos',

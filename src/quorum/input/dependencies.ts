@@ -17,6 +17,36 @@ export const checkDependencies = (input: Fields, facts: ReadonlySet<string>, ref
   checkCompanies(context);
 };
 
+/**
+ * Checks the references specific to version 3. A way to meet a restriction may name a rule that the case lacks, as
+ * after a reviewer dismissed it: that way is then closed.
+ */
+export const checkRestrictions = (
+  input: Fields,
+  known: Record<'facts' | 'groups', ReadonlySet<string>>,
+  refuse: Refuse,
+): void => {
+  const check = (named: unknown, list: keyof typeof known, pointer: string): void =>
+    asList(named).forEach((id, i) => {
+      if (typeof id === 'string' && !known[list].has(id))
+        refuse(`${pointer}/${i}`, `the id of one of ${list}`, show(id));
+    });
+  const companies = recordsOf(input.people).flatMap(({ value }) =>
+    value.company === true ? [value.id] : [],
+  );
+
+  for (const { value, index } of recordsOf(input.groups)) {
+    check(value.partOf, 'groups', `/groups/${index}/partOf`);
+    check(asRecord(value.inherits)?.groups, 'groups', `/groups/${index}/inherits/groups`);
+  }
+  for (const { value, index } of recordsOf(input.restrictions)) {
+    if (typeof value.for === 'string' && !companies.includes(value.for))
+      refuse(`/restrictions/${index}/for`, 'the id of a company among people', show(value.for));
+    for (const way of recordsOf(value.metBy))
+      check(way.value.needs, 'facts', `/restrictions/${index}/metBy/${way.index}/needs`);
+  }
+};
+
 type Place = { readonly value: Fields; readonly index: number };
 
 type Context = {
@@ -68,9 +98,12 @@ const checkGrants = ({ input, refuse }: Context): void => {
       sources.set(key, known);
       const source = asRecord(value.source);
       if (!source) continue;
-      known.push(keyOf(source.group, source.person));
       const pointer = `/groups/${group.index}/members/${index}/source`;
-      places.push({ key, source: keyOf(source.group, source.person), pointer });
+      const replacements = recordsOf(value.sourceRules).flatMap((rule) => rule.value.group ?? []);
+      for (const from of new Set([source.group, ...replacements])) {
+        known.push(keyOf(from, source.person));
+        places.push({ key, source: keyOf(from, source.person), pointer });
+      }
     }
   }
   const circular = endless(sources);
@@ -131,6 +164,12 @@ const checkCircles = ({ input, rules, companies, refuse }: Context): void => {
       recordsOf(value.members).map((member) => member.value.person),
     ]),
   );
+  for (const { value } of recordsOf(input.groups)) {
+    const own = recordsOf(value.members).map((member) => member.value.person);
+    for (const whole of [...asList(value.partOf), ...asList(asRecord(value.inherits)?.groups)])
+      members.get(whole)?.push(...own.filter((person) => companies.has(person)));
+  }
+
   const named = new Map<string, string[]>();
   for (const rule of rules) {
     if (typeof rule.value.for !== 'string') continue;

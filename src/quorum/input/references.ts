@@ -1,5 +1,5 @@
 import type { Violation } from '../contract.ts';
-import { checkDependencies } from './dependencies.ts';
+import { checkDependencies, checkRestrictions } from './dependencies.ts';
 import type { Instant } from './instant.ts';
 import { compareInstants, parseInstant } from './instant.ts';
 import { asList, asRecord, type Fields, type Refuse, show } from './values.ts';
@@ -33,7 +33,14 @@ export const checkReferences = (value: unknown, violations: Violation[]): void =
       checkAlternative(alternative, `/rules/${i}/alternatives/${j}`, references);
     });
   });
-  if (input.version === 2) checkDependencies(input, collectIds(input.facts, '/facts', refuse), refuse);
+  if (input.version !== 2 && input.version !== 3) return;
+
+  const facts = collectIds(input.facts, '/facts', refuse);
+  checkDependencies(input, facts, refuse);
+  if (input.version === 3) {
+    collectIds(input.restrictions, '/restrictions', refuse);
+    checkRestrictions(input, { facts, groups }, refuse);
+  }
 };
 
 type References = {

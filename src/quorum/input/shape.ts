@@ -1,14 +1,19 @@
 import type { z } from 'zod';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
-import { quorumInputSchema, type Violation, version1InputSchema } from '../contract.ts';
+import { quorumInputSchema, type Violation, version1InputSchema, version2InputSchema } from '../contract.ts';
 import { asRecord, show } from './values.ts';
+
+const laterSchemas = new Map<unknown, z.ZodType>([
+  [2, version2InputSchema],
+  [3, quorumInputSchema],
+]);
 
 /**
  * Validates each field of the input against the schema. Cross-references are checked by `checkReferences`.
  */
 export const checkShape = (value: unknown, violations: Violation[]): void => {
-  const schema = asRecord(value)?.version === 2 ? quorumInputSchema : version1InputSchema;
+  const schema = laterSchemas.get(asRecord(value)?.version) ?? version1InputSchema;
   const issues = issuesOf(schema, value);
   if (!issues)
     violations.push({ pointer: '', message: 'expected an input, found too many mistakes to tell' });

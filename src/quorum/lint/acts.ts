@@ -151,7 +151,7 @@ const signatureOf = (subject: LintSubject, act: Act): string => {
 export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
   // A version 2 input is not reduced, because delegations and representing companies may depend on any group
   // or rule.
-  if (subject.version === 2) return subject;
+  if (subject.version) return subject;
   const { at, groups, rules, people } = subject;
   const about = rules.filter((rule) => isAbout(rule, act));
   const named = new Set(namesIn(about, ['group']));

@@ -81,7 +81,7 @@ const checkAlternatives = (
         members: membersAt(group, at),
         at,
       };
-      if (subject.version !== 2) checkMandatory(alternative, requirement, place, add);
+      if (subject.version === undefined) checkMandatory(alternative, requirement, place, add);
       checkSize(requirement, place, add);
     }
 };

@@ -12,7 +12,7 @@ import { checkReferences } from '../input/references.ts';
  * The change to apply to every case: it replaces all rules and, if given, all groups. `version` is that of
  * the new rules; with 2, version 1 cases are decided as version 2.
  */
-export type Change = { version?: 2; rules: Rule[]; groups?: Group[] };
+export type Change = { version?: 2 | 3; rules: Rule[]; groups?: Group[] };
 
 /**
  * The combinations of people that gained or lost the power to sign an act. `isWhole` is false if there were
@@ -113,7 +113,7 @@ const strangerIn = (id: string, isCompany: boolean): Person => ({
 /** Applies the change to a case. Returns violations if the two are incompatible. */
 const changedInput = (
   input: QuorumInput,
-  { version, rules, groups }: Change,
+  { version: stated, rules, groups }: Change,
   named: readonly string[],
 ): ParsedInput => {
   const known = new Set(input.people.map(({ id }) => id));
@@ -126,7 +126,9 @@ const changedInput = (
       ),
     );
   const facts = new Set(input.facts?.map(({ id }) => id));
-  const { version: _, ...stored } = input;
+  // The new rules replace the restrictions too. Groups of version 3 still need that version.
+  const { version: _, restrictions: __, ...stored } = input;
+  const version = input.version === 3 && !groups ? 3 : stated;
   const changed: QuorumInput = {
     ...stored,
     ...(version && {
@@ -197,7 +199,7 @@ const MAX_COMBINATIONS = 1_000;
  */
 const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
   const asked = { ...input, limit: MAX_COMBINATIONS };
-  return input.version === 2 ? decideUnhashed(asked) : summarize(prepare(asked));
+  return input.version ? decideUnhashed(asked) : summarize(prepare(asked));
 };
 
 /**
@@ -216,6 +218,8 @@ const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]
 /** The parts of a case that can affect its combinations. Cases that agree in them have the same combinations. */
 const groundsOf = (input: QuorumInput): unknown => {
   const { version, at, act, requester, requiresChannelAccess } = input;
+  if (version === 3) return { ...input, context: undefined };
+
   const rules = input.rules
     .filter((rule) => isAbout(rule, act))
     .map(({ id: _id, version: _version, text: _text, ...rule }) => rule);

@@ -9,81 +9,89 @@ import type {
   Verdict,
   VerdictReason,
 } from '../../contract.ts';
-import { solveProblem } from '../find.ts';
-import { type Findings, PROVABLE, type SearchResult } from '../findings.ts';
+import type { SearchResult } from '../findings.ts';
+import { containsCoalition, describeRestrictions, openSearch as openSearch3 } from '../version-3/search.ts';
 import { findNearest } from './nearest.ts';
-import type { Ranks } from './search.ts';
-import { firstCoalition, rankPeople, toProblem } from './search.ts';
-import type { Arranged, Candidate, Reading } from './slots.ts';
-import { arrange, candidatesOf, isUsable, prohibitionOf, readRequirement } from './slots.ts';
+import { type Examined, openSearch, rankPeople, type Search } from './search.ts';
+import { type Candidate, candidatesOf, isUsable, prohibitionOf, STRICT } from './slots.ts';
 import type { Standing } from './standing.ts';
 import { assess, describeMembership, instrumentStatus, NOTHING_REPAIRED, statusOf } from './standing.ts';
+import { toVersion2 } from './upgrade.ts';
 
 /**
- * The engine version written into every version 2 decision. It must change if any input would get a different
- * output.
+ * The engine version written into the decisions of each contract version. It must change if any input would get a
+ * different output.
  */
-const ENGINE_VERSION = '2';
+const ENGINE_VERSIONS = { 2: '2', 3: '3' };
 
-const STRICT: Reading = { people: false, facts: false, repaired: NOTHING_REPAIRED };
+const searchOf = (standing: Standing, ranks = rankPeople(standing.input)): Search =>
+  (standing.input.version === 3 ? openSearch3 : openSearch)(standing, ranks);
 
-/**
- * Decides a version 2 case, as specified in `docs/reference/quorum-contract.md`. Weights and representing
- * companies are reduced to plain requirements on natural persons, which the version 1 search then solves.
- */
+/** Returns the reasons that keep the party from a quorum, whoever signs. */
+const barredBy = (standing: Standing): VerdictReason[] => {
+  const restrictions = restrictionsOf(standing, undefined);
+  return [
+    ...(restrictions.includes('forbidden') ? (['forbidden'] as const) : []),
+    ...((standing.input.unavailable ?? []).length > 0 ? (['source_unavailable'] as const) : []),
+    ...restrictions.filter((reason) => reason !== 'forbidden'),
+  ];
+};
+
+/** Decides a case of version 2 or 3, as specified in `docs/reference/quorum-contract.md`. */
 export const decideVersion2 = (input: QuorumInput): Omit<QuorumOutput, 'inputHash'> => {
   const standing = assess(input);
   const ranks = rankPeople(input);
-  const people = describePeople(standing, ranks);
-  const memberships = describeMemberships(standing);
-  const { stableUntil } = standing;
-  const restrictions = restrictionsOf(standing, undefined);
-  const barred: VerdictReason[] = [
-    ...(restrictions.includes('forbidden') ? (['forbidden'] as const) : []),
-    ...((input.unavailable ?? []).length > 0 ? (['source_unavailable'] as const) : []),
-    ...restrictions.filter((reason) => reason !== 'forbidden'),
-  ];
-  const described = { people, memberships, stableUntil, engineVersion: ENGINE_VERSION };
-  if (restrictions.includes('forbidden')) {
+  const search = searchOf(standing, ranks);
+  const people = describePeople(standing, search);
+  const described = {
+    people,
+    memberships: describeMemberships(standing),
+    ...(input.version === 3 && { restrictions: describeRestrictions(standing) }),
+    stableUntil: standing.stableUntil,
+    engineVersion: ENGINE_VERSIONS[input.version ?? 2],
+  };
+
+  const barred = barredBy(standing);
+  if (barred.includes('forbidden'))
     return { verdict: 'no_quorum', reasons: barred, ...nothingOf(input), alternatives: [], ...described };
-  }
 
   const candidates = candidatesOf(standing, undefined);
-  const arranged = arrange(standing, candidates, STRICT, ranks.rankOf);
-  const findings = search(standing, ranks, arranged);
-  const answer = strictAnswer(findings, arranged);
-  const open = answer === 'yes' ? [] : openReasons(standing, ranks, undefined, answer);
+  const { answer, coalitions, indispensable, toleratedAbsences, signed, inexact, examine } =
+    search.all(candidates);
+  const open = answer === 'yes' ? [] : openReasons(standing, search, undefined, answer);
   const repaired =
-    answer === 'no' ? findNearest(standing, ranks, candidates) : { nearest: [], isExact: true };
-  const named = (sets: readonly (readonly number[])[]): string[][] =>
-    sets.map((set) => set.map((rank) => ranks.ids[rank] ?? ''));
-  const isUnproven = answer === 'unknown' || !arranged.isWhole;
-  const inexact = isUnproven
-    ? PROVABLE.filter((field) => field !== 'signed' || input.signed)
-    : findings.inexact;
+    answer === 'no' ? findNearest(standing, ranks, candidates, search) : { nearest: [], isExact: true };
+
+  const statuses = new Map(people.map(({ id, status }) => [id, status]));
   return {
     verdict: conclude(barred, answer, open),
     reasons: [...new Set([...barred, ...open])],
-    coalitions: {
-      total: findings.coalitions.total,
-      totalExact: findings.coalitions.totalExact && !isUnproven,
-      minimal: named(findings.coalitions.minimal),
-    },
-    indispensable: isUnproven ? [] : (named([findings.indispensable])[0] ?? []),
-    toleratedAbsences: findings.toleratedAbsences,
-    ...(findings.signed && {
-      signed: {
-        sufficient: findings.signed.sufficient,
-        completions: named(findings.signed.completions),
-      },
-    }),
+    coalitions,
+    indispensable,
+    toleratedAbsences,
+    ...(signed && { signed }),
     alternatives: candidates.map((candidate, index) =>
-      describeAlternative(standing, candidate, people, examined(findings, arranged, index)),
+      describeAlternative({ standing, search, statuses }, candidate, examine(index)),
     ),
     nearest: repaired.nearest,
     inexact: repaired.isExact || inexact.includes('nearest') ? [...inexact] : [...inexact, 'nearest'],
     ...described,
   };
+};
+
+/**
+ * Whether these people may together sign a case's act: its verdict is `quorum`, and they contain a coalition. It
+ * checks them directly and lists nothing, so it is exact and cheap for a case of any size and contract version.
+ */
+export const checkSigners = (input: QuorumInput, signed: readonly string[]): boolean => {
+  const standing = assess(toVersion2(input));
+  return barredBy(standing).length === 0 && containsCoalition(standing, signed);
+};
+
+/** Returns the `people` and `memberships` of a case's decision in version 2 or 3, without searching for coalitions. */
+export const standingOf = (input: QuorumInput): Required<Pick<QuorumOutput, 'people' | 'memberships'>> => {
+  const standing = assess(toVersion2(input));
+  return { people: describePeople(standing, searchOf(standing)), memberships: describeMemberships(standing) };
 };
 
 const nothingOf = ({ signed }: QuorumInput) => ({
@@ -95,25 +103,21 @@ const nothingOf = ({ signed }: QuorumInput) => ({
   inexact: [],
 });
 
-const search = (standing: Standing, ranks: Ranks, arranged: Arranged): Findings => {
-  const { signed, limit } = standing.input;
-  return solveProblem({
-    ...toProblem(standing, ranks, arranged, STRICT),
-    signed: signed?.map((id) => ranks.rankOf.get(id) ?? 0),
-    limit: limit ?? 50,
-  });
-};
-
-const strictAnswer = ({ byEligible }: Findings, { isWhole }: Arranged): SearchResult =>
-  byEligible === 'no' && !isWhole ? 'unknown' : byEligible;
-
 /** Returns the verdict reasons that result from the forbidding rules of the party or of a company. */
 const restrictionsOf = (standing: Standing, party: string | undefined): VerdictReason[] => {
   const states = standing.rules
     .filter((rule) => rule.for === party && rule.effect === 'forbid')
     .map((rule) => prohibitionOf(standing, rule, STRICT));
+  // A restriction that no signers can meet, and whose facts are refused, is a prohibition too.
+  const isRefused = standing.restrictions.some(
+    ({ restriction: { for: company, under, metBy = [] }, ways }) =>
+      company === party &&
+      under === undefined &&
+      ways.length === 0 &&
+      metBy.every(({ rule }) => rule === undefined),
+  );
   return [
-    ...(states.includes('applies') ? (['forbidden'] as const) : []),
+    ...(states.includes('applies') || isRefused ? (['forbidden'] as const) : []),
     ...(states.includes('unread') ? (['unread_restriction'] as const) : []),
     ...(states.includes('open') ? (['facts_missing'] as const) : []),
   ];
@@ -125,14 +129,13 @@ const restrictionsOf = (standing: Standing, party: string | undefined): VerdictR
  */
 const openReasons = (
   standing: Standing,
-  ranks: Ranks,
+  search: Search,
   party: string | undefined,
   strict: SearchResult,
 ): VerdictReason[] => {
   if (strict === 'unknown') return ['too_complex'];
-  const candidates = candidatesOf(standing, party);
   const isWith = (people: boolean, facts: boolean): SearchResult =>
-    firstCoalition(standing, ranks, candidates, { people, facts, repaired: NOTHING_REPAIRED }).answer;
+    search.first(party, { people, facts, repaired: NOTHING_REPAIRED }).answer;
   // The optimistic search, which assumes that uncertain people are eligible and missing facts hold, is
   // skipped if there are none of either, since it would give the same result.
   const [hasDoubts, hasOpenFacts] = [isUncertain(standing), isAnyFactOpen(standing)];
@@ -141,10 +144,15 @@ const openReasons = (
   const byPeople = isMixed ? isWith(true, false) : hasDoubts ? optimistic : 'no';
   const byFacts = isMixed ? isWith(false, true) : hasOpenFacts ? optimistic : 'no';
   const permits = standing.rules.filter((rule) => rule.for === party && rule.effect !== 'forbid');
+  const meeting = standing.restrictions.flatMap(({ restriction, ways }) =>
+    restriction.for === party && restriction.under === undefined
+      ? ways.flatMap(({ rule }) => rule ?? [])
+      : [],
+  );
   const reasons: VerdictReason[] = [];
   if (optimistic === 'yes' && (byFacts === 'yes' || byPeople !== 'yes')) reasons.push('facts_missing');
   if (optimistic === 'yes' && (byPeople === 'yes' || byFacts !== 'yes')) reasons.push('uncertain_people');
-  if (permits.some(({ coverage }) => coverage === 'unknown')) reasons.push('unread_rule');
+  if ([...permits, ...meeting].some(({ coverage }) => coverage === 'unknown')) reasons.push('unread_rule');
   if (permits.length === 0) reasons.push('no_rule');
   if (optimistic === 'unknown') reasons.push('too_complex');
   return reasons.length > 0 ? reasons : ['not_enough_people'];
@@ -171,25 +179,25 @@ const conclude = (
   return open.includes('no_rule') || open.includes('not_enough_people') ? 'no_quorum' : 'undetermined';
 };
 
-const describePeople = (standing: Standing, ranks: Ranks): QuorumOutput['people'] =>
+const describePeople = (standing: Standing, search: Search): QuorumOutput['people'] =>
   standing.input.people.map(({ id, company }) => {
     const hindrances = standing.people.get(id)?.hindrances ?? [];
     const reasons = hindrances.map(({ reason }) => reason);
     const status = statusOf(hindrances, NOTHING_REPAIRED);
     if (!company || status === 'blocked') return { id, status, reasons };
-    const verdict = verdictOfCompany(standing, ranks, id);
+    const verdict = verdictOfCompany(standing, search, id);
     if (verdict === 'quorum') return { id, status, reasons };
     const isBlocked = verdict === 'no_quorum';
     const reason: PersonReason = { code: isBlocked ? 'company_no_quorum' : 'company_undetermined' };
     return { id, status: isBlocked ? 'blocked' : 'uncertain', reasons: [...reasons, reason] };
   });
 
-const verdictOfCompany = (standing: Standing, ranks: Ranks, company: string): Verdict => {
+const verdictOfCompany = (standing: Standing, search: Search, company: string): Verdict => {
   const restrictions = restrictionsOf(standing, company);
   if (restrictions.includes('forbidden')) return 'no_quorum';
   if (restrictions.length > 0) return 'undetermined';
-  const { answer } = firstCoalition(standing, ranks, candidatesOf(standing, company), STRICT);
-  return conclude([], answer, answer === 'yes' ? [] : openReasons(standing, ranks, company, answer));
+  const { answer } = search.first(company, STRICT);
+  return conclude([], answer, answer === 'yes' ? [] : openReasons(standing, search, company, answer));
 };
 
 /**
@@ -207,40 +215,32 @@ const describeMemberships = (standing: Standing): MembershipResult[] =>
     }),
   );
 
-type Examined = { readonly satisfied: boolean; readonly satisfiedButForPairs: boolean };
-
-/**
- * Combines the search results of the variants into which one alternative was expanded for its weights and
- * companies.
- */
-const examined = ({ alternatives }: Findings, { origin }: Arranged, index: number): Examined => {
-  const own = alternatives.filter((_, at) => origin[at] === index);
-  return {
-    satisfied: own.some(({ satisfied }) => satisfied),
-    satisfiedButForPairs: own.some(({ satisfiedButForPairs }) => satisfiedButForPairs),
-  };
-};
-
 const describeAlternative = (
-  standing: Standing,
-  { rule, alternative }: Candidate,
-  people: QuorumOutput['people'],
-  { satisfied, satisfiedButForPairs }: Examined,
+  {
+    standing,
+    search,
+    statuses,
+  }: { standing: Standing; search: Search; statuses: ReadonlyMap<string, PersonStatus> },
+  candidate: Candidate,
+  { satisfied, satisfiedButForPairs, isRestricted }: Examined,
 ): AlternativeResult => {
+  const { rule, alternative } = candidate;
   const result = { rule: rule.id, version: rule.version, alternative: alternative.id, satisfied };
   if (satisfied) return { ...result, missing: [], causes: [] };
-  const statuses = new Map<string, PersonStatus>(people.map(({ id, status }) => [id, status]));
+  if (isRestricted) return { ...result, missing: [], causes: ['restricted'] };
+
   const excluded = alternative.excludesRequester ? standing.input.requester : undefined;
   const isAvailable = (id: string): boolean => id !== excluded && statuses.get(id) === 'eligible';
   const read = (alternative.requires ?? []).map((requirement) => {
-    const { members, size, need } = readRequirement(standing, requirement, alternative, STRICT);
+    const { members, size, need } = search.count(candidate, requirement);
     const present = members.filter(
       (one) =>
         isAvailable(one.person) &&
         isUsable(instrumentStatus(standing, one, NOTHING_REPAIRED) ?? 'blocked', STRICT),
     );
+    const weights = [...new Map(present.map(({ person, weight }) => [person, weight])).values()];
     const have =
-      requirement.by === 'weight' ? present.reduce((sum, { weight }) => sum + weight, 0) : present.length;
+      requirement.by === 'weight' ? weights.reduce((sum, weight) => sum + weight, 0) : weights.length;
     return { group: requirement.group, have, need, size, min: requirement.min };
   });
   const missing = read

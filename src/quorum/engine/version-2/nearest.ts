@@ -1,7 +1,7 @@
 import type { QuorumOutput } from '../../contract.ts';
 import { MAX_OPTIONS } from '../findings.ts';
-import type { Ranks } from './search.ts';
-import { firstCoalition } from './search.ts';
+import { groupsFilling, indexGroups } from '../version-3/in-play.ts';
+import type { Ranks, Search } from './search.ts';
 import type { Candidate } from './slots.ts';
 import type { Impediment, MembershipStanding, Standing } from './standing.ts';
 import { findMembership, NO_REPAIR } from './standing.ts';
@@ -30,6 +30,7 @@ export const findNearest = (
   standing: Standing,
   ranks: Ranks,
   candidates: readonly Candidate[],
+  search: Search,
 ): { nearest: QuorumOutput['nearest']; isExact: boolean } => {
   const units = unitsOf(standing, candidates);
   let tries = Math.floor(MAX_WORK / Math.max(1, ranks.ids.length * candidates.length));
@@ -37,7 +38,7 @@ export const findNearest = (
     tries -= 1;
     if (tries < 0) return undefined;
     const reading = { people: false, facts: false, repaired: new Set(repairs) };
-    const { answer, coalition } = firstCoalition(standing, ranks, candidates, reading);
+    const { answer, coalition } = search.first(undefined, reading);
     return answer === 'yes' ? coalition : undefined;
   };
   const found: { repairs: Repairs; coalition: readonly string[] }[] = [];
@@ -113,10 +114,18 @@ const unitsOf = (standing: Standing, candidates: readonly Candidate[]): Repairs[
   const facts = new Set<string>();
   const rules = new Set(standing.rules.filter((rule) => rule.for !== undefined));
   for (const { rule } of candidates) rules.add(rule);
-  for (const { alternatives = [], unless = [] } of rules) {
+  for (const { rule, needs } of standing.restrictions.flatMap(({ ways }) => ways)) {
+    if (rule) rules.add(rule);
+    for (const fact of needs) facts.add(fact);
+  }
+
+  const index = indexGroups(standing.input);
+  for (const rule of rules) {
+    const { alternatives = [], unless = [] } = rule;
     for (const fact of unless) facts.add(fact);
     for (const { requires = [], mandatory = [], needs = [] } of alternatives) {
-      for (const { group } of requires) groups.add(group);
+      for (const required of requires)
+        for (const group of groupsFilling(index, rule, required, true)) groups.add(group);
       for (const person of mandatory) people.add(person);
       for (const fact of needs) facts.add(fact);
     }
@@ -146,9 +155,9 @@ const repairsOf = (hindrances: readonly Impediment<unknown>[]): number[] =>
  */
 const repairsOfMembership = (
   standing: Standing,
-  { term, termRepair, source, hindrances }: MembershipStanding,
+  { term, termRepair, source, hindrances, isGranted }: MembershipStanding,
 ): number[] | undefined => {
-  if (term === 'not_begun') return undefined;
+  if (term === 'not_begun' || !isGranted) return undefined;
   const own = [termRepair, ...repairsOf(hindrances)];
   if (!source) return own;
   const from = findMembership(standing, source.group, source.person);

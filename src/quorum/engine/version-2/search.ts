@@ -1,14 +1,45 @@
-import type { QuorumInput } from '../../contract.ts';
+import type { QuorumInput, QuorumOutput, Requirement } from '../../contract.ts';
 import { listCoalitions, namesOf } from '../bitmask/engine.ts';
 import { solveProblem } from '../find.ts';
-import type { Problem, SearchResult } from '../findings.ts';
+import { type Findings, PROVABLE, type Problem, type SearchResult } from '../findings.ts';
 import type { Arranged, Candidate, Reading } from './slots.ts';
-import { arrange, isUsable } from './slots.ts';
-import type { Standing } from './standing.ts';
+import { arrange, candidatesOf, isUsable, readRequirement, STRICT } from './slots.ts';
+import type { MembershipStanding, Standing } from './standing.ts';
 import { statusOf } from './standing.ts';
 
 /** The ids of a case's natural persons in sorted order, and each id's position (rank) in that order. */
 export type Ranks = { readonly ids: readonly string[]; readonly rankOf: ReadonlyMap<string, number> };
+
+/** Whether eligible people satisfy an alternative, or would without its pairs or without the restrictions. */
+export type Examined = {
+  readonly satisfied: boolean;
+  readonly satisfiedButForPairs: boolean;
+  readonly isRestricted?: boolean;
+};
+
+/** The result of the strict search for the party's coalitions. */
+export type Found = Pick<
+  QuorumOutput,
+  'coalitions' | 'indispensable' | 'toleratedAbsences' | 'signed' | 'inexact'
+> & {
+  readonly answer: SearchResult;
+  readonly examine: (candidate: number) => Examined;
+};
+
+/** How a contract version finds coalitions. The verdict follows from these in the same way in versions 2 and 3. */
+export type Search = {
+  /** Finds one coalition of the party, or of a company that represents it. */
+  readonly first: (
+    company: string | undefined,
+    reading: Reading,
+  ) => { answer: SearchResult; coalition: readonly string[] };
+  readonly all: (candidates: readonly Candidate[]) => Found;
+  /** Returns the registered members that a requirement counts, and the number or weight that it needs. */
+  readonly count: (
+    candidate: Candidate,
+    requirement: Requirement,
+  ) => { members: readonly MembershipStanding[]; size: number; need: number };
+};
 
 export const rankPeople = ({ people }: QuorumInput): Ranks => {
   const ids = people
@@ -31,12 +62,7 @@ const signersIn = ({ people }: Standing, { ids }: Ranks, reading: Reading): numb
  * Converts a version 2 case into the input of the signer search that is shared with version 1. `reading` says
  * which uncertain people, missing facts and fixes to assume.
  */
-export const toProblem = (
-  standing: Standing,
-  ranks: Ranks,
-  { places }: Arranged,
-  reading: Reading,
-): Problem => ({
+const toProblem = (standing: Standing, ranks: Ranks, { places }: Arranged, reading: Reading): Problem => ({
   people: ranks.ids.length,
   eligible: signersIn(standing, ranks, reading),
   uncertain: [],
@@ -51,7 +77,7 @@ export const toProblem = (
  * people, missing facts and fixes. If none is found, `answer` is 'no' when it is proven that none exists, and
  * 'unknown' otherwise.
  */
-export const firstCoalition = (
+const firstCoalition = (
   standing: Standing,
   ranks: Ranks,
   candidates: readonly Candidate[],
@@ -72,3 +98,54 @@ export const firstCoalition = (
   const coalition = (coalitions.minimal[0] ?? []).map((rank) => ranks.ids[rank] ?? '');
   return { answer: byEligible === 'no' ? open : byEligible, coalition };
 };
+
+/** Converts the lists of a search from ranks to ids. */
+export const named = (findings: Findings, { ids }: Ranks): Omit<Found, 'answer' | 'examine'> => {
+  const idsOf = (set: readonly number[]): string[] => set.map((rank) => ids[rank] ?? '');
+  const { coalitions, indispensable, toleratedAbsences, signed, inexact } = findings;
+  return {
+    coalitions: { ...coalitions, minimal: coalitions.minimal.map(idsOf) },
+    indispensable: idsOf(indispensable),
+    toleratedAbsences,
+    signed: signed && { ...signed, completions: signed.completions.map(idsOf) },
+    inexact: [...inexact],
+  };
+};
+
+const findAll = (standing: Standing, ranks: Ranks, candidates: readonly Candidate[]): Found => {
+  const { signed, limit } = standing.input;
+  const arranged = arrange(standing, candidates, STRICT, ranks.rankOf);
+  const findings = solveProblem({
+    ...toProblem(standing, ranks, arranged, STRICT),
+    signed: signed?.map((id) => ranks.rankOf.get(id) ?? 0),
+    limit: limit ?? 50,
+  });
+
+  const answer = findings.byEligible === 'no' && !arranged.isWhole ? 'unknown' : findings.byEligible;
+  const lists = named(findings, ranks);
+  const isUnproven = answer === 'unknown' || !arranged.isWhole;
+  return {
+    ...lists,
+    ...(isUnproven && {
+      coalitions: { ...lists.coalitions, totalExact: false },
+      indispensable: [],
+      inexact: PROVABLE.filter((field) => field !== 'signed' || signed),
+    }),
+    answer,
+    // An alternative with weights or companies was expanded into several variants.
+    examine: (candidate) => {
+      const variants = findings.alternatives.filter((_, at) => arranged.origin[at] === candidate);
+      return {
+        satisfied: variants.some(({ satisfied }) => satisfied),
+        satisfiedButForPairs: variants.some(({ satisfiedButForPairs }) => satisfiedButForPairs),
+      };
+    },
+  };
+};
+
+/** The search of version 2, which reduces weights and companies to plain requirements for the search of version 1. */
+export const openSearch = (standing: Standing, ranks: Ranks): Search => ({
+  first: (company, reading) => firstCoalition(standing, ranks, candidatesOf(standing, company), reading),
+  all: (candidates) => findAll(standing, ranks, candidates),
+  count: ({ alternative }, requirement) => readRequirement(standing, requirement, alternative, STRICT),
+});

@@ -2,7 +2,7 @@ import type { Alternative, Requirement, Rule } from '../../contract.ts';
 import { NOBODY } from '../prepare.ts';
 import type { Alternative as Places } from '../rules.ts';
 import type { MembershipStanding, Repaired, Standing } from './standing.ts';
-import { instrumentStatus, statusOf } from './standing.ts';
+import { instrumentStatus, NOTHING_REPAIRED, statusOf } from './standing.ts';
 import type { Budget, Slot } from './weights.ts';
 import { weightCombinations } from './weights.ts';
 
@@ -11,6 +11,8 @@ import { weightCombinations } from './weights.ts';
  * "5. Satisfying an alternative" in `docs/reference/quorum-contract.md`), and which repairs count as done.
  */
 export type Reading = { readonly people: boolean; readonly facts: boolean; readonly repaired: Repaired };
+
+export const STRICT: Reading = { people: false, facts: false, repaired: NOTHING_REPAIRED };
 
 /**
  * A party's alternatives reduced to plain requirements (slots) on natural persons, as the search needs them.
@@ -58,7 +60,7 @@ export const prohibitionOf = (
   return facts.length === 0 || facts.includes(false) ? 'applies' : 'open';
 };
 
-const factHolds = ({ facts }: Standing, id: string, reading: Reading): boolean | null => {
+export const factHolds = ({ facts }: Standing, id: string, reading: Reading): boolean | null => {
   const known = facts.get(id);
   if (!known) throw new TypeError(`expected the id of a fact of the input, found "${id}"`);
   return known.fact.holds ?? (reading.facts || reading.repaired.has(known.repair) ? true : null);

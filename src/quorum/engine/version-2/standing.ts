@@ -15,7 +15,8 @@ import type { Instant } from '../../input/instant.ts';
 import { compareInstants, instantOf } from '../../input/instant.ts';
 import type { Span } from '../prepare.ts';
 import { isInside, newDates } from '../prepare.ts';
-import { amountOf, isAbout, isForAct } from '../rule-scope.ts';
+import { amountOf, isAbout, isForAct, sourceFor } from '../rule-scope.ts';
+import { type ActiveRestriction, selectInPlay } from '../version-3/in-play.ts';
 
 /**
  * Which people, memberships, facts and rules of a quorum case apply to the act being signed, at the time of
@@ -31,6 +32,7 @@ export type Standing = {
   readonly facts: ReadonlyMap<string, { readonly fact: Fact; readonly repair: number }>;
   /** The rules that apply to the act, including prohibitions that facts have lifted. */
   readonly rules: readonly Rule[];
+  readonly restrictions: readonly ActiveRestriction[];
   /**
    * Every fix (repair) that could help towards a quorum, such as lifting a restriction or recording a fact,
    * in the order that the quorum contract specifies.
@@ -67,6 +69,9 @@ export type MembershipStanding = {
    */
   readonly termRepair: number;
   readonly source: Membership['source'];
+  readonly seat: string | undefined;
+  /** False if the member's power of attorney, or their delegator's power, does not reach the act. */
+  readonly isGranted: boolean;
   readonly hindrances: readonly Impediment<ReservationReason>[];
 };
 
@@ -94,12 +99,19 @@ export const assess = (input: QuorumInput): Standing => {
     (reservations ?? []).flatMap((one, reservation) => {
       // The dates are always parsed, because even one that does not affect this act limits how long the
       // decision is known to hold (`stableUntil`).
-      const span = one.kind === 'validity' ? dates.span(one) : undefined;
+      const span = isDated(one) ? dates.span(one) : undefined;
       const status = isForAct(one, act) ? effectOf(one, span, at, amount) : undefined;
       return status
         ? [{ reason: { code: one.kind, reservation }, status, repair: add(repairOf(reservation)) }]
         : [];
     });
+
+  const applicable = input.rules.filter((rule) => isInside(dates.span(rule), at) && isAbout(rule, act));
+  const { rules, restrictions } = selectInPlay(input, applicable);
+  for (const restriction of input.restrictions ?? []) dates.span(restriction);
+  const barred = new Set(
+    restrictions.flatMap(({ restriction, ways }) => (ways.length > 0 ? [] : restriction.under)),
+  );
 
   const groups = new Map(
     input.groups.map((group) => [
@@ -119,13 +131,16 @@ export const assess = (input: QuorumInput): Standing => {
           group: group.id,
         }));
         for (const one of members) if (one !== member) readDates(one.reservations, dates.span);
+        const { source, isGranted } = sourceFor(input, member ?? {});
         return {
           group: group.id,
           person,
           weight: member?.weight ?? 0,
           term,
           termRepair,
-          source: member?.source,
+          source,
+          seat: member?.seat,
+          isGranted: isGranted && !group.under?.some((instrument) => barred.has(instrument)),
           hindrances,
         };
       }),
@@ -153,18 +168,17 @@ export const assess = (input: QuorumInput): Standing => {
       },
     ]),
   );
-  const rules = input.rules.filter((rule) => {
-    const span = dates.span(rule);
-    return isInside(span, at) && isAbout(rule, act);
-  });
-  return { input, amount, people, groups, facts, rules, repairs, stableUntil: dates.next() };
+  return { input, amount, people, groups, facts, rules, restrictions, repairs, stableUntil: dates.next() };
 };
+
+const isDated = (reservation: Reservation) =>
+  reservation.kind === 'validity' || reservation.kind === 'suspended';
 
 const readDates = (
   reservations: readonly Reservation[] | undefined,
   read: (one: { from?: string | null; to?: string | null }) => Span,
 ): void => {
-  for (const one of reservations ?? []) if (one.kind === 'validity') read(one);
+  for (const one of reservations ?? []) if (isDated(one)) read(one);
 };
 
 const effectOf = (
@@ -185,7 +199,7 @@ const effectOf = (
     case 'validity':
       return span && isInside(span, at) ? undefined : 'blocked';
     case 'suspended':
-      return 'blocked';
+      return span && !isInside(span, at) ? undefined : 'blocked';
     case 'other':
       return 'uncertain';
   }
@@ -289,7 +303,7 @@ export const instrumentStatus = (
   if (term === 'not_begun' || (term === 'ended' && !isRepaired)) return undefined;
   const own = worse(
     term === 'unconfirmed' && !isRepaired ? 'uncertain' : 'eligible',
-    statusOf(hindrances, repaired),
+    membership.isGranted ? statusOf(hindrances, repaired) : 'blocked',
   );
   if (!source) return own;
   const from = findMembership(standing, source.group, source.person);
@@ -308,11 +322,14 @@ export const describeMembership = (
   const { term, source, hindrances } = membership;
   const from = source && findMembership(standing, source.group, source.person);
   const above = from && instrumentStatus(standing, from, NOTHING_REPAIRED);
+  // The rules of a power of attorney end with it, and that end is then the reason to give.
+  const isOutside = !membership.isGranted && term !== 'ended' && term !== 'not_begun';
   return {
     status: instrumentStatus(standing, membership, NOTHING_REPAIRED) ?? 'blocked',
     reasons: [
       ...(term === 'current' ? [] : [{ code: term }]),
       ...(source && above !== 'eligible' ? [{ code: 'source' as const }] : []),
+      ...(isOutside ? [{ code: 'not_granted' as const }] : []),
       ...hindrances.map(({ reason }) => reason),
     ],
   };

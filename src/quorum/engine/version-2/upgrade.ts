@@ -5,7 +5,7 @@ import type { QuorumInput } from '../../contract.ts';
  * them. The verdict and coalitions stay the same, except that a forbidden act has no coalitions in version 2.
  */
 export const toVersion2 = (input: QuorumInput): QuorumInput =>
-  input.version === 2
+  input.version !== undefined
     ? input
     : {
         ...input,
