@@ -129,6 +129,23 @@ tests:
         values: '1x24 2x20'
     alert_rule_test:
       - { eval_time: 9m, alertname: RequestsFail, exp_alerts: [] }
+  - name: the 503s of a database restart page nobody, but as many 500s do
+    interval: 15s
+    input_series:
+      - series: 'lastro_http_request_duration_seconds_count{route="/v1/orders",status="201"}'
+        values: '0+10x80'
+      - series: 'lastro_http_request_duration_seconds_count{route="/v1/orders",status="503"}'
+        values: '0x20 5 10x58'
+      - series: 'lastro_http_request_duration_seconds_count{route="/v1/orders",status="500"}'
+        values: '0x60 5 10x18'
+    alert_rule_test:
+      - { eval_time: 7m30s, alertname: RequestsFail, exp_alerts: [] }
+      - { eval_time: 9m, alertname: RequestsFail, exp_alerts: [] }
+      - eval_time: 19m
+        alertname: RequestsFail
+        exp_alerts:
+          - exp_labels: { type: application, severity: critical }
+            exp_annotations: { summary: '4,762% das requisições falham', runbook: docs/runbooks/requests-fail.md }
   - name: the last worker stops
     interval: 15s
     input_series:

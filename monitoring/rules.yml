@@ -45,7 +45,7 @@ groups:
           runbook: docs/runbooks/worker-gone.md
       - alert: ApiGone
         expr: absent(lastro_running{part="api"} == 1) unless max(lastro_region_active) == 0
-        for: 30s
+        for: 15s
         labels: { type: infrastructure, severity: critical }
         annotations:
           summary: Nenhuma API está em execução
@@ -156,11 +156,14 @@ groups:
           description: Credencial ou endereço errado. As ordens que precisam dele esperam até que alguém corrija.
           runbook: docs/runbooks/partner-rejects.md
       # Probes are left out: on a quiet desk they outnumber the orders, and would hide that all of those fail.
+      # A 503 must also be recent, or a restart of the database would page two minutes after it is over.
       - alert: RequestsFail
         expr: |
           sum(rate(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m]))
             / sum(rate(lastro_http_request_duration_seconds_count{route!~"/livez|/readyz|/metrics"}[5m])) > 0.02
           and sum(increase(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m])) > 2.5
+          and (sum(increase(lastro_http_request_duration_seconds_count{status="503",route!~"/livez|/readyz|/metrics"}[90s])) > 0
+            or sum(increase(lastro_http_request_duration_seconds_count{status=~"5..",status!="503",route!~"/livez|/readyz|/metrics"}[5m])) > 0)
         for: 2m
         labels: { type: application, severity: critical }
         annotations:

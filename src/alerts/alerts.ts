@@ -53,6 +53,7 @@ export const sendDepsOf = ({
   sendWebhook,
   sendAlert,
   publicUrl: publicUrl(config),
+  runbookUrl: config.ALERT_RUNBOOK_URL,
   serviceNow: configuredServiceNow(config),
 });
 

@@ -5,7 +5,8 @@ import { silentLog } from '../platform/log.ts';
 import type { Mail } from '../platform/messaging/mail.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { register } from './cli.ts';
-import { alertMessageQueue, type DeliverDeps, deliverMessage } from './deliver.ts';
+import type { Alert } from './contract.ts';
+import { alertMessageQueue, type DeliverDeps, deliverMessage, sendMessage } from './deliver.ts';
 import { messagesForAlerts, saveAlerts, saveMessages } from './store.ts';
 
 let database: TestDatabase;
@@ -134,4 +135,39 @@ it('`lastro alerts` names a receiver as notified only once a message has reached
   expect(await listAfter(0, refuse)).toMatch(/ana \(not delivered yet\).*will be retried\): answered 503/s);
   expect(await listAfter(alertMessageQueue.retryLimit, refuse)).toMatch(/ana \(not delivered\).*jobs dead/s);
   expect(await listAfter(0, async () => {})).toMatch(/TokensTried +ana\s*$/);
+});
+
+it("links to a shipped runbook at ALERT_RUNBOOK_URL, and leaves a rule's own runbook alone", async () => {
+  const alerts = ['docs/runbooks/partner-away.md', 'https://wiki.example/own'].map(
+    (runbook): Alert => ({
+      id: runbook,
+      name: 'PartnerAway',
+      type: 'application',
+      severity: 'warning',
+      source: 'rules',
+      state: 'firing',
+      labels: {},
+      annotations: { runbook },
+      since: now,
+      resolvedAt: null,
+      acknowledged: null,
+    }),
+  );
+  const address = { receiver: 'ana', channel: 'email', target: 'ana@banco.example' };
+  const begun = alerts.map(({ id }) => id);
+  const sent: string[] = [];
+
+  await sendMessage(
+    {
+      ...deps(async ({ text }) => void sent.push(text)),
+      runbookUrl: 'https://git.example/runbooks/{name}.md',
+    },
+    { ...address, id: 'alm_url', group: 'PartnerAway', reason: 'new', begun, ended: [], at: now },
+    alerts,
+  );
+
+  expect(sent[0]?.match(/O que fazer: .*/g)).toEqual([
+    'O que fazer: https://git.example/runbooks/partner-away.md',
+    'O que fazer: https://wiki.example/own',
+  ]);
 });

@@ -21,11 +21,22 @@ export const alertMessageQueue: Queue<{ messageId: string }> = {
   expireInSeconds: 120,
 };
 
-export type SendDeps = ChannelDeps & { readonly publicUrl: string };
+export type SendDeps = ChannelDeps & {
+  readonly publicUrl: string;
+  /** `ALERT_RUNBOOK_URL`. */
+  readonly runbookUrl?: string | undefined;
+};
+
+/** Replaces the path of a shipped runbook with its URL. A rule's own runbook stays as it is. */
+const withRunbookUrl = (alert: Alert, template: string | undefined): Alert => {
+  const name = /^docs\/runbooks\/([\w-]+)\.md$/.exec(alert.annotations['runbook'] ?? '')?.[1];
+  if (name === undefined || template === undefined) return alert;
+  return { ...alert, annotations: { ...alert.annotations, runbook: template.replaceAll('{name}', name) } };
+};
 
 /** Sends a message with the current state of its alerts. @throws Error if the provider did not accept it */
 export const sendMessage = (deps: SendDeps, message: Message, alerts: readonly Alert[]): Promise<void> => {
-  const byId = new Map(alerts.map((alert) => [alert.id, alert]));
+  const byId = new Map(alerts.map((alert) => [alert.id, withRunbookUrl(alert, deps.runbookUrl)]));
   const of = (ids: readonly string[]): Alert[] => ids.flatMap((id) => byId.get(id) ?? []);
   const notice = {
     ...message,

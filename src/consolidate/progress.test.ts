@@ -1,7 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
+import { showBytes } from '../shared/bytes.ts';
 import { defaultLimits, watchLimits } from './limits.ts';
 import type { Plan } from './plan.ts';
-import { openProgress, showBytes } from './progress.ts';
+import { openProgress } from './progress.ts';
 
 const plan = {
   files: 1_000,

@@ -23,7 +23,7 @@ describe('describePortError', () => {
 
 describe('servesPort', () => {
   const server = createServer((request, response) =>
-    response.writeHead(request.url === '/livez' ? 200 : 404).end(),
+    response.writeHead(request.url === '/livez' ? 200 : 404).end('{"status":"ok"}'),
   );
   let port: number;
 

@@ -39,17 +39,22 @@ export const describePortError = (
   );
 };
 
+/** The URL at which this machine reaches a server that listens at the address. */
+export const localUrl = (host: string, port: number): string =>
+  `http://${shown(host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host, port)}`;
+
+/** Whether the server at a URL answers the liveness probe as Lastro does. */
+export const isLastroAt = (url: string): Promise<boolean> =>
+  fetch(`${url}/livez`, { signal: AbortSignal.timeout(3_000) })
+    .then(async (response) => response.ok && (await response.text()) === '{"status":"ok"}')
+    .catch(() => false);
+
 /**
  * Whether the `lastro up` recorded in `up.json` currently responds on this port. That file may be left over
  * from a killed process.
  */
-export const servesPort = async (record: UpRecord | undefined, port: number): Promise<boolean> => {
-  if (record === undefined || Number(new URL(record.api).port) !== port) return false;
-  const answer = await fetch(`${record.api}/livez`, { signal: AbortSignal.timeout(3_000) }).catch(
-    () => undefined,
-  );
-  return answer?.ok === true;
-};
+export const servesPort = async (record: UpRecord | undefined, port: number): Promise<boolean> =>
+  record !== undefined && Number(new URL(record.api).port) === port && isLastroAt(record.api);
 
 /**
  * Starts listening and returns the server's URL.

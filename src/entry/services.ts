@@ -53,6 +53,7 @@ import { registerWalMetrics } from '../recovery/recovery.ts';
 import type { ReportRoutesDeps } from '../reports/http.ts';
 import { openReportMaker, type ReportMaker, reportLimits } from '../reports/reports.ts';
 import { compatibilitySettings } from './compatibility.ts';
+import { watchSizes } from './installation/sizes.ts';
 import { allQueues } from './queues.ts';
 
 /** The inputs of a process: its settings and the URL of the configured or embedded database. */
@@ -125,6 +126,7 @@ export const openParts = async (
   opening.defer(watchDatabase({ db, probe, metrics, log }));
   registerWalMetrics({ db, metrics, log });
   watchDisk(metrics, config.LASTRO_HOME);
+  opening.defer(watchSizes({ config, db, metrics }));
   const { now: clock, close: closeClock } = await openDatabaseClock(db);
   opening.defer(closeClock);
   const jobs = await openJobs({

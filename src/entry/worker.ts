@@ -152,6 +152,7 @@ export const startWorker = async (
   return {
     close: async () => {
       reportRunning(parts.metrics, 'worker', false);
+      jobs.beginShutdown();
       reports.stop();
       insights.stop();
       // Long-running jobs stop between two commits, and resume when a worker next starts.

@@ -36,7 +36,7 @@ export type ChannelDeps = ExchangeDeps & {
   /** The health check request. Any response within the timeout counts as healthy. */
   readonly health: Exchange;
   readonly metrics: PartnerMetrics;
-  readonly onStateChange: (state: BreakerState) => void;
+  readonly onStateChange: (state: BreakerState, lastFailure: string) => void;
   readonly onCall?: ((call: FinishedCall) => void) | undefined;
 };
 
@@ -77,9 +77,9 @@ export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Chan
       partner,
       probe: (signal) => exchangeOnce(deps, health, `probe-${partner}`, signal),
       onRetry: () => metrics.retries.inc({ partner }),
-      onStateChange: (state) => {
+      onStateChange: (state, lastFailure) => {
         metrics.breakerState(partner, state);
-        deps.onStateChange(state);
+        deps.onStateChange(state, lastFailure);
       },
     },
     options,

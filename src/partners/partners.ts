@@ -161,10 +161,10 @@ const openAddress = (
       // Only the circuit breaker of the primary URL is reported as the partner's state, not that of the
       // fallback URL.
       metrics: isSecond ? { ...metrics, breakerState: () => {} } : metrics,
-      onStateChange: (state) => {
+      onStateChange: (state, lastFailure) => {
         const address = isSecond ? 'second' : 'first';
         deps.log[state === 'open' ? 'warn' : 'info'](
-          { partner, state, address },
+          { partner, state, address, ...(state === 'open' && { error: lastFailure }) },
           'partner circuit breaker changed state',
         );
         if (!isSecond) deps.onStateChange?.(partner, state);

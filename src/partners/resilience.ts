@@ -58,7 +58,8 @@ export type GuardDeps = {
    */
   readonly probe: Attempt<unknown>;
   readonly onRetry: () => void;
-  readonly onStateChange: (state: BreakerState) => void;
+  /** `lastFailure` is the message of the latest call that counted against the partner. */
+  readonly onStateChange: (state: BreakerState, lastFailure: string) => void;
 };
 
 // Retry failures that are probably transient or limited to one of the partner's machines. Timeouts are not
@@ -154,13 +155,18 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
     probe = setTimeout(() => void breaker.execute(() => attemptOnce(deps.probe)).catch(() => {}), later);
     probe.unref();
   };
+  let lastFailure = '';
+  breaker.onFailure(({ handled, reason }) => {
+    if (handled && 'error' in reason && reason.error instanceof PartnerUnavailable)
+      lastFailure = reason.error.message;
+  });
   breaker.onStateChange((state) => {
     const name = stateNames[state];
     if (name === 'open') {
       halfOpenAt = Date.now() + halfOpenAfterMs;
       armProbe();
     } else if (name === 'closed') clearTimeout(probe);
-    deps.onStateChange(name);
+    deps.onStateChange(name, lastFailure);
   });
 
   return {
@@ -176,7 +182,7 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
           throw new PartnerUnavailable(
             partner,
             'circuit_open',
-            `the circuit breaker is open after ${breakAfter} consecutive failures`,
+            `the circuit breaker is open after ${breakAfter} consecutive failures; the last: ${lastFailure}`,
             {
               retryAfterMs: Math.max(0, halfOpenAt - Date.now()),
             },

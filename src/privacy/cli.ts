@@ -10,7 +10,7 @@ import { plainDocument } from '../shared/written/document.ts';
 import { erasePerson, type PersonErased } from './erase.ts';
 import { leftoversText } from './leftovers.ts';
 
-type EraseOptions = { client?: string; reference: string; dryRun?: boolean; json?: boolean };
+type EraseOptions = { client?: string; reference?: string; dryRun?: boolean; json?: boolean };
 
 /**
  * `lastro erase`: erases one person's data wherever the catalogue of personal data allows it, and lists the
@@ -23,9 +23,9 @@ export const register: RegisterCommands = (program, context) => {
       'erase a person from the desk, mandates, the archive, reports and the lake (LGPD, art. 18, VI)',
     )
     .argument('<cpf>', 'CPF of the person')
-    .requiredOption(
+    .option(
       '--reference <number>',
-      'reference of the request in your register of data subject requests',
+      'reference of the request in your register of data subject requests; required unless --dry-run',
     )
     .option('--client <id>', "the person's client id in the archive (default: the CPF)")
     .option('--dry-run', 'show what would be erased and what must be retained, without changing anything')
@@ -34,7 +34,7 @@ export const register: RegisterCommands = (program, context) => {
       'after',
       `
 Examples:
-  lastro erase 52998224725 --reference LGPD-118 --dry-run
+  lastro erase 52998224725 --dry-run
   lastro erase 52998224725 --client cli_01K… --reference LGPD-118
 Exit codes: 0 only copies that expire by themselves remain, 1 other data remains (both are listed), 2 invalid usage.`,
     )
@@ -42,7 +42,9 @@ Exit codes: 0 only copies that expire by themselves remain, 1 other data remains
 };
 
 const erase = async (context: CliContext, cpf: string, options: EraseOptions): Promise<void> => {
-  const { client = cpf, reference, dryRun = false, json } = options;
+  const { client = cpf, reference = '', dryRun = false, json } = options;
+  if (options.reference === undefined && !dryRun)
+    throw new ExpectedError("required option '--reference <number>' not specified");
   if (!isCpf(cpf)) throw new ExpectedError('expected a CPF: eleven digits with valid check digits');
 
   const opening = openConfiguredLake({ config: context.config(), pool: await context.postgres() });

@@ -32,6 +32,9 @@ export const openEvaluation = (
     });
 };
 
+/** Timers are not exact. Without slack, an evaluation that is a millisecond early would delay an alert by a whole interval. */
+const timerSlackMs = 500;
+
 const evaluateRule = (
   rule: Rule,
   moment: EvaluationContext,
@@ -45,7 +48,8 @@ const evaluateRule = (
     const identity = { name: rule.name, labels: { ...sample.labels, ...fillAll(rule.labels, sample) } };
     const key = activeAlertKey(identity);
     const since = known.get(key)?.since ?? new Date(moment.ms);
-    const firing = known.get(key)?.firing === true || moment.ms - since.getTime() >= rule.forMs;
+    const firing =
+      known.get(key)?.firing === true || moment.ms - since.getTime() >= rule.forMs - timerSlackMs;
     found.set(key, { ...identity, annotations: fillAll(rule.annotations, sample), since, firing });
     goneSince.delete(key);
   }

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
+import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type ConsolidateRequest, planOnly } from '../consolidate.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import type { Limits } from '../limits.ts';
 import type { Plan } from '../plan.ts';
-import { openProgress, showBytes } from '../progress.ts';
+import { openProgress } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
 import type { Summary } from '../runs.ts';
 import { consolidateUnattended } from '../unattended.ts';

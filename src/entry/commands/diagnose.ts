@@ -26,7 +26,8 @@ import { checkOrders } from '../doctor/order-checks.ts';
 import { withPartnerAlerts } from '../doctor/partner-alerts.ts';
 import { signatureChecks } from '../doctor/signature-checks.ts';
 import { readUpRecord } from '../home-lock.ts';
-import { listenError, servesPort } from '../ports.ts';
+import { connectedProcesses, withRunningDatabase } from '../installation/running.ts';
+import { isLastroAt, listenError, localUrl, servesPort } from '../ports.ts';
 import { checkRecovery } from '../recovery/diagnose.ts';
 import { checkSchemaVersion } from '../schema-check.ts';
 
@@ -224,6 +225,12 @@ const checkObjectStore = async (config: Config): Promise<Finding> => {
   }
 };
 
+/** Whether a `lastro api` is connected to this database, and what answers on the API's port is Lastro. */
+const isOwnApi = async (config: Config): Promise<boolean> => {
+  const processes = await withRunningDatabase(config, connectedProcesses).catch(() => undefined);
+  return Boolean(processes?.api) && isLastroAt(localUrl(config.LASTRO_HOST, config.LASTRO_PORT));
+};
+
 const checkPort = async (config: Config): Promise<Finding> => {
   const { LASTRO_HOST: host, LASTRO_PORT: port } = config;
   const fault = await listenError(host, port);
@@ -231,6 +238,7 @@ const checkPort = async (config: Config): Promise<Finding> => {
   const record = await readUpRecord(config.LASTRO_HOME);
   if (record && (await servesPort(record, port)))
     return ok(`${record.api} is served by this installation (process ${record.pid})`);
+  if (await isOwnApi(config)) return ok(`${host}:${port} is served by this installation's API`);
   return warn(
     `${host}:${port}: ${fault.code === 'EADDRINUSE' ? 'in use by another program' : fault.message}`,
     'Set LASTRO_PORT to a free port, or stop the other program.',

@@ -19,6 +19,16 @@ it.each([
   ]);
 });
 
+it.each([
+  ['SMPT_URL', 'SMTP_URL'],
+  ['OBJECT_STORAGE', 'OBJECT_STORE'],
+])('warns about %s even if %s is set, as the Compose file sets some', (name, meant) => {
+  expect(misspeltSettings({ [name]: 'wanted', [meant]: 'default' })).toEqual([
+    expect.stringContaining(`did you mean ${meant}?`),
+  ]);
+  expect(misspeltSettings({ [`${meant}2`]: 'second', [meant]: 'first' })).toEqual([]);
+});
+
 it("does not warn about valid settings or other programs' variables", () => {
   const names =
     'PATH PORT HOME AWS_PROFILE AWS_ENDPOINT_URL_S3 LASTRO_RUN_BY LASTRO_SERVICE_HOST LASTRO_TOKEN TWILIO_FROM TWILIO_API_KEY';

@@ -67,12 +67,17 @@ const nearestSetting = (variable: string): string | undefined => {
   return nearestWithin(name, limit) ?? nearestWithin(name.replace(prefix, ''), 1);
 };
 
+/** Whether a variable beside a setting is there on purpose: an alias with its value, or a second one such as `SMTP_URL2`. */
+const isCompanion = (env: NodeJS.ProcessEnv, name: string, setting: string): boolean =>
+  Boolean(env[setting]) && (env[name] === env[setting] || name.startsWith(setting));
+
 /**
- * Returns a warning for each environment variable that looks like a misspelling of an unset setting. Other
- * unknown names are ignored, because connection files and pipelines read their own variables.
+ * Returns a warning for each environment variable that looks like a misspelling of a setting. Other unknown
+ * names are ignored, because connection files and pipelines read their own variables.
  */
 export const misspeltSettings = (env: NodeJS.ProcessEnv): string[] =>
   Object.keys(env).flatMap((name) => {
     const meant = env[name] && !knownNames.includes(name) ? nearestSetting(name) : undefined;
-    return meant && !env[meant] ? [`${name} is not a setting and is ignored; did you mean ${meant}?`] : [];
+    if (meant === undefined || isCompanion(env, name, meant)) return [];
+    return [`${name} is not a setting and is ignored; did you mean ${meant}?`];
   });

@@ -5,8 +5,11 @@ import { jsonOption } from '../../platform/cli/json-option.ts';
 import type { Config } from '../../platform/config.ts';
 import { isDatabaseUnavailable } from '../../platform/postgres/connection.ts';
 import { hasEmbeddedDatabase, hasTables } from '../../recovery/recovery.ts';
+import { showBytes } from '../../shared/bytes.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import { databaseName, noInstallation } from './existing.ts';
 import { type Connected, connectedProcesses, findUp, withRunningDatabase } from './running.ts';
+import { measureDatabase, measureStores, type Size } from './sizes.ts';
 
 /** What `lastro status --json` prints. */
 export type Status = {
@@ -21,7 +24,13 @@ export type Status = {
   readonly up: { readonly pid: number; readonly api: string; readonly startedAt: string } | null;
   /** Counts of the connected processes, or null if the database is not running. */
   readonly processes: Connected | null;
+  /** A size is null if it could not be read. */
+  readonly sizes: Record<'database' | 'store' | 'backups', Size | null>;
+  readonly backupKeepDays: number;
 };
+
+/** How long the stores are listed. A larger one is reported as at least the part that was listed. */
+const listingMs = 5_000;
 
 const withoutCredentials = (url: string): string => url.replace(/\/\/[^/]*@/, '//').replace(/\?.*/, '');
 
@@ -29,10 +38,11 @@ const readStatus = async (config: Config): Promise<Status> => {
   const { LASTRO_HOME: home, DATABASE_URL: url } = config;
   if (url === undefined && !hasEmbeddedDatabase(home)) throw noInstallation(config);
   let state: Status['database']['state'] = 'stopped';
-  const processes = await withRunningDatabase(config, async (db) => {
+  const stores = measureStores(config, AbortSignal.timeout(listingMs));
+  const found = await withRunningDatabase(config, async (db) => {
     if (url !== undefined && !(await hasTables(db))) throw noInstallation(config);
     state = 'running';
-    return connectedProcesses(db);
+    return { processes: await connectedProcesses(db), size: await measureDatabase(db) };
   }).catch((error: unknown) => {
     if (!isDatabaseUnavailable(error)) throw error;
     state = 'unreachable';
@@ -45,16 +55,32 @@ const readStatus = async (config: Config): Promise<Status> => {
     store: withoutCredentials(store),
     backupStore: withoutCredentials(config.BACKUP_STORE ?? store),
     up: up ? { pid: up.pid, api: up.api, startedAt: up.startedAt } : null,
-    processes: processes ?? null,
+    processes: found?.processes ?? null,
+    sizes: { database: found?.size ?? null, ...(await stores) },
+    backupKeepDays: config.BACKUP_KEEP_DAYS,
   };
 };
 
-const statusText = ({ home, database, store, backupStore, up, processes }: Status): string =>
+const sizeText = (size: Size | null): string =>
+  size === null ? 'unknown' : `${size.isComplete ? '' : 'over '}${showBytes(size.bytes)}`;
+
+const statusText = ({
+  home,
+  database,
+  store,
+  backupStore,
+  up,
+  processes,
+  sizes,
+  backupKeepDays,
+}: Status): string =>
   [
     `home       ${home}`,
     `database   ${database.location} (${database.embedded ? 'embedded' : 'DATABASE_URL'}, ${database.state})`,
     `store      ${store}`,
     `backups    ${backupStore}`,
+    `sizes      database ${sizeText(sizes.database)}, store ${sizeText(sizes.store)}, ` +
+      `backups ${sizeText(sizes.backups)} (kept for ${counted(backupKeepDays, 'day')})`,
     `lastro up  ${up ? `process ${up.pid} at ${up.api}, since ${up.startedAt}` : 'not running'}`,
     ...(processes
       ? [`connected  ${processes.api} API, ${processes.worker} worker, ${processes.backup} backup`]
@@ -64,7 +90,9 @@ const statusText = ({ home, database, store, backupStore, up, processes }: Statu
 export const register: RegisterCommands = (program, context) => {
   program
     .command('status')
-    .description('show which home, database and object store commands use here, and what is running')
+    .description(
+      'show which home, database and object store commands use here, their sizes, and what is running',
+    )
     .option(...jsonOption)
     .addHelpText(
       'after',

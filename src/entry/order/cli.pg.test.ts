@@ -5,7 +5,11 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vite
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { processName } from '../../platform/cli/temp-dir.ts';
+import { parseConfig } from '../../platform/config.ts';
+import { addressOf } from '../../platform/postgres/pool.ts';
+import { diagnose } from '../commands/diagnose.ts';
 import { writeUpRecord } from '../home-lock.ts';
+import { register as registerStatus } from '../installation/status-command.ts';
 import { register } from './cli.ts';
 
 let desk: Desk;
@@ -96,4 +100,37 @@ it("shows an order's history, and its own undelivered messages if the token may 
 
   const env = { LASTRO_TOKEN: await desk.token('CRD01', 'orders:read') };
   expect(await order('show CCB-4', { env })).toMatch(/History\n.*not shown \(the token needs ops:read\)/s);
+});
+
+it("shows a partner's last error, also once its circuit breaker is open", async () => {
+  const fault = desk.sandbox.faults.add({ partner: 'powers', kind: 'error', status: 503 });
+  onTestFinished(() => void desk.sandbox.faults.remove(fault.id));
+  const errorOf = async (contractId: string): Promise<string> => {
+    await desk.place(orderOf('joint', { contractId }));
+    return eventually('an error', async () => /last error: .*/.exec(await order(`show ${contractId}`))?.[0]);
+  };
+
+  expect(await errorOf('CCB-6')).toContain('call to partner powers failed (server_error): status 503');
+  expect(await errorOf('CCB-7')).toMatch(/circuit breaker is open.*status 503/);
+});
+
+it("`status` and /metrics give the installation's sizes, and `doctor` recognises its own API", async () => {
+  await desk.parts.store.store.put('backup/base/1/volume', Buffer.alloc(2_500_000));
+  const env = {
+    DATABASE_URL: addressOf(desk.db),
+    LASTRO_HOME: desk.home,
+    LASTRO_PORT: new URL(desk.url).port,
+  };
+
+  const { stdout } = await runCommand(registerStatus, ['status'], { pool: desk.db, env });
+  expect(stdout).toMatch(
+    /^sizes +database [\d.]+ MB, store [\d.]+ k?B, backups 2.5 MB \(kept for 7 days\)$/m,
+  );
+
+  await expect
+    .poll(async () => (await fetch(`${desk.url}/metrics`)).text())
+    .toMatch(/size_bytes{part="database".* \d{7,}\n.*part="store".* \d+\n.*part="backups".* 2500000\n/);
+
+  const findings = await diagnose(parseConfig(env));
+  expect(findings.find(({ name }) => name === 'api port')).toMatchObject({ status: 'ok' });
 });

@@ -67,16 +67,19 @@ export const orderText = (order: Order): string => {
     .join('\n');
 };
 
-const eventLine = ({ at, type, by, name, detail }: Order['timeline'][number]): string => {
-  const { verdict, cause, reason, failureReason, partner } = detail;
+const eventLines = ({ at, type, by, name, detail }: Order['timeline'][number]): string[] => {
+  const { verdict, cause, reason, failureReason, partner, error } = detail;
   const notes = [verdict, cause, reason, failureReason, partner].filter((note) => typeof note === 'string');
 
-  return `  ${timeText(at)}  ${type} by ${name ?? by}${notes.length > 0 ? `: ${notes.join(', ')}` : ''}`;
+  return [
+    `  ${timeText(at)}  ${type} by ${name ?? by}${notes.length > 0 ? `: ${notes.join(', ')}` : ''}`,
+    ...(typeof error === 'string' ? [`    last error: ${error}`] : []),
+  ];
 };
 
 /** An order's timeline, oldest first. */
 export const historyText = ({ timeline }: Order): string =>
-  ['History', ...timeline.map(eventLine)].map(printable).join('\n');
+  ['History', ...timeline.flatMap(eventLines)].map(printable).join('\n');
 
 /** Counts an order's deliveries, and lists those that have not arrived. */
 export const deliveriesText = (deliveries: readonly Delivery[]): string => {

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { PartnerName, Partners } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
+import { briefCause } from '../../platform/jobs/outcomes/run-errors.ts';
 import type { Log } from '../../platform/log.ts';
 import { type Deliveries, planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
@@ -9,6 +10,7 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
+import { maskText } from '../../shared/mask.ts';
 import { insertEvidence } from '../evidence.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
@@ -236,16 +238,27 @@ const lastWaitCause = async (db: Db, orderKey: string): Promise<string | undefin
   return rows[0]?.cause ?? undefined;
 };
 
+/** Puts a partner's error on the order's current `waiting` event. Further attempts add no events, so they replace it. */
+const recordPartnerError = async (tx: Tx, orderKey: string, error: string): Promise<void> => {
+  await tx.query(
+    `UPDATE eventos_envelope SET detalhe = detalhe || jsonb_build_object('error', $2::text)
+     WHERE envelope_id = $1 AND detalhe->>'error' IS DISTINCT FROM $2 AND sequencia = (
+       SELECT max(sequencia) FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting')`,
+    [orderKey, briefCause(maskText(error))],
+  );
+};
+
 /**
  * Leaves an undetermined order in processing with its wait reason, and notifies no signer. A scheduled retry or
  * a review resumes it.
  */
 const waitForMore = async (
   deps: AssemblyDeps,
-  { order, decision, at, requestId, tx: open }: Decided,
+  { order, decision, facts, at, requestId, tx: open }: Decided,
 ): Promise<null> => {
   const wait = decision.wait;
   if (!wait) throw new Error(`order ${order.orderKey} is undetermined but has no wait reason`);
+  const error = wait.partner ? facts.errors?.get(wait.partner) : undefined;
 
   const isNew =
     order.wait !== wait.reason || wait.cause !== (await lastWaitCause(open ?? deps.db, order.orderKey));
@@ -265,13 +278,14 @@ const waitForMore = async (
     });
     if (written && effects.message) await planDeliveries(deps, tx, deliveriesOf(order, effects.message));
     if (!written || wait.reason !== 'waiting_partner') return;
+    if (error) await recordPartnerError(tx, order.orderKey, error);
 
     const untilLimit = Math.max(1, Math.ceil((order.decideBy.getTime() - at.getTime()) / 1_000));
     const afterSeconds = Math.min(secondsToNextAttempt(order.attempts), untilLimit);
     const next = { orderKey: order.orderKey, requestId, attempt: order.attempts + 1 };
     await deps.jobs.enqueue(tx, assemblyQueue, next, { afterSeconds });
   });
-  deps.log.info({ orderKey: order.orderKey, requestId, wait }, 'order waiting');
+  deps.log.info({ orderKey: order.orderKey, requestId, wait, error }, 'order waiting');
   return null;
 };
 

@@ -88,6 +88,8 @@ export type OrderFacts = {
    * only with `waitsForContacts`.
    */
   missing: PartnerName[];
+  /** The error of each partner's last failed call. */
+  errors?: ReadonlyMap<PartnerName, string>;
   /** Set if a response is missing for another cause than its partner's failure. */
   cause?: WaitCause;
   /** The partner responses used, whose hashes go into the certificate. */
@@ -174,6 +176,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
     contacts: new Map<string, PersonContact>([...(foundContacts ?? []), ...(records ?? [])]),
     names: named ?? new Map(),
     missing,
+    errors: ask.errors,
     ...(missing.some((partner) => ask.unconfirmed.has(partner)) && { cause: 'unconfirmed_mandate' as const }),
     evidence,
   };
@@ -189,11 +192,13 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
   const used: EvidenceItem[] = [];
   const fresh: EvidenceItem[] = [];
   const missing = new Set<PartnerName>();
+  const errors = new Map<PartnerName, string>();
   const unconfigured = new Set<PartnerName>();
   const unconfirmed = new Set<PartnerName>();
   return {
     used,
     missing,
+    errors,
     unconfigured,
     unconfirmed,
     /**
@@ -225,6 +230,7 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
       } catch (error) {
         if (!(error instanceof PartnerUnavailable)) throw error;
         missing.add(partner);
+        errors.set(partner, error.message);
         if (error instanceof PartnerUnconfigured) unconfigured.add(partner);
         if (error instanceof RecordUnconfirmed) unconfirmed.add(partner);
         return null;

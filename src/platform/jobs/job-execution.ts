@@ -13,13 +13,47 @@ const errorOutput = (error: unknown): { message: string; name: string } => ({
   message: maskText(messageOf(error)),
 });
 
+/** The ids in a payload by which an operator searches the log. Other fields may hold personal data. */
+const loggedIds = ['orderKey', 'requestId', 'messageId', 'mailId'];
+
+const idsIn = (data: unknown): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(data ?? {}).filter(([name]) => loggedIds.includes(name)));
+
+/** What the queues of one process share. */
+export type Execution = {
+  readonly boss: PgBoss;
+  readonly log: Log;
+  readonly duration: Histogram<'queue' | 'outcome'> | undefined;
+  /** Aborts when the process begins to shut down. */
+  readonly shutdown: AbortSignal;
+  /** The queue of each running job, by job id. */
+  readonly running: Map<string, string>;
+};
+
+/** Lets running jobs have another attempt, so that a shutdown dead-letters none. Takes pairs of job id and queue. */
+export const allowRetry = async (
+  { boss, log }: Execution,
+  jobs: readonly (readonly [string, string])[],
+): Promise<void> => {
+  if (jobs.length === 0) return;
+  await boss
+    .getDb()
+    .executeSql(
+      `UPDATE pgboss.job SET retry_limit = greatest(retry_limit, retry_count + 1)
+       WHERE (id, name) IN (SELECT * FROM unnest($1::uuid[], $2::text[])) AND state = 'active'`,
+      [jobs.map(([id]) => id), jobs.map(([, queue]) => queue)],
+    )
+    .catch((error: unknown) => log.warn({ err: error }, 'interrupted jobs may have used their last attempt'));
+};
+
 /** Runs `handler` on the jobs of a queue, at most `concurrency` at a time, and traces, times and logs each one. */
 export const workOn = async <Data extends object>(
-  { boss, log, duration }: { boss: PgBoss; log: Log; duration: Histogram<'queue' | 'outcome'> | undefined },
+  execution: Execution,
   queue: Queue<Data>,
   concurrency: number,
   handler: (data: Data, context: JobContext) => Promise<void>,
 ): Promise<void> => {
+  const { boss, log, duration, shutdown, running } = execution;
   // Use few pg-boss polling loops (fetchers) with large batches, since fetching or completing a batch takes
   // one statement whatever its size. With a concurrency of 4 or more use at least two, because a fetcher
   // fetches again only when its whole batch is done.
@@ -38,26 +72,37 @@ export const workOn = async <Data extends object>(
     burstWhenBatchFull: true,
     perJobResults: true,
   } as const;
+
   const run = async (job: Job<unknown>): Promise<JobResult> => {
+    const { id, retryCount: attempt, signal } = job;
     const end = duration?.startTimer({ queue: queue.name });
+    const ids = idsIn(job.data);
+    const setOrder = (orderKey: string): void => {
+      ids['orderKey'] = orderKey;
+    };
+
+    running.set(id, queue.name);
     try {
-      await traced(`job ${queue.name}`, { 'job.id': job.id, 'job.attempt': job.retryCount }, () =>
-        handler(job.data as Data, {
-          id: job.id,
-          attempt: job.retryCount,
-          signal: job.signal,
-        }),
+      await traced(`job ${queue.name}`, { 'job.id': id, 'job.attempt': attempt }, () =>
+        handler(job.data as Data, { id, attempt, signal, setOrder }),
       );
       end?.({ outcome: 'done' });
-      return { id: job.id, status: 'completed' };
+      return { id, status: 'completed' };
     } catch (error) {
       end?.({ outcome: 'failed' });
-      const about = { err: error, queue: queue.name, jobId: job.id, attempt: job.retryCount };
+      const about = { ...ids, err: error, queue: queue.name, jobId: id, attempt };
       const givesUp = error instanceof PermanentJobError;
-      if (givesUp || job.retryCount >= queue.retryLimit) log.error(about, 'job failed');
+
+      if (shutdown.aborted && !givesUp) {
+        await allowRetry(execution, [[id, queue.name]]);
+        log.info(about, 'job interrupted by shutdown; will retry');
+      } else if (givesUp || attempt >= queue.retryLimit) log.error(about, 'job failed');
       else log.warn(about, 'job failed; will retry');
-      return { id: job.id, status: givesUp ? 'deadletter' : 'failed', output: errorOutput(error) };
+      return { id, status: givesUp ? 'deadletter' : 'failed', output: errorOutput(error) };
+    } finally {
+      running.delete(id);
     }
   };
+
   await boss.work(queue.name, options, (jobs) => Promise.all(jobs.map(run)));
 };

@@ -27,8 +27,15 @@ export type Queue<Data extends object> = {
   readonly data?: Data;
 };
 
-/** What a handler receives besides the payload. `attempt` counts from 0. */
-export type JobContext = { readonly id: string; readonly attempt: number; readonly signal: AbortSignal };
+/** What a handler receives besides the payload. */
+export type JobContext = {
+  readonly id: string;
+  /** Counts from 0. */
+  readonly attempt: number;
+  readonly signal: AbortSignal;
+  /** Names the job's order in the log line of a failure, if the payload has no `orderKey`. */
+  readonly setOrder: (orderKey: string) => void;
+};
 
 /** Thrown by a handler whose job can never succeed: it moves to the dead-letter queue without retries. */
 export class PermanentJobError extends Error {
@@ -89,6 +96,8 @@ export type Jobs = {
    * Lastro may repeat without being asked.
    */
   redrive: (queueName: string, ids?: string[] | 'repeatable') => Promise<number>;
+  /** From now on, a job that fails is presumed interrupted, and is retried even after its last attempt. `close` implies it. */
+  beginShutdown: () => void;
   /** Stops fetching jobs and waits at most `graceMs` for running ones. */
   close: (graceMs?: number) => Promise<void>;
 };

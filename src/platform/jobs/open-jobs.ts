@@ -6,7 +6,7 @@ import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
 import { connectionOptions } from '../postgres/connection.ts';
 import { type Db, openPool, type PreparedStatement, prepared, type Tx } from '../postgres/pool.ts';
-import { workOn } from './job-execution.ts';
+import { allowRetry, type Execution, workOn } from './job-execution.ts';
 import type { Jobs, Queue } from './jobs.ts';
 import { deadLetterOf, declareQueues } from './queue.ts';
 import { startMaintenance } from './queue-maintenance.ts';
@@ -109,6 +109,8 @@ export const openJobs = async ({
     executeSql: (text: string, values?: unknown[]) => tx.query(statementOf(text, values ?? [])),
   });
   const duration = metrics && jobDuration(metrics);
+  const shutdown = new AbortController();
+  const execution: Execution = { boss, log, duration, shutdown: shutdown.signal, running: new Map() };
   if (metrics && works) watchDepth(boss, queues, metrics, log);
   const stopMaintenance = works ? startMaintenance(boss, log) : undefined;
 
@@ -127,7 +129,7 @@ export const openJobs = async ({
       const jobs = data.map((item, index) => ({ data: item, priority: priorities[index] ?? 0 }));
       await boss.insert(queue.name, jobs, { db: within(tx) });
     },
-    work: (queue, concurrency, handler) => workOn({ boss, log, duration }, queue, concurrency, handler),
+    work: (queue, concurrency, handler) => workOn(execution, queue, concurrency, handler),
     schedule: async ({ queue, cron, key, data = {} }) => {
       const options = { tz: 'UTC', missed: 'once', key } as const;
       await boss.schedule(queue.name, cron, data, options);
@@ -146,9 +148,16 @@ export const openJobs = async ({
       const ids = selection === 'repeatable' ? await repeatableJobs(boss, queueName) : selection;
       return ids?.length === 0 ? 0 : boss.redrive(deadLetterOf(queueName), ids ? { ids } : {});
     },
+    beginShutdown: () => shutdown.abort(),
     close: (graceMs = 20_000) => {
+      shutdown.abort();
       stopMaintenance?.();
-      closed ??= boss.stop({ graceful: true, timeout: graceMs, close: true });
+      // pg-boss itself fails the jobs that outlast the grace period. It must stop fetching at once, even if the
+      // database is slow to answer.
+      closed ??= Promise.all([
+        allowRetry(execution, [...execution.running]),
+        boss.stop({ graceful: true, timeout: graceMs, close: true }),
+      ]).then(() => {});
       return closed;
     },
   };

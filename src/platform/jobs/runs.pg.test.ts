@@ -101,7 +101,7 @@ it('cancels a running run without opening an incident', async () => {
   expect(incidents).toEqual([]);
 });
 
-it('opens no incident if a run is interrupted by worker shutdown', async () => {
+it('opens no incident if a run is stopped because its job timed out', async () => {
   await start('stopped');
   await expect.poll(async () => (await jobs.overview())[0]?.dead).toBe(1);
   expect(incidents).toEqual([]);

@@ -46,7 +46,7 @@ const currentTarget = (
 export const deliver = async (
   { db, log, clock, sendWebhook, sendToQueue, ...subscribers }: DeliveryDeps,
   { messageId, channel }: { messageId: string; channel: Channel },
-  { attempt }: Pick<JobContext, 'attempt'>,
+  { attempt, setOrder }: Pick<JobContext, 'attempt'> & Partial<Pick<JobContext, 'setOrder'>>,
 ): Promise<void> => {
   const { rows } = await db.query<Row>(
     `SELECT e.destino, e.status_entrega, m.corpo, m.envelope_id, m.area_id, m.data_criacao, e.reenviada_em
@@ -59,6 +59,7 @@ export const deliver = async (
       `message ${messageId} has no ${channel} delivery: its retention period has ended`,
     );
   if (row.status_entrega === 'entregue') return;
+  setOrder?.(row.envelope_id);
 
   const message = { id: messageId, orderKey: row.envelope_id, body: row.corpo, at: row.data_criacao };
   const target = currentTarget(subscribers, channel, row);

@@ -37,7 +37,7 @@ type Row = { destinatario: string; assunto: string; corpo: string };
  */
 export const deliverMail = async (
   { db, log, clock, send, reached }: MailDeps,
-  { mailId }: { mailId: string },
+  { mailId, orderKey }: { mailId: string; orderKey?: string | undefined },
   { attempt }: Pick<JobContext, 'attempt'>,
 ): Promise<void> => {
   await sendExclusively(db, mailId, async () => {
@@ -64,7 +64,7 @@ export const deliverMail = async (
        WHERE email_id = $1`,
       [mailId, clock()],
     );
-    log.info({ mailId, to: maskEmail(row.destinatario) }, 'e-mail sent');
+    log.info({ orderKey, mailId, to: maskEmail(row.destinatario) }, 'e-mail sent');
   });
   await reached?.('mail-noted');
 };

@@ -11,7 +11,7 @@ export type Mail = {
 
 export type SendMail = (mail: Mail) => Promise<void>;
 
-export const mailQueue: Queue<{ mailId: string }> = {
+export const mailQueue: Queue<{ mailId: string; orderKey?: string | undefined }> = {
   name: 'mail',
   retryLimit: 12,
   retryDelaySeconds: 5,

@@ -35,12 +35,15 @@ type Notification = {
   readonly message?: Pick<Mail, 'subject' | 'text'>;
 };
 
-const queueMails = batched<NotificationDeps, Mail, void>(({ db, jobs, clock }, mails) =>
-  transaction(db, async (tx) => {
-    const stored = await storeMails(tx, mails, clock());
-    if (stored.length > 0) await jobs.enqueueAll(tx, mailQueue, stored);
-    return mails.map(() => undefined);
-  }),
+const queueMails = batched<NotificationDeps, Mail & { orderKey: string }, void>(
+  ({ db, jobs, clock }, mails) =>
+    transaction(db, async (tx) => {
+      const stored = await storeMails(tx, mails, clock());
+      const orderKeys = new Map(mails.map(({ id, orderKey }) => [id, orderKey]));
+      const payloads = stored.map(({ mailId }) => ({ mailId, orderKey: orderKeys.get(mailId) }));
+      if (payloads.length > 0) await jobs.enqueueAll(tx, mailQueue, payloads);
+      return mails.map(() => undefined);
+    }),
 );
 
 /** Queues a notification in the mail outbox, once per idempotency key. */
@@ -55,7 +58,7 @@ export const sendNotification = async (
     subject: subjects[template],
     text: `${subjects[template]}.\n\nOrdem: ${orderKey}\n`,
   };
-  await queueMails(deps, { id, to: recipient.email, subject, text });
+  await queueMails(deps, { id, orderKey, to: recipient.email, subject, text });
   return { id, channel: 'email' };
 };
 

@@ -14,6 +14,13 @@ export const alertsTopic = {
         'File that routes alerts to receivers; see `docs/operations/monitoring.md`. Default: the built-in `monitoring/routes.yml` if the sandbox receives all mail; otherwise alerts appear only in the log and in `lastro alerts`.',
       schema: z.string().optional(),
     },
+    ALERT_RUNBOOK_URL: {
+      about:
+        'Where the person on call reads the pages of `docs/runbooks/`, with `{name}` for the file name without `.md`: `https://wiki.bank.example/lastro/{name}`. Notifications then link there. Default: they give the path.',
+      schema: url('http', 'https')
+        .refine((text) => text.includes('{name}'), 'expected a URL with {name} in it')
+        .optional(),
+    },
     ALERT_ACTIONS: {
       about:
         'Comma-separated automatic actions that alert rules may trigger: `redrive` dead jobs, `retry` a failed run, `block` for an hour an address that sends rejected tokens, `restart` or `scale` an ECS service. `off` disables all.',

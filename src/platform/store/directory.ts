@@ -47,7 +47,7 @@ export const openDirectoryStore = async (folder: string): Promise<Store> => {
     url,
     put: (key, body, options) => put({ root, url }, checkKey(key), body, options?.ifNoneMatch ?? false),
     get: (key, options) => get({ root, url }, checkKey(key), options?.range, options?.signal),
-    list: (prefix) => list(root, prefix),
+    list: (prefix) => listDirectory(root, prefix),
     remove: async (key) => {
       const path = await locate({ root, url }, checkKey(key)).catch(ignoreMissing);
       if (path) await unlink(path).catch(ignoreMissing);
@@ -188,7 +188,8 @@ const readRange = async (
   return buffer;
 };
 
-async function* list(root: string, prefix: string): AsyncIterable<StoredObject> {
+/** Lists a folder's objects without opening it as a store, which would write to it. */
+export async function* listDirectory(root: string, prefix: string): AsyncIterable<StoredObject> {
   const folderKey = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   if (folderKey !== '') checkKey(folderKey.slice(0, -1));
   yield* walk(join(root, ...folderKey.split('/')), folderKey, prefix);
