@@ -8,8 +8,10 @@ export {
 } from './current-orders.ts';
 export { type ArchivedOrderDeps, readWholeOrders } from './desk/read.ts';
 export { recallOrder } from './desk/recall.ts';
+export { parseAge } from './eligibility.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
+export { changeArea } from './erasure/retention.ts';
 export { areasOnLegalHold } from './journal/area-rules.ts';
 export { archivedOrder } from './journal/versions.ts';
 export { readMapping } from './mapping/mapping.ts';
@@ -38,3 +40,12 @@ export const eraseArchived = async (
 export const loadArchiveReconciliation = (): Promise<typeof import('./reconcile/reconcile.ts')> =>
   import('./reconcile/reconcile.ts');
 export { currentArchivedOrders } from './table/current-view.ts';
+
+/** Loads what the commands for legal holds and retention need from the archive. */
+export const loadAreaCommands = async () => {
+  const [{ holdCommand }, { checkArea, kindOfId }] = await Promise.all([
+    import('./commands/admin.ts'),
+    import('./commands/area-check.ts'),
+  ]);
+  return { holdCommand, checkArea, kindOfId };
+};

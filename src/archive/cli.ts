@@ -50,7 +50,7 @@ Examples:
   lastro archive restore --area CRD01 --month 2025-03 --dry-run
   lastro archive compact --dry-run
   lastro archive area CRD01 --older-than 1y
-  lastro archive hold CRD01 --reason "Processo 123"
+  lastro archive expired --area CRD01
   lastro archive lifecycle
   lastro archive erase --client cli_… --reference LGPD-118 --dry-run
 Exit codes: 0 success, 1 the run failed, a batch failed verification or another run has locked the table, 2 invalid usage.`,
@@ -169,20 +169,24 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--older-than <age>', 'archiving age for this area, or "default"')
     .option(
       '--retention-months <months>',
-      'how long its orders must be kept after their last update, or "none"',
+      'the least time for which its orders are kept, or "none"; see `lastro retention`',
     )
     .option('--dry-run', 'validate the options without changing anything')
     .option(...jsonOption)
     .action(async (id, options) => (await admin()).areaCommand(context, id, options));
   archive
-    .command('hold')
-    .description('set or release a legal hold, which prevents all erasure and expiry in an area')
-    .argument('<id>', 'area id')
-    .option('--reason <text>', 'set the hold, with this reason')
-    .option('--release', 'release the hold')
-    .option('--dry-run', 'validate the options without changing anything')
+    .command('expired')
+    .description("list the archived DynamoDB orders that are past their area's retention period")
+    .option('--area <id>', 'only this area')
+    .option(
+      '--remove <count>',
+      'remove those under no legal hold, if they are no more than this',
+      integerOption(0),
+    )
     .option(...jsonOption)
-    .action(async (id, options) => (await admin()).holdCommand(context, id, options));
+    .action(async (options) =>
+      (await import('./commands/expired.ts')).expiredCommand(context, options, ports.issuedReports),
+    );
   archive
     .command('erase')
     .description('erase or anonymise a person in the archive (LGPD)')

@@ -3571,6 +3571,7 @@ export type SubjectReport = {
   };
   issuedReports: unknown[];
   mandates: { record: unknown[]; companies: unknown[]; namedByOthers: number; documents: unknown[] };
+  emails: unknown[];
   creditDecisions: unknown[];
   database: unknown[];
   store: unknown[];

@@ -9,6 +9,7 @@ import {
   type RollbackTarget,
   releasesFrom,
 } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { lengthenedOrdersSql } from '../platform/privacy/retention.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 
 const openOrders = 'SELECT envelope_id AS name FROM order_states e WHERE is_open';
@@ -96,6 +97,16 @@ const addedAfterFifthRelease: Restriction[] = [
     what: 'Pending changes that others than their author wrote or owned',
     advice: 'Approve or reject them',
     sql: "SELECT alteracao_id AS name FROM alteracoes_mandato WHERE situacao = 'pending' AND contributors <> '{}'",
+  },
+  {
+    what: 'Legal holds on an order, a company or a person',
+    advice: 'Hold their areas instead; then lift them with `lastro hold ID --release`',
+    sql: 'SELECT hold_id AS name FROM legal_holds WHERE released_at IS NULL',
+  },
+  {
+    what: 'Areas whose desk orders are retained beyond their stored date',
+    advice: 'Set the earlier period again; see `lastro retention`',
+    sql: `${lengthenedOrdersSql} GROUP BY 1`,
   },
 ];
 

@@ -13,6 +13,7 @@ import {
 } from './erased-documents.ts';
 import { type ErasedIds, hasIds, idsNaming, withoutIds } from './erased-ids.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
+import { holdsOnVersionSql } from './held-versions.ts';
 import { personalInstruments } from './model/instruments.ts';
 import { grantTermOf } from './model/members.ts';
 import type { Company, Entry } from './model/schema.ts';
@@ -25,7 +26,7 @@ export type MandateErasure = {
    * Current records from which the person cannot be erased, with the reason. Their past versions are left
    * unchanged too.
    */
-  kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold' }[];
+  kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold'; holds?: string[] }[];
   /**
    * How many documents the erasure removed, and which it kept. It covers the person's own documents and those
    * cited where they are listed as a representative. A document that is also cited elsewhere is kept.
@@ -40,6 +41,7 @@ type Request = {
   at: Date;
   reference: string;
   dryRun: boolean;
+  /** Whether the person is under a legal hold, which keeps every record. */
   isHeld: boolean;
   /** The person's opaque id, by which a later erasure or access request finds their documents. */
   personId?: string;
@@ -173,6 +175,16 @@ const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
   });
 };
 
+/** Returns the ids of the legal holds that keep any of these versions of one record. */
+const holdsOnVersions = async (tx: Tx, versions: readonly Version[]): Promise<string[]> => {
+  const { rows } = await tx.query<{ id: string }>(
+    `SELECT DISTINCT hold_id AS id FROM versoes_mandato v, LATERAL (${holdsOnVersionSql}) holds
+     WHERE (v.tipo, v.chave) = ($1, $2) AND v.versao = ANY ($3) ORDER BY 1`,
+    [versions[0]?.tipo, versions[0]?.chave, versions.map(({ versao }) => versao)],
+  );
+  return rows.map(({ id }) => id);
+};
+
 /**
  * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, their ended terms
  * of office, and their name in past versions. Idempotent, and writes only to the database; the retention job
@@ -185,21 +197,29 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     const kept: MandateErasure['kept'] = [];
     const keptKeys = new Set<string>();
     const replaced: Entry[] = [];
-    for (const version of versions.filter(({ atual }) => atual || request.isHeld)) {
-      const { tipo, chave, conteudo } = version;
-      if (keptKeys.has(chave)) continue;
-      const next = request.isHeld
-        ? 'legal_hold'
-        : tipo === 'companies'
-          ? withoutPerson(JSON.parse(conteudo), cpf, request.at, version)
-          : chave === cpf
-            ? null
-            : 'named_by_others';
-      if (typeof next === 'string') {
-        kept.push({ record: tipo === 'companies' ? chave : 'a person', ground: next });
+    const heldRecords: string[] = [];
+    for (const [chave, own] of Map.groupBy(versions, (version) => version.chave)) {
+      const isCompany = own[0]?.tipo === 'companies';
+      const record = isCompany ? chave : 'a person';
+      const holds = await holdsOnVersions(tx, own);
+      if (request.isHeld || holds.length > 0) {
+        kept.push({ record, ground: 'legal_hold', holds });
         keptKeys.add(chave);
-      } else if (next) replaced.push({ kind: 'companies', content: next });
+        heldRecords.push(`${own[0]?.tipo} ${chave}`);
+        continue;
+      }
+
+      const current = own.find(({ atual }) => atual);
+      if (!current || chave === cpf) continue;
+      const next = isCompany
+        ? withoutPerson(JSON.parse(current.conteudo), cpf, request.at, current)
+        : 'named_by_others';
+      if (typeof next === 'string') {
+        kept.push({ record, ground: next });
+        keptKeys.add(chave);
+      } else replaced.push({ kind: 'companies', content: next });
     }
+
     // If any record still needs the person, keep their personal record too: it says whether they are alive
     // and legally capable.
     if (kept.length > 0) keptKeys.add(cpf);
@@ -226,7 +246,12 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
           at,
         ],
       );
-    const changes = await eraseFromChanges(tx, { cpf, placeholder, erased }, request, kept.length > 0);
+    const changes = await eraseFromChanges(
+      tx,
+      { cpf, placeholder, erased, heldRecords },
+      request,
+      kept.length > 0,
+    );
     if (kept.length === 0) await eraseOwnRecord(tx, cpf);
     if (request.personId) await rememberDocuments(tx, request.personId, [...unused, ...cited]);
     await removeDocuments(tx, unused);
@@ -264,19 +289,25 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
 
 /**
  * Redacts the person from proposed changes. A redacted pending change can no longer be approved, so it is
- * rejected. With `keepsPending`, pending changes are left untouched.
+ * rejected. With `keepsPending`, pending changes are left untouched, as are those to `heldRecords`.
  */
 const eraseFromChanges = async (
   tx: Tx,
-  { cpf, placeholder, erased }: { cpf: string; placeholder: string; erased: readonly Mentioning[] },
+  {
+    cpf,
+    placeholder,
+    erased,
+    heldRecords,
+  }: { cpf: string; placeholder: string; erased: readonly Mentioning[]; heldRecords: readonly string[] },
   { by, at, reference }: Request,
   keepsPending: boolean,
 ): Promise<number> => {
   const finders = new Map(erased.map(({ tipo, chave, namesPerson }) => [`${tipo} ${chave}`, namesPerson]));
   const { rows: candidates } = await tx.query<{ id: string; registros: string; chaves: string[] }>(
     `SELECT alteracao_id AS id, registros, chaves FROM alteracoes_mandato
-     WHERE (chaves && $1 OR ${mentionSql('registros', { cpf, aliases: [] })}) AND NOT ($2 AND situacao = 'pending')`,
-    [[...finders.keys()], keepsPending],
+     WHERE (chaves && $1 OR ${mentionSql('registros', { cpf, aliases: [] })}) AND NOT ($2 AND situacao = 'pending')
+       AND NOT chaves && $3`,
+    [[...finders.keys()], keepsPending, heldRecords],
   );
   const rows = candidates.flatMap(({ id, registros, chaves }) => {
     const own = [personIn([], cpf), ...chaves.flatMap((key) => finders.get(key) ?? [])];

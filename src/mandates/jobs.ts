@@ -1,5 +1,4 @@
 import type { Pool } from 'pg';
-import { areasOnLegalHold } from '../archive/archive.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
@@ -8,6 +7,7 @@ import { transaction } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { openBudget } from './analysis/acts.ts';
 import { removeOldDrafts } from './changes/saved-drafts.ts';
+import { isPartyHeldSql, isVersionHeldSql } from './held-versions.ts';
 import { objectKey } from './store/documents.ts';
 import { lockMandates } from './store/records.ts';
 import { analyseCompanies } from './worklist/analyse-companies.ts';
@@ -43,23 +43,26 @@ export type RetentionDeps = { db: Pool; store: Store; clock: () => Date; retenti
 const supersededSql = `
   DELETE FROM versoes_mandato WHERE ctid = ANY (ARRAY(
     SELECT v.ctid FROM versoes_mandato n JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
-    WHERE n.versao > 1 AND n.vigente_desde < $1 LIMIT ${batch}))`;
+    WHERE n.versao > 1 AND n.vigente_desde < $1 AND NOT ${isVersionHeldSql} LIMIT ${batch}))`;
 
 const decidedSql = `
   DELETE FROM alteracoes_mandato WHERE alteracao_id = ANY (ARRAY(
-    SELECT alteracao_id FROM alteracoes_mandato WHERE decidida_em < $1 LIMIT ${batch}))`;
+    SELECT alteracao_id FROM alteracoes_mandato a WHERE decidida_em < $1
+      AND NOT EXISTS (SELECT FROM versoes_mandato v WHERE v.alteracao_id = a.alteracao_id AND ${isVersionHeldSql})
+      AND NOT EXISTS (SELECT FROM unnest(a.chaves) record WHERE ${isPartyHeldSql("split_part(record, ' ', 2)")})
+    LIMIT ${batch}))`;
 
 const closedSql = `
   WITH encerradas AS (
     DELETE FROM mandatos m USING versoes_mandato v
     WHERE (v.tipo, v.chave, v.versao) = (m.tipo, m.chave, m.versao) AND m.tipo = 'companies' AND m.alterado_em < $1
-      AND v.conteudo::json->>'active' = 'false' RETURNING m.tipo, m.chave
+      AND v.conteudo::json->>'active' = 'false' AND NOT ${isVersionHeldSql} RETURNING m.tipo, m.chave
   ), pessoas AS (DELETE FROM pessoas_mandato WHERE (tipo, chave) IN (SELECT * FROM encerradas))
   DELETE FROM versoes_mandato WHERE (tipo, chave) IN (SELECT * FROM encerradas)`;
 
 const unusedSql = `
   WITH removidos AS (
-    DELETE FROM documentos_mandato d WHERE enviado_em < $1
+    DELETE FROM documentos_mandato d WHERE enviado_em < $1 AND NOT ${isPartyHeldSql('d.parte')}
       AND NOT EXISTS (SELECT FROM versoes_mandato v WHERE v.tipo IN ('companies', 'people', 'areas', 'powers', 'platforms', 'signatureMethods')
         AND v.chave = d.parte AND (v.documento = d.hash_sha256 OR strpos(v.conteudo, d.hash_sha256) > 0))
       AND NOT EXISTS (SELECT FROM alteracoes_mandato a WHERE a.situacao = 'pending'
@@ -71,7 +74,7 @@ const unusedSql = `
 
 /**
  * Removes versions that were superseded, companies that were closed, and unused documents that were uploaded more than
- * the retention period ago. A mandate holds in every area, so a legal hold on any area suspends this.
+ * the retention period ago. What a legal hold covers, or a held order cites, stays.
  */
 export const removeExpiredMandates = async ({
   db,
@@ -80,8 +83,7 @@ export const removeExpiredMandates = async ({
   retentionDays,
 }: RetentionDeps): Promise<{ versions: number; objects: number }> => {
   // Remove nothing until a restored database is reconciled, because the restore may have lost a legal hold.
-  if ((await awaitsReconciliation(db)) || (await areasOnLegalHold(db)).length > 0)
-    return { versions: 0, objects: 0 };
+  if (await awaitsReconciliation(db)) return { versions: 0, objects: 0 };
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
   let versions = await removeBatches(db, supersededSql, before);
   await removeBatches(db, decidedSql, before);

@@ -6,7 +6,7 @@
   retention: While the person is in office; superseded versions for MANDATES_RETENTION_DAYS
   tables:
     mandatos: { erased: chave nome palavras, plain: tipo hash_sha256 }
-    versoes_mandato: { erased: chave conteudo, redacted: motivo, kept: autor aprovador, plain: tipo alteracao_id documento }
+    versoes_mandato: { identityIn: conteudo, erased: chave conteudo, redacted: motivo, kept: autor aprovador, plain: tipo alteracao_id documento }
     pessoas_mandato: { identity: documento nome email, erased: documento chave nome email telefone palavras, plain: tipo papeis }
     alteracoes_mandato:
       erased: registros chaves

@@ -3,6 +3,8 @@ import { areasOnLegalHold } from '../archive/archive.ts';
 import { storedBodyFolder } from '../platform/messaging/sqs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { cataloguedTables } from '../platform/privacy/catalogue.ts';
+import { holdsOnOrderSql } from '../platform/privacy/holds.ts';
+import { ordersWithRuleSql, retainedUntilSql } from '../platform/privacy/retention.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';
@@ -16,7 +18,7 @@ export type PersonsOrder = {
   orderId: string;
   areaId: string;
   createdAt: Date;
-  kept: { ground: 'open' | 'legal_hold' | 'retention'; until: Date | null } | null;
+  kept: { ground: 'open' | 'legal_hold' | 'retention'; until: Date | null; holds?: string[] } | null;
 };
 
 /**
@@ -28,8 +30,10 @@ const ordersSql = (cpf: string): string => {
     const mentions = erased.map((column) => mentionSql(column, { cpf, aliases: [] }));
     return order ? [`SELECT ${order}::text COLLATE "C" FROM ${table} WHERE ${mentions.join(' OR ')}`] : [];
   });
-  return `SELECT envelope_id, area_id, data_criacao, decidido_em, excluir_em, first_failure FROM order_states
-    WHERE envelope_id = ANY (ARRAY(${selects.join(' UNION ')})) ORDER BY envelope_id`;
+  return `SELECT e.envelope_id, e.area_id, e.data_criacao, e.decidido_em, e.first_failure,
+      ${retainedUntilSql()} AS retained_until, ARRAY(${holdsOnOrderSql('e')}) AS holds
+    FROM ${ordersWithRuleSql}
+    WHERE e.envelope_id = ANY (ARRAY(${selects.join(' UNION ')})) ORDER BY e.envelope_id`;
 };
 
 type OrderRow = {
@@ -37,7 +41,8 @@ type OrderRow = {
   area_id: string;
   data_criacao: Date;
   decidido_em: Date | null;
-  excluir_em: Date | null;
+  retained_until: Date | null;
+  holds: string[];
   first_failure: string | null;
 };
 
@@ -47,23 +52,22 @@ type OrderRow = {
  * once.
  */
 export const ordersOfPerson = async (db: Pool, cpf: string, now: Date): Promise<PersonsOrder[]> => {
-  const held = new Set(await areasOnLegalHold(db));
   const { rows } = await db.query<OrderRow>(ordersSql(cpf));
   return rows.map((row) => ({
     orderId: row.envelope_id,
     areaId: row.area_id,
     createdAt: row.data_criacao,
-    kept: keptBy(row, held, now),
+    kept: keptBy(row, now),
   }));
 };
 
-const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrder['kept'] => {
-  if (held.has(row.area_id)) return { ground: 'legal_hold', until: null };
+const keptBy = (row: OrderRow, now: Date): PersonsOrder['kept'] => {
+  if (row.holds.length > 0) return { ground: 'legal_hold', until: null, holds: row.holds };
   if (row.decidido_em === null) return { ground: 'open', until: null };
-  if (row.excluir_em !== null && row.excluir_em <= now) return null;
+  if (row.retained_until !== null && row.retained_until <= now) return null;
   return row.first_failure === 'cancelada' || row.first_failure === 'abandoned'
     ? null
-    : { ground: 'retention', until: row.excluir_em };
+    : { ground: 'retention', until: row.retained_until };
 };
 
 /**

@@ -1,11 +1,13 @@
 import type { Pool } from 'pg';
-import { areasOnLegalHold, recallOrder } from '../archive/archive.ts';
+import { recallOrder } from '../archive/archive.ts';
+import type { Partners } from '../partners/partners.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { ensureEpoch } from '../platform/postgres/epochs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import { guardLengthenedOrders } from '../platform/privacy/retention.ts';
 import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
@@ -14,6 +16,7 @@ import { applyEvent, type LockedOrder } from './lifecycle/apply-event.ts';
 import { announceOutdated, expireOverdue } from './lifecycle/deadlines.ts';
 import { notificationQueue } from './lifecycle/notification-queue.ts';
 import { lifecycleColumns } from './lifecycle/signing-state.ts';
+import { dueOrders, expiredAmongSql, type RetentionTarget, refreshSourcePeriods } from './retention.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
@@ -36,7 +39,7 @@ export type HousekeepingDeps = {
   log: Log;
   sqsUrl?: string | undefined;
   /** What is deleted at the end of the retention period. Default: whole orders. */
-  retention?: 'orders' | 'evidence' | undefined;
+  retention?: RetentionTarget | undefined;
   seal: Omit<SealDeps, 'db' | 'clock'>;
 };
 
@@ -60,41 +63,37 @@ export const runHousekeeping = async (
   return report;
 };
 
-/** Deletes data that is past its retention period, in small transactions. */
-export const removeExpired = async ({
-  db,
-  store,
-  clock,
-  log,
-  retention = 'orders',
-}: Pick<HousekeepingDeps, 'db' | 'store' | 'clock' | 'log' | 'retention'>): Promise<{
+type RetentionDeps = Pick<HousekeepingDeps, 'db' | 'store' | 'clock' | 'log' | 'retention'> & {
+  /** The source of the areas' parameters. Without it, their last known retention periods apply. */
+  partners?: Pick<Partners, 'parameters'>;
+};
+
+/** Deletes data that is past its retention period and under no legal hold, in small transactions. */
+export const removeExpired = async (
+  deps: RetentionDeps,
+): Promise<{
   idempotencyKeys: number;
   orders: number;
   evidence?: number;
   messages: number;
   partnerChanges: number;
 }> => {
+  const { db, partners, clock, log, retention: target = 'orders' } = deps;
   // Delete nothing until a restored database is reconciled, because the restore may have lost a legal hold.
   if (await awaitsReconciliation(db))
     return { idempotencyKeys: 0, orders: 0, messages: 0, partnerChanges: 0 };
+
   const now = clock();
-  if (retention === 'evidence') await recallExpiredEvidence({ db, store, log }, now);
+  const exceptAreas = partners ? await refreshSourcePeriods({ db, partners, log }, now) : [];
+  await guardLengthenedOrders(db, new Date(now.getTime() + 90 * 86_400_000));
+
+  let removed = 0;
+  for await (const keys of dueOrders(db, { now, target, exceptAreas }))
+    removed += await (target === 'orders' ? removeOrders : removeEvidence)(deps, keys, now);
 
   const report = {
     idempotencyKeys: await removeBatches(db, expiredKeysSql, now),
-    ...(retention === 'orders'
-      ? { orders: await removeBatches(db, expiredOrdersSql, now, await areasOnLegalHold(db)) }
-      : {
-          orders: 0,
-          evidence:
-            (await removeBatches(db, expiredEvidenceSql('evidencias'), now, await areasOnLegalHold(db))) +
-            (await removeBatches(
-              db,
-              expiredEvidenceSql('papeis_assinados'),
-              now,
-              await areasOnLegalHold(db),
-            )),
-        }),
+    ...(target === 'orders' ? { orders: removed } : { orders: 0, evidence: removed }),
     messages: await removeBatches(db, expiredMessagesSql, now),
     partnerChanges: await removeBatches(db, oldChangesSql, now),
   };
@@ -140,46 +139,40 @@ const expiredKeysSql = `
   DELETE FROM chaves_idempotencia WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM chaves_idempotencia WHERE expira_em < $1 LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
 
-/**
- * Deletes orders past their retention period, with their parties, people and evidence. The period is the one
- * that the area had when the order was placed: evidence retention for decided orders, and draft retention for
- * cancelled or abandoned ones. Areas under a legal hold are skipped.
- */
-const expiredOrdersSql = `
-  DELETE FROM envelopes WHERE envelope_id = ANY (ARRAY(
-    SELECT envelope_id FROM envelopes WHERE excluir_em <= $1 AND area_id <> ALL ($2)
-    ORDER BY excluir_em LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
-
-const hasExpiredEvidenceSql = `e.excluir_em <= $1 AND e.area_id <> ALL ($2) AND e.decidido_em < $1::timestamptz
-  - make_interval(days => greatest(365, (e.parametros->>'evidenceRetentionDays')::int))`;
-
-/** With `ORDER_RETENTION=evidence`: only the evidence and signed papers are deleted, and never in the first year. */
-const expiredEvidenceSql = (table: 'evidencias' | 'papeis_assinados'): string => `
-  DELETE FROM ${table} WHERE ctid = ANY (ARRAY(
-    SELECT v.ctid FROM envelopes e JOIN ${table} v USING (envelope_id)
-    WHERE ${hasExpiredEvidenceSql} LIMIT ${batch}))`;
-
-/**
- * Brings back the archived orders whose evidence has expired, which deletes the keys of their copies. The archive
- * later takes them again, without it.
- */
-const recallExpiredEvidence = async (
-  deps: Pick<HousekeepingDeps, 'db' | 'store' | 'log'>,
-  now: Date,
-): Promise<void> => {
-  const { rows } = await deps.db.query<{ orderKey: string }>(
-    `SELECT envelope_id AS "orderKey" FROM envelopes e JOIN archived_orders USING (envelope_id)
-     WHERE has_evidence AND ${hasExpiredEvidenceSql} LIMIT 50000`,
-    [now, await areasOnLegalHold(deps.db)],
+/** Deletes those of the orders that have expired, with their parties, people and evidence. */
+const removeOrders = async ({ db }: RetentionDeps, keys: readonly string[], now: Date): Promise<number> => {
+  const { rowCount } = await db.query(
+    `DELETE FROM envelopes WHERE envelope_id = ANY (ARRAY(
+       SELECT envelope_id FROM envelopes WHERE envelope_id = ANY (ARRAY(${expiredAmongSql('orders')})) FOR UPDATE SKIP LOCKED))`,
+    [now, keys],
   );
+  return rowCount ?? 0;
+};
 
-  for (const { orderKey } of rows)
+/**
+ * With `ORDER_RETENTION=evidence`: deletes only the evidence and signed papers. An archived order is brought back first,
+ * which deletes the key of its copy. The archive later takes it again, without them.
+ */
+const removeEvidence = async (deps: RetentionDeps, keys: readonly string[], now: Date): Promise<number> => {
+  const { rows: archived } = await deps.db.query<{ orderKey: string }>(
+    `SELECT envelope_id AS "orderKey" FROM archived_orders
+     WHERE has_evidence AND envelope_id = ANY (ARRAY(${expiredAmongSql('evidence')}))`,
+    [now, keys],
+  );
+  for (const { orderKey } of archived)
     await recallOrder(deps, orderKey).catch((err: unknown) =>
       deps.log.error(
         { err, orderKey },
         'could not delete the evidence of an archived order; retrying in an hour',
       ),
     );
+
+  let removed = 0;
+  for (const table of ['evidencias', 'papeis_assinados']) {
+    const sql = `DELETE FROM ${table} WHERE envelope_id = ANY (ARRAY(${expiredAmongSql('evidence')}))`;
+    removed += (await deps.db.query(sql, [now, keys])).rowCount ?? 0;
+  }
+  return removed;
 };
 
 /**

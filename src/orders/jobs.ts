@@ -33,7 +33,10 @@ export const orderQueues: readonly Queue<object>[] = [
 ];
 
 export type OrderWorkDeps = Omit<AssemblyDeps, 'jobs'> &
-  Omit<NotificationDeps, 'reached'> & { partners: Pick<Partners, 'arrivals'> } & Omit<DeliveryDeps, 'db'> &
+  Omit<NotificationDeps, 'reached'> & { partners: Pick<Partners, 'arrivals' | 'parameters'> } & Omit<
+    DeliveryDeps,
+    'db'
+  > &
   Omit<HousekeepingDeps, 'jobs'> & {
     jobs: Jobs;
     metrics: Metrics;

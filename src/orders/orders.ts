@@ -196,3 +196,4 @@ export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: st
     );
   return after;
 };
+export { type RetentionEffect, retentionEffect } from './retention.ts';

@@ -6,7 +6,7 @@
   retention: No limit; sealed rows cannot be changed
   tables:
     trilha_auditoria: { kept: quem recurso detalhe, plain: acao area_id requisicao }
-    textos_auditoria: { deleted: texto, plain: hash_sha256 recurso }
+    textos_auditoria: { deleted: texto, resource: recurso, plain: hash_sha256 recurso }
     selos_auditoria: { plain: hash_lote hash_anterior selo }
     verificacoes_auditoria: { plain: falhas }
   store:
@@ -32,7 +32,7 @@
   ground: The performance of a contract (LGPD, art. 7, V)
   retention: 90 days
   tables:
-    emails: { expires: destinatario assunto corpo ultimo_erro, plain: email_id status_envio }
+    emails: { identity: documento destinatario, expires: documento destinatario assunto corpo ultimo_erro, plain: email_id status_envio }
 
 - name: runs
   purpose: Run and resume loads, pipelines and other long work

@@ -1,12 +1,9 @@
 import type { Pool } from 'pg';
 import type { Lake } from '../lake/lake.ts';
-import type { PersonsOrder } from '../orders/orders.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import type { Config } from '../platform/config.ts';
-import type { Person } from '../platform/privacy/search.ts';
-
-/** A data subject. `personIds` are their opaque ids, the current one first. */
-type Subject = Person & { readonly personIds: readonly string[] };
+import type { ErasureHolds } from './holds/holds.ts';
+import type { Subject } from './lookup.ts';
 
 /** The rows of a report on the archive, and the snapshot that was read; null if nothing was archived yet. */
 export type ArchivedRows = { rows: unknown[]; snapshotId: string | null };
@@ -32,17 +29,15 @@ export type ErasureRequest = {
 export type DatabaseErasure = ErasureRequest &
   Subject & {
     readonly db: Pool;
-    /** Whether any area was under a legal hold at the time. All mandates and free text are then kept. */
+    /** Whether the person is under a legal hold. A place then erases nothing. For other holds, see `platform/privacy/holds.ts`. */
     readonly isHeld: boolean;
-    /** The desk's orders that involve the person, as they were before anything was erased. */
-    readonly orders: readonly PersonsOrder[];
     /** Ids of the generated reports that are already known to contain the person's data. */
     readonly reports: readonly string[];
   };
 
 export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
-  Pick<Search, 'db' | 'config' | 'lake'> & {
-    readonly heldAreas: readonly string[];
+  Pick<Search, 'db' | 'config' | 'lake'> &
+  ErasureHolds & {
     readonly personIds?: readonly string[];
     readonly keepsSnapshots?: boolean;
   };
@@ -52,7 +47,7 @@ export type StageInputs = {
   readonly archive: Omit<ErasureRequest, 'at'> & { readonly context: CliContext; readonly client: string };
   readonly database: DatabaseErasure;
   readonly lake: LakeErasureRequest;
-  readonly rest: ErasureRequest & Omit<Search, 'archivedRows'>;
+  readonly rest: Omit<DatabaseErasure, 'reports'> & Omit<Search, 'archivedRows'>;
 };
 
 /** A place that holds personal data. */

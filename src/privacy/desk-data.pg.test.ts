@@ -76,7 +76,7 @@ describe('personal data in signed PDFs', () => {
     expect([listed(await desk.erase(cpf)), await desk.placesWith(['Zeca'])]).toEqual([[], []]);
   });
 
-  it('erasure keeps a signed PDF if another bank area is under a legal hold, or if another order has the same file', async () => {
+  it('erasure keeps a signed PDF if another order has the same file', async () => {
     const cpf = '77100666660';
     const { signed } = await orderSignedBy('Hugo Testemunha', cpf);
     await desk.upload(
@@ -84,20 +84,15 @@ describe('personal data in signed PDFs', () => {
       await desk.own(),
       signed,
     );
-    await desk.db.query(
-      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'P', now(), 'x')`,
-    );
     const [answer, again] = [await desk.erase(cpf), await desk.erase(cpf)];
-    await desk.db.query('DELETE FROM archive_areas');
     expect([again.exitCode, again.remaining]).toEqual([1, answer.remaining]);
     await removeFiles();
-    expect(await desk.erase(cpf)).toMatchObject({ exitCode: 1, remaining: answer.remaining.slice(1) });
+    expect(await desk.erase(cpf)).toMatchObject({ exitCode: 1, remaining: answer.remaining });
     expect((await desk.subjectReport(cpf)).store).toMatchObject([
       { folder: 'mandates/documents/', objects: 1 },
     ]);
     expect([answer.exitCode, ...answer.remaining.map(({ why }) => why)]).toEqual([
       1,
-      expect.stringContaining('legal hold'),
       expect.stringContaining('the same signed file'),
     ]);
   });

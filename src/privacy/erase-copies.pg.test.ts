@@ -101,7 +101,7 @@ describe('lastro erase for orders in PostgreSQL', () => {
 
     await desk.db.query('DELETE FROM archive_areas');
     expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
-    // Only the order's notification e-mail remains, because nothing links it to the person any more. It
+    // Only the order's notification e-mail remains, because it was stored without the CPF. It
     // expires after 90 days.
     expect(await own.copies()).toEqual(['mail']);
     expect(await other.copies()).toEqual(remains);

@@ -1,30 +1,26 @@
-import { areasOnLegalHold } from '../archive/archive.ts';
-import type { Lake, LakeErasure } from '../lake/lake.ts';
-import type { MandateErasure } from '../mandates/mandates.ts';
-import { filesOfPerson, type PersonsOrder } from '../orders/orders.ts';
+import type { Lake } from '../lake/lake.ts';
+import { filesOfPerson } from '../orders/orders.ts';
 import type { CliContext } from '../platform/cli/context.ts';
-import { openJournal } from '../platform/journal/journal.ts';
+import { openJournal, publishJournal } from '../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
-import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import { transaction } from '../platform/postgres/pool.ts';
+import { readHolds } from '../platform/privacy/holds.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { ErasureRequest } from './contract.ts';
-import { type Leftovers, leftoversOf } from './leftovers.ts';
+import { holdsForErasure } from './holds/holds.ts';
+import { leftoversOf } from './leftovers.ts';
+import { lookUpPerson } from './lookup.ts';
+import { type KeptByHold, keptByHolds, keptRecords, outcomeOf } from './receipt/outcome.ts';
+import { storeReceipt } from './receipt/receipts.ts';
 import { openErasureJournal } from './replay.ts';
-import { type Erased, eraseStage, identifySubject } from './stages.ts';
+import type { ErasureResult } from './result.ts';
+import { eraseStage } from './stages.ts';
 
 /** What `lastro erase --json` prints. */
-export type PersonErased = Leftovers & {
-  readonly dryRun: boolean;
-  readonly desk: { readonly erased: readonly string[]; readonly kept: readonly PersonsOrder[] };
-  readonly archive: Erased<'archive'>['archive'];
-  readonly mandates: MandateErasure;
-  readonly reports: readonly string[];
-  readonly lake: LakeErasure;
-  readonly database: readonly DatabaseFinding[];
-};
+export type PersonErased = ErasureResult & { readonly holds: readonly KeptByHold[] };
 
 /**
- * Erases a person from every place, and lists the data that remains. Safe to kill and to repeat.
+ * Erases a person from every place, lists the data that remains, and stores a receipt. Safe to kill and to repeat.
  * @param request `client` is the person's client id in the archive
  */
 export const erasePerson = async (
@@ -40,19 +36,29 @@ export const erasePerson = async (
   const { archive } = await eraseStage('archive', { ...request, context });
 
   const at = new Date();
-  const heldAreas = await areasOnLegalHold(db);
-  const isHeld = heldAreas.length > 0;
-  const subject = await identifySubject(journal, { cpf, at });
-  const erasure = { ...request, ...subject, at, config, lake, heldAreas, isHeld };
+  const holds = await holdsForErasure(db, cpf);
+  const isHeld = holds.personHold !== undefined;
+  const subject = await lookUpPerson(journal, { cpf, at });
+  const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
   const record = dryRun ? undefined : await openErasureJournal(journal, cpf);
-  const { desk, mandates, reports } = await eraseStage('database', {
+  const { desk, mandates, mail, reports } = await eraseStage('database', {
     ...erasure,
     reports: archive?.reports ?? [],
   });
   const files = await filesOfPerson(db, subject.personIds, desk.erased);
   const orders = desk.erased.map(({ orderId }) => orderId);
-  await record?.({ reference, by, at, isHeld, heldAreas, orders, reports: [...reports] });
+  const keptOrders = desk.kept.map(({ orderId }) => orderId);
+  await record?.({
+    reference,
+    by,
+    at,
+    ...holds,
+    orders,
+    keptOrders,
+    reports: [...reports],
+    mails: mail.dropped,
+  });
 
   const { lake: inLake } = await eraseStage('lake', erasure);
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
@@ -61,14 +67,25 @@ export const erasePerson = async (
   const { store, columns } = await eraseStage('rest', erasure);
   const leftovers = leftoversOf({ dryRun, isHeld, desk, files, mandates, lake: inLake, store, columns });
 
-  return {
+  const result: ErasureResult = {
     dryRun,
     desk: { erased: orders, kept: desk.kept },
     archive,
     mandates,
+    mail: { unsent: mail.unsent, sent: mail.sent },
     reports,
     lake: inLake,
     database: columns.found,
     ...leftovers,
   };
+  const kept = keptRecords(result, holds.personHold);
+  const byHold = keptByHolds(await readHolds(db), kept, cpf);
+
+  if (!dryRun) {
+    const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept)];
+    const run = { reference, personIds: subject.personIds, erasedBy: by, erasedAt: at, holdIds, outcome };
+    await transaction(db, (tx) => storeReceipt(tx, run));
+    await publishJournal(journal);
+  }
+  return { ...result, holds: byHold };
 };

@@ -84,12 +84,12 @@ describe('personal data in the lake', () => {
     await createTag(pipelines.lake, 'outros.treino', { tag: 'modelo-a-1', snapshotId });
     await desk.parts.store.store.put('migrate/erp/pessoas/1.copy', `1\t${dotted(cpf)}\n`);
 
-    await desk.db.query(
-      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'P', now(), 'x')`,
-    );
+    await desk.db.query(`INSERT INTO legal_holds VALUES ('hld_1', 'person', $1, '{}', 'P', 'x', now())`, [
+      cpf,
+    ]);
     const held = await desk.erase(cpf);
     expect([held.lake.erased, why(held)['lake outros.contratos']]).toEqual([[], 'a legal hold']);
-    await desk.db.query('DELETE FROM archive_areas');
+    await desk.db.query('DELETE FROM legal_holds');
 
     const answer = await desk.erase(cpf);
     expect(answer.exitCode).toBe(1);

@@ -75,10 +75,10 @@ export const leftoversOf = ({
   );
   const expires = (place: string, when: string) => ({ place, rows: null, when });
   const hasFiles = mandates.documents.removed + files.released > 0;
-  const keptFiles = [
-    hasFiles && isHeld && 'files of the erased orders stay until no area is under a legal hold',
-    files.shared > 0 && 'another order or a mandate has the same signed file as an erased order or entry',
-  ].filter((why) => why !== false);
+  const keptFiles =
+    files.shared > 0
+      ? ['another order or a mandate has the same signed file as an erased order or entry']
+      : [];
   return {
     remaining: [
       ...database
@@ -113,7 +113,7 @@ export const leftoversOf = ({
       ...(hasExports
         ? [expires('lake gold.envelopes', 'current rows within a minute, then with the older snapshots')]
         : []),
-      ...(hasFiles && !isHeld ? [expires(documentsPlace, 'after a day')] : []),
+      ...(hasFiles ? [expires(documentsPlace, 'after a day')] : []),
     ],
   };
 };
@@ -121,7 +121,18 @@ export const leftoversOf = ({
 const rowsText = (rows: number | null): string =>
   rows === null ? '' : ` (${rows} ${rows === 1 ? 'row' : 'rows'})`;
 
+/** One line for each reason, since one kept order is in many columns. */
+const linesOf = <Item extends Location>(
+  label: string,
+  items: readonly Item[],
+  reasonOf: (item: Item) => string,
+): string[] =>
+  [...Map.groupBy(items, reasonOf)].map(
+    ([reason, same]) =>
+      `${label}: ${same.map(({ place, rows }) => `${place}${rowsText(rows)}`).join(', ')}: ${reason}`,
+  );
+
 export const leftoversText = ({ remaining, expiring }: Leftovers): string[] => [
-  ...remaining.map(({ place, rows, why }) => `remains: ${place}${rowsText(rows)}: ${why}`),
-  ...expiring.map(({ place, rows, when }) => `expires: ${place}${rowsText(rows)}: ${when}`),
+  ...linesOf('remains', remaining, ({ why }) => why),
+  ...linesOf('expires', expiring, ({ when }) => when),
 ];

@@ -20,6 +20,7 @@ import {
 } from '../reports/reports.ts';
 import { creditDecisions, issuedReports, ordersOf } from './access/held-rows.ts';
 import type { Place, StageInputs } from './contract.ts';
+import { eraseMail, listMail } from './mail.ts';
 
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
 
@@ -40,7 +41,11 @@ const archive = {
     };
   },
   erase: ({ context, client, cpf, reference, dryRun }) =>
-    eraseArchived(context, { client, mention: [cpf], reference, dryRun }, reportsThatMayContain),
+    eraseArchived(
+      context,
+      { client, mention: [cpf], reference, dryRun, isPartial: true },
+      reportsThatMayContain,
+    ),
 } satisfies PlaceIn<'archive'>;
 
 const reports = {
@@ -69,14 +74,21 @@ const freeText = {
   },
 } satisfies PlaceIn<'database'>;
 
+const mail = {
+  find: async ({ db, mails }) => ({ emails: await listMail(db, mails) }),
+  erase: eraseMail,
+} satisfies PlaceIn<'database'>;
+
 const desk = {
-  find: async ({ db, lake: { store }, cpf }) => ({ currentOrders: await ordersOf({ db, store }, cpf) }),
-  erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun }) => {
+  find: async ({ db, lake: { store }, cpf, orders }) => ({
+    currentOrders: await ordersOf({ db, store }, cpf, orders),
+  }),
+  erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun, isHeld }) => {
     const erased = orders.filter(({ kept }) => kept === null);
     if (!dryRun) {
       await rememberFiles(db, personId, erased);
       await eraseOrders(db, erased, { by, at, reference });
-      await eraseOrphanedMessages(db, cpf, at);
+      if (!isHeld) await eraseOrphanedMessages(db, cpf, at);
     }
 
     return { erased, kept: orders.filter(({ kept }) => kept !== null) };
@@ -104,16 +116,16 @@ const store = {
     const files = {
       folder: 'mandates/documents/',
       objects: released + shared,
-      retention: 'A day after nothing else has the file, unless an area is under a legal hold',
+      retention: 'A day after nothing else has the file',
     };
 
     return { store: [...(await searchStore(lake.store, cpf)), ...(files.objects > 0 ? [files] : [])] };
   },
-  erase: async ({ config, db, lake: { store }, cpf, at, dryRun }) => {
+  erase: async ({ config, db, lake: { store }, cpf, at, dryRun, isHeld }) => {
     if (!dryRun) {
       const prefixes = [
         await removeEndedReportFiles(db, store, at),
-        await eraseStoredMessages(db, store, cpf),
+        ...(isHeld ? [] : [await eraseStoredMessages(db, store, cpf)]),
       ];
       await copyPurger(config, store)(prefixes);
     }
@@ -151,8 +163,8 @@ export const places = {
   // First, because it is either refused entirely or completed by running it again. It has its own journal.
   archive: { archive },
   // Free text precedes the orders and mandates. They hold the names to search for, so a rerun after a kill
-  // could not find the mentions without them.
-  database: { reports, freeText, desk, mandates },
+  // could not find the mentions without them. So does mail, which is found by their addresses.
+  database: { reports, freeText, mail, desk, mandates },
   // Only after the erasure is in the recovery journal, so that a restore cannot partly undo it.
   lake: { lake },
   // A restore does not bring these back, so they are not replayed.

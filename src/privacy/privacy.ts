@@ -1,11 +1,25 @@
 // The public interface of the privacy module.
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { CliContext } from '../platform/cli/context.ts';
-import { alwaysJsonOption } from '../platform/cli/json-option.ts';
+import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
+import { integerOption } from '../platform/cli/numbers.ts';
+import { type Backlog, bodiesOf } from '../platform/journal/replay.ts';
+import { dropUnsentMail } from '../platform/messaging/mail.ts';
+import type { Db } from '../platform/postgres/pool.ts';
 
 export type { SubjectDeps } from './access/answer.ts';
 export { registerRecord } from './record.ts';
 export type { ErasuresReplayed } from './replay.ts';
+
+/**
+ * Deletes the e-mails that erasures dropped and a restore brought back. Unlike the rest of an erasure, this cannot wait
+ * for the reconciliation: a worker would send them.
+ */
+export const replayDroppedMail = (db: Db, backlog: Backlog): Promise<void> =>
+  dropUnsentMail(
+    db,
+    bodiesOf(backlog, 'person.erasure').flatMap(({ mails }) => (Array.isArray(mails) ? mails : [])),
+  );
 
 /** Loads the replay of erasures after a restore. It is loaded on demand, because it imports every place. */
 export const loadErasureReplay = (): Promise<typeof import('./replay.ts')> => import('./replay.ts');
@@ -22,5 +36,62 @@ export const registerSubject = (report: Command, context: CliContext): void => {
     .option(...alwaysJsonOption)
     .action(async (cpf, options) =>
       (await import('./access/command.ts')).subjectCommand(context, cpf, options),
+    );
+};
+
+/** Adds `hold` to the program, or to `lastro archive`. */
+export const registerHold = (parent: Command, context: CliContext): void => {
+  const isArchive = parent.name() === 'archive';
+  parent
+    .command('hold')
+    .description('place, list or lift legal holds, which keep records from erasure and retention')
+    .argument(isArchive ? '<id>' : '[id]', "an order's id, a CNPJ, a CPF, an area's id, or the id of a hold")
+    .option('--reason <text>', 'place a hold, with this reason')
+    .option('--release', 'lift the hold, and list the erasures that it left incomplete')
+    .addOption(
+      new Option('--kind <kind>', 'what the id names, if Lastro does not have it yet').choices([
+        'order',
+        'area',
+      ]),
+    )
+    .option('--dry-run', 'validate the options without changing anything')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  lastro hold 11.444.777/0001-61 --reason "Processo 123"
+  lastro hold
+  lastro hold 11.444.777/0001-61 --release`,
+    )
+    .action(async (id, options) =>
+      (await import('./holds/command.ts')).holdCommand(context, id, options, isArchive),
+    );
+};
+
+/** Adds `lastro retention`. */
+export const registerRetention = (program: Command, context: CliContext): void => {
+  program
+    .command('retention')
+    .description("show or set how long an area's desk orders and archived orders are kept")
+    .argument('[area]', 'area id')
+    .option('--period <period>', 'years or months, such as 10y or 60mo; or "none"')
+    .option(
+      '--confirm <count>',
+      'agree to a shorter period that deletes up to this many orders at once',
+      integerOption(0),
+    )
+    .option('--dry-run', 'count the orders that the period would affect, without changing anything')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  lastro retention
+  lastro retention CRD01 --period 20y
+Exit codes: 0 success, 1 a shorter period needs --confirm, 2 invalid usage.`,
+    )
+    .action(async (area, options) =>
+      (await import('./retention.ts')).retentionCommand(context, area, options),
     );
 };

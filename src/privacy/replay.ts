@@ -9,12 +9,14 @@ import {
   subjectHasher,
   subjectHashes,
 } from '../platform/journal/journal.ts';
-import { type Backlog, bodiesOf } from '../platform/journal/replay.ts';
-import { transaction } from '../platform/postgres/pool.ts';
+import { type Backlog, bodiesOf, upsertRows } from '../platform/journal/replay.ts';
+import { type Db, transaction } from '../platform/postgres/pool.ts';
+import { anyCpfPattern } from '../platform/privacy/holds.ts';
 import { idsOfPerson } from '../platform/privacy/person-ids.ts';
 import { expireReports } from '../reports/reports.ts';
 import type { Search } from './contract.ts';
-import { eraseStage, identifySubject } from './stages.ts';
+import { lookUpPerson } from './lookup.ts';
+import { eraseStage } from './stages.ts';
 
 const entryKind = 'person.erasure';
 
@@ -24,14 +26,19 @@ const entryShape = z.object({
   reference: z.string(),
   by: z.string(),
   at: z.coerce.date(),
-  isHeld: z.boolean().default(false),
   /**
    * The bank areas that were under a legal hold. Absent in journal entries from releases that did not erase
    * from the lake.
    */
-  heldAreas: z.array(z.string()).optional(),
+  heldAreas: z.array(z.string()).readonly().optional(),
+  heldKeys: z.record(z.string(), z.string()).default({}),
+  personHold: z.string().optional(),
   orders: z.array(z.string()),
+  /** The orders that stayed. The restore may have lost the reason, such as a longer period in a mandates file. */
+  keptOrders: z.array(z.string()).default([]),
   reports: z.array(z.string()),
+  /** The ids of the e-mails that must never be sent. */
+  mails: z.array(z.string()).default([]),
 });
 
 type Entry = z.output<typeof entryShape>;
@@ -47,7 +54,9 @@ export const openErasureJournal = async (
   const subject = (await subjectHasher(journal))(cpf);
 
   return async (entry) => {
-    await addJournalEntry(journal.db, entryKind, { subject, ...entry });
+    // Release 0.5.0 reads `isHeld`, and then keeps every mandate.
+    const isHeld = entry.personHold !== undefined || Boolean(entry.heldAreas?.length);
+    await addJournalEntry(journal.db, entryKind, { subject, isHeld, ...entry });
     await publishJournal(journal);
   };
 };
@@ -62,14 +71,41 @@ export type ErasuresReplayed = {
   readonly keptByMandates: readonly string[];
 };
 
-/** Reapplies the erasures that a restore undid. */
+/** Reapplies what a restore undid of the holds, periods and receipts, as they were at `until` or else in the end. */
+const replayRules = async (db: Db, backlog: Backlog, until?: string): Promise<void> => {
+  const earlier = { ...backlog, entries: backlog.entries.filter(({ at }) => !until || at <= until) };
+
+  await upsertRows(
+    db,
+    { table: 'legal_holds', key: 'hold_id', updateIf: 't.released_at IS NULL' },
+    bodiesOf(earlier, 'privacy.hold'),
+  );
+  // The archive's reconciliation applies the last state of its areas.
+  if (until)
+    await upsertRows(db, { table: 'archive_areas', key: 'area_id' }, bodiesOf(earlier, 'archive.area'));
+  else
+    await upsertRows(
+      db,
+      { table: 'erasure_receipts', key: 'receipt_id' },
+      bodiesOf(earlier, 'privacy.receipt'),
+    );
+};
+
+/**
+ * Reapplies the erasures and the legal holds that a restore undid. Each erasure sees the holds of its own time, so that
+ * it keeps what it kept then, and a later hold does not keep what it had erased.
+ */
 export const replayErasures = async (journal: Journal, backlog: Backlog): Promise<ErasuresReplayed> => {
   const { db } = journal;
-  const erasures = bodiesOf(backlog, entryKind).map((body) => entryShape.parse(body));
+  const erasures = backlog.entries
+    .filter(({ kind }) => kind === entryKind)
+    .map(({ at, body }) => ({ ...entryShape.parse(body), journalledAt: at }));
   const cpfs = await findSubjects(journal, new Set(erasures.map(({ subject }) => subject)));
   let orders = 0;
   const keptByMandates = new Set<string>();
   for (const erasure of erasures) {
+    await replayRules(db, backlog, erasure.journalledAt);
+
     // Erase by key the orders that the journal entry lists. In the restored database they may still be open
     // or under a legal hold, so a normal erasure would keep them.
     const { rows } = await db.query<{ orderId: string; areaId: string }>(
@@ -84,11 +120,25 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
     orders += rows.length;
     if (cpf === undefined) continue;
 
-    const subject = await identifySubject(journal, { cpf, at: erasure.at, until: erasure.at });
-    const { desk, mandates } = await eraseStage('database', { ...erasure, ...subject, dryRun: false });
+    const subject = await lookUpPerson(journal, { cpf, at: erasure.at, until: erasure.at });
+    const isHeld = erasure.personHold !== undefined;
+    const stayed = { kept: { ground: 'retention', until: null } } as const;
+    const found = subject.orders.map((order) =>
+      erasure.keptOrders.includes(order.orderId) ? { ...order, ...stayed } : order,
+    );
+    const { desk, mandates } = await eraseStage('database', {
+      ...erasure,
+      ...subject,
+      orders: found,
+      db,
+      isHeld,
+      dryRun: false,
+    });
     orders += desk.erased.length;
     if (mandates.kept.some(({ ground }) => ground !== 'legal_hold')) keptByMandates.add(erasure.reference);
   }
+  await replayRules(db, backlog);
+
   const references = [...new Set(erasures.map(({ reference }) => reference))];
   return { references, orders, keptByMandates: [...keptByMandates] };
 };
@@ -114,10 +164,12 @@ export const replayLakeErasures = async (
   });
 
   const replay = async (keepsSnapshots: boolean): Promise<void> => {
-    for (const { subject, at, heldAreas } of erasures) {
+    for (const { subject, at, heldAreas, heldKeys, personHold } of erasures) {
       const cpf = cpfs.get(subject);
-      if (cpf && heldAreas)
-        await eraseStage('lake', { config, db, lake, cpf, at, heldAreas, dryRun: false, keepsSnapshots });
+      if (!cpf || !heldAreas) continue;
+
+      const holds = { heldAreas, heldKeys, personHold };
+      await eraseStage('lake', { config, db, lake, cpf, at, ...holds, dryRun: false, keepsSnapshots });
     }
   };
   await replay(true);
@@ -155,8 +207,7 @@ const findSubjects = async (journal: Journal, wanted: ReadonlySet<string>): Prom
     for (const { name } of tables) {
       await tx.query(
         `DECLARE candidates NO SCROLL CURSOR FOR
-         SELECT translate((regexp_matches(ROW(t.*)::text,
-           '(?<![0-9])(?:000)?((?:[0-9]{3}[ ./-]?){3}[0-9]{2})(?![0-9])', 'g'))[1], ' ./-', '') AS value
+         SELECT translate((regexp_matches(ROW(t.*)::text, '${anyCpfPattern}', 'g'))[1], ' ./-', '') AS value
          FROM ${escapeIdentifier(name)} t`,
       );
       while (found.size < wanted.size) {

@@ -1,8 +1,4 @@
-import { ordersOfPerson } from '../orders/orders.ts';
-import type { Journal } from '../platform/journal/journal.ts';
-import { idsOfPerson } from '../platform/privacy/person-ids.ts';
-import { identify } from '../platform/privacy/search.ts';
-import type { DatabaseErasure, Place, Search, StageInputs } from './contract.ts';
+import type { Place, Search, StageInputs } from './contract.ts';
 import { places } from './places.ts';
 
 type Places = typeof places;
@@ -26,20 +22,6 @@ export const eraseStage = async <Stage extends keyof Places>(
   return results as Erased<Stage>;
 };
 
-/**
- * Looks up a person's ids, names and orders, before an erasure removes what identifies them.
- * @param until the time of the original erasure, if it is being replayed; later orders are not erased
- */
-export const identifySubject = async (
-  journal: Journal,
-  { cpf, at, until }: { cpf: string; at: Date; until?: Date },
-): Promise<Pick<DatabaseErasure, 'db' | 'cpf' | 'aliases' | 'personIds' | 'orders'>> => {
-  const { db } = journal;
-  const orders = (await ordersOfPerson(db, cpf, at)).filter(({ createdAt }) => !until || createdAt <= until);
-
-  return { db, ...(await identify(db, cpf)), personIds: await idsOfPerson(journal, cpf), orders };
-};
-
 type AnyPlace = { [Stage in keyof Places]: Places[Stage][keyof Places[Stage]] }[keyof Places];
 type Merged<Union> = (Union extends unknown ? (part: Union) => void : never) extends (
   whole: infer Whole,
@@ -51,14 +33,7 @@ type Merged<Union> = (Union extends unknown ? (part: Union) => void : never) ext
 export type Holdings = Merged<Result<AnyPlace, 'find'>>;
 
 /** Searches every place for a person. If one cannot be read the search fails, since a gap would read as no data. */
-export const findPerson = async (
-  journal: Journal,
-  request: Omit<Search, 'db' | 'aliases' | 'personIds'>,
-): Promise<Holdings> => {
-  const { db } = journal;
-  const person = await identify(db, request.cpf);
-  const search = { ...request, ...person, db, personIds: await idsOfPerson(journal, request.cpf) };
-
+export const findPerson = async (search: Search): Promise<Holdings> => {
   const holdings = {};
   for (const stage of Object.values(places))
     for (const place of Object.values<Place<never>>(stage)) Object.assign(holdings, await place.find(search));

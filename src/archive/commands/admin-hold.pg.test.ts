@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { registerWith } from '../cli.ts';
+import { register } from '../../entry/commands/archive.ts';
 
 let database: TestDatabase;
 let folder: string;
@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 const archive = (...args: string[]): Promise<CommandRun> =>
-  runCommand(registerWith({ issuedReports: async () => [] }), ['archive', ...args], {
+  runCommand(register, ['archive', ...args], {
     pool: database.pool,
     env: { LASTRO_HOME: folder },
   });
@@ -47,13 +47,14 @@ it('holds an area that has no orders yet, and warns that this protects no order'
   expect((await archive('hold', 'CDR01', '--release')).stderr).toBe('');
 });
 
-it.each([
-  ['hold', '43.464.097/0001-04', '--reason', 'Processo 123'],
-  ['hold', '16197306930', '--reason', 'Processo 123', '--dry-run'],
-  ['area', '43464097000104', '--retention-months', '60'],
-])('refuses `archive %s %s`, which names a customer instead of an area', async (command, id, ...options) => {
-  await expect(archive(command, id, ...options)).rejects.toThrow(
-    new RegExp(`that is a CPF or CNPJ.*client-orders.*lastro archive ${command} AREA --re`),
+it('refuses a retention period for a customer instead of an area', async () => {
+  await expect(archive('area', '43464097000104', '--retention-months', '60')).rejects.toThrow(
+    /that is a CPF or CNPJ.*client-orders.*lastro archive area AREA --re/,
   );
-  expect(JSON.parse((await archive('area', id, '--json')).stdout)).toEqual([]);
+  expect(JSON.parse((await archive('area', '43464097000104', '--json')).stdout)).toEqual([]);
+});
+
+it('`archive hold` also takes a company', async () => {
+  const { stdout } = await archive('hold', '43.464.097/0001-04', '--reason', 'Processo 123');
+  expect(stdout).toMatch(/^hld_\w+ +company 43464097000104 .*Processo 123/);
 });

@@ -13,7 +13,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { registerWith } from '../cli.ts';
+import { register } from '../../entry/commands/archive.ts';
 
 let database: TestDatabase;
 let standIn: OrdersStandIn;
@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 const archive = (table: string, ...args: string[]): Promise<CommandRun> =>
-  runCommand(registerWith({ issuedReports: async () => [] }), ['archive', '--table', table, ...args], {
+  runCommand(register, ['archive', '--table', table, ...args], {
     pool: database.pool,
     env: { LASTRO_HOME: folder, AWS_ENDPOINT_URL_DYNAMODB: standIn.url },
   });
@@ -132,14 +132,14 @@ it("restores each order's newest archived version into both a DynamoDB table and
   }
 });
 
-it('refuses a legal hold on an order, and names the command that holds its area', async () => {
+it('a legal hold on an archived order keeps it from an erasure', async () => {
   await createTable('first');
   await archiveOrders('first', { 'OA-1': 1 });
 
-  await expect(archive('first', 'hold', 'OA-1', '--reason', 'Processo 123')).rejects.toThrow(
-    /OA-1 is an order.*`lastro archive hold CRD01 --reason TEXT`/,
-  );
-  expect((await archive('first', 'hold', 'CRD01', '--reason', 'Processo 123')).stderr).toBe('');
+  await archive('first', 'hold', 'OA-1', '--reason', 'Processo 123');
+  const { stdout } = await archive('first', 'erase', '--order', 'OA-1', '--reference', 'LGPD-1');
+  process.exitCode = undefined;
+  expect(stdout).toMatch(/OA-1 .* is kept during the hold: .*legal hold on the order.*nothing was erased/s);
 });
 
 it('shows an order that an erasure anonymised, and says why it has no receipt and cannot be restored', async () => {
@@ -156,7 +156,7 @@ it('shows an order that an erasure anonymised, and says why it has no receipt an
   expect(shown.stderr).toContain('an erasure anonymised');
 
   await expect(archive('first', 'receipt', 'kept')).rejects.toThrow('is archived, but an erasure anonymised');
-  await expect(archive('first', 'hold', 'kept', '--reason', 'Processo 1')).rejects.toThrow('is an order');
+  expect((await archive('first', 'hold', 'kept', '--reason', 'Processo 1')).stdout).toContain('order kept');
   const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
   expect(process.exitCode).toBe(1);
   process.exitCode = undefined;

@@ -7,6 +7,7 @@ import { readTextFile } from '../../platform/io/text-file.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { readRetention } from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { parsePublicJwks, publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -340,6 +341,15 @@ export const areaCommand = (
     );
     await writeOutput(context, options.json, areas, lines.join('\n') || 'No area-specific rules.');
     if (warning) await write(context.stderr, `warning: ${warning}\n`);
+    if (
+      change.retentionMonths &&
+      areaId !== undefined &&
+      !(await readRetention(pool, areaId))[0]?.appliesToDesk
+    )
+      await write(
+        context.stderr,
+        `note: this period applies to archived DynamoDB orders. Desk orders are kept at least as long, but none for less than before; for that, run \`lastro retention ${areaId} --period ${change.retentionMonths}mo\`\n`,
+      );
   });
 
 /** `lastro archive hold ID`. Without `--reason` or `--release` it only shows the area's rules, and warns of that. */

@@ -8,9 +8,11 @@ type Deps = { readonly db: Db; readonly lake: Lake };
 
 const maxListed = 10;
 
+/** The areas that have an order or a record. */
 const knownAreas = async (db: Db): Promise<string[]> => {
   const { rows } = await db.query<{ id: string }>(
-    'SELECT area_id AS id FROM areas UNION SELECT area_id FROM archive_batches ORDER BY 1',
+    `SELECT area_id AS id FROM areas UNION SELECT area_id FROM archive_batches
+     UNION SELECT chave COLLATE "default" FROM mandatos WHERE tipo = 'areas' ORDER BY 1`,
   );
   return rows.map(({ id }) => id);
 };
@@ -23,6 +25,12 @@ const areaOfOrder = async (deps: Deps, orderId: string): Promise<string | undefi
   );
   // A hold can be placed while the object store is unavailable.
   return (rows[0] ?? (await findChangedOrder(deps, orderId).catch(() => undefined)))?.area_id;
+};
+
+/** Whether an id is that of a known area, or of an order of the desk or the archive. */
+export const kindOfId = async (deps: Deps, id: string): Promise<'area' | 'order' | undefined> => {
+  if ((await knownAreas(deps.db)).includes(id)) return 'area';
+  return (await areaOfOrder(deps, id)) === undefined ? undefined : 'order';
 };
 
 /**
@@ -49,5 +57,5 @@ export const checkArea = async (
     );
 
   const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
-  return `neither the desk nor the archive has an order of area ${id}, so this ${rule} protects no order yet. It covers a whole area, never one order or customer. Known areas: ${listed.join(', ') || 'none'}`;
+  return `neither the desk nor the archive has an order of area ${id}, so this ${rule} protects no order yet. Known areas: ${listed.join(', ') || 'none'}`;
 };

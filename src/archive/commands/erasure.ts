@@ -21,6 +21,7 @@ type EraseOptions = {
   anonymise?: boolean;
   reference?: string;
   dryRun?: boolean;
+  isPartial?: boolean;
   json?: boolean;
 };
 
@@ -81,6 +82,7 @@ export const eraseArchived = (
         reference,
         by: operator(),
         dryRun,
+        isPartial: options.isPartial,
       },
     );
   });

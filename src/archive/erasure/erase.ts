@@ -56,6 +56,8 @@ export type EraseRequest = {
   readonly reference: string;
   readonly by: string;
   readonly dryRun?: boolean;
+  /** Erases the other orders if some must be kept, instead of refusing. */
+  readonly isPartial?: boolean;
 };
 
 /**
@@ -73,7 +75,7 @@ export type ReportedMention = {
 /**
  * Erases or anonymises a person in the archive. The data files that hold their orders are rewritten, the
  * orders' archive receipts are cleared (their Merkle leaves stay, so other orders' proofs remain valid), and
- * every older copy is deleted. The whole request is refused if a legal hold or a retention period applies.
+ * every older copy is deleted. Unless `isPartial`, the whole request is refused if a legal hold or a retention period applies.
  * Repeating the call finishes an interrupted erasure.
  *
  * Mentions of the person's CPF, e-mail or phone in other people's orders are replaced. A mention is reported
@@ -92,8 +94,16 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const { orders, mentioned } = search;
     const rules = await rulesByArea(pool);
     const now = clock();
-    const groundOf = (order: FoundOrder): Retained | null => retainedBy(rules.get(order.areaId), order, now);
+    const groundOf = (order: FoundOrder): Retained | null =>
+      retainedBy(
+        { rules: rules.get(order.areaId), holds: search.holds.get(order.orderId) ?? [] },
+        order,
+        now,
+      );
     const retained = orders.flatMap((order) => groundOf(order) ?? []);
+    // An order is kept with all its versions.
+    const retainedIds = new Set(retained.map(({ orderId }) => orderId));
+    const erasable = orders.filter(({ orderId }) => !retainedIds.has(orderId));
     const cleaned = mentioned.filter(
       (order) => !groundOf(order) && order.mentions.some(({ isNumber }) => !isNumber),
     );
@@ -107,8 +117,10 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       found: orders,
       /** Mentions of the person in other people's orders. */
       mentions: reportedMentions(mentioned, null),
-      /** Orders under a retention period or legal hold. If there are any, nothing was erased. */
+      /** Orders under a retention period or legal hold. If there are any, only a partial erasure changes anything. */
       retained,
+      /** Other people's orders whose mentions stay for the same reasons. */
+      retainedMentions: mentioned.flatMap((order) => groundOf(order) ?? []),
       erased: 0,
       anonymised: 0,
       /** Orders that lost the rest of a party's data, after an earlier erasure had replaced only the id. */
@@ -127,7 +139,8 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
        */
       refs: Object.keys(basis.metadata.refs).filter((name) => name !== 'main'),
     };
-    if (request.dryRun || retained.length > 0) {
+    const changed = [...erasable, ...cleaned, ...completed];
+    if (request.dryRun || (retained.length > 0 && !(request.isPartial && changed.length > 0))) {
       const outcome = request.dryRun ? 'dry run' : 'refused';
       const counts = { orders: orders.length, mentions: mentioned.length };
       await auditErasure(pool, request, now, await subjectKey(deps.journal, request.subject), {
@@ -136,15 +149,19 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       });
       return none;
     }
-    const changed = [...orders, ...cleaned, ...completed];
     const versions = new Set(changed.map(versionKey));
-    await purgeStrayFiles(deps, (row) => roleOf(row, request.subject) !== null || versions.has(rowKey(row)));
+    await purgeStrayFiles(
+      deps,
+      (row) =>
+        (roleOf(row, request.subject) !== null && !retainedIds.has(row.ordem_id)) ||
+        versions.has(rowKey(row)),
+    );
     const erasureId = newId('era', now);
     const mentions = reportedMentions(mentioned, (order) => cleaned.includes(order));
     const traces = await tracesOf(
       deps.journal,
       request.subject,
-      [...orders, ...cleaned].map(({ orderId }) => orderId),
+      [...erasable, ...cleaned].map(({ orderId }) => orderId),
     );
     const erasure = { erasureId, at: now, search, changed, reports, mentions, copies, traces };
     const written = await commitErasure({ ...tools, failpoint: deps.failpoint }, basis, request, erasure);
@@ -188,7 +205,7 @@ const commitErasure = async (
     counts.anonymised += done.anonymised;
   }
   await tools.failpoint?.('before-erase');
-  const orders = search.orders.length;
+  const orders = changed.filter(({ role }) => role !== 'mentioned').length;
   const change = { table: basis, replace: files.map(({ file }) => file), with: add, forgetBounds: true };
   await commit(tools, { fence: tools.fence, id: erasureId }, [change], async (tx) => {
     await emptyReceipts(tx, changed, copies);
@@ -310,8 +327,9 @@ const rewriteFile = async (
   for await (const rows of liveRowsOfFile(lake.store, table, file)) {
     for (const row of rows) {
       const { finder } = search;
-      const role = roleOf(row, subject);
-      const isMentioned = !role && versions.has(rowKey(row));
+      const isChanged = versions.has(rowKey(row));
+      const role = isChanged ? roleOf(row, subject) : null;
+      const isMentioned = !role && isChanged;
       stager ??= openStage(session.folder, row.area_id, monthOf(row.data_criacao).from);
       if (!role && !isMentioned) stager.add(stagedOrder(row, row.hash_versao, row.arquivado_em));
       // An order that someone else requested is only anonymised, even in `erase` mode.

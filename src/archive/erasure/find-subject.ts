@@ -1,5 +1,6 @@
 import { type Lake, planFiles, type Table } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { type Hold, holdsOn, readHolds } from '../../platform/privacy/holds.ts';
 import { type Item, textOf } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
@@ -26,8 +27,30 @@ export type FoundOrder = {
 /** Another client's order that mentions the person. */
 export type MentionedOrder = FoundOrder & { readonly mentions: readonly Mention[] };
 
+const idSets = new WeakMap<Subject, ReadonlySet<string>>();
+
+/** Looks the id up in a set, because removing expired orders names thousands of them. */
+const isNamed = (subject: { readonly orderIds: readonly string[] }, orderId: string): boolean => {
+  const ids = idSets.get(subject) ?? new Set(subject.orderIds);
+  idSets.set(subject, ids);
+  return ids.has(orderId);
+};
+
+/** The legal holds that cover an archived order. */
+export const holdsOnRow = (holds: readonly Hold[], row: ArchivedRow): Hold[] =>
+  holdsOn(holds, {
+    orderId: row.ordem_id,
+    areaId: row.area_id,
+    clients: [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])],
+    text: () => Object.values(row).join('\n'),
+  });
+
+/** The time from which an archived order's retention period counts. */
+export const updatedAtOf = (row: ArchivedRow, item: Item): Date =>
+  instantOf(textOf(item.data_atualizacao) ?? '') ?? row.arquivado_em;
+
 export const roleOf = (row: ArchivedRow, subject: Subject): 'requester' | 'participant' | 'named' | null => {
-  if ('orderIds' in subject) return subject.orderIds.includes(row.ordem_id) ? 'named' : null;
+  if ('orderIds' in subject) return isNamed(subject, row.ordem_id) ? 'named' : null;
   if (isClient(row.cliente_requisitante_id, subject.clientId)) return 'requester';
   return row.cliente_participante_id?.some((id) => isClient(id, subject.clientId)) ? 'participant' : null;
 };
@@ -37,7 +60,7 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
   areaId: row.area_id,
   role,
   createdAt: row.data_criacao,
-  updatedAt: instantOf(textOf(item.data_atualizacao) ?? '') ?? row.arquivado_em,
+  updatedAt: updatedAtOf(row, item),
   hash: row.hash_versao,
   path,
 });
@@ -74,6 +97,12 @@ export const findSubject = async (
           filter: [{ column: 'ordem_id', op: 'in', values: [...subject.orderIds] }],
         })
       : undefined;
+  const inForce = await readHolds(pool);
+  /** The legal holds on the orders that were found, by order id. */
+  const holds = new Map<string, Hold[]>();
+  const noteHolds = (row: ArchivedRow): void => {
+    holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? []), ...holdsOnRow(inForce, row)])]);
+  };
   const orders: FoundOrder[] = [];
   const identifiers: Identifier[] = [...known];
   const names = new Set<string>();
@@ -85,6 +114,7 @@ export const findSubject = async (
         const role = roleOf(row, subject);
         if (!role) continue;
         const item = itemOf(row);
+        noteHolds(row);
         orders.push(foundOrder(row, item, role, file.path));
         if (!('clientId' in subject)) continue;
 
@@ -105,6 +135,7 @@ export const findSubject = async (
         const wasCleaned = replaced.has(row.ordem_id);
         if (!(wasCleaned || finder.mayMention(row)) || roleOf(row, subject)) continue;
         const item = itemOf(row);
+        noteHolds(row);
         const mentions = finder.find(item);
         if (mentions.length > 0)
           mentioned.push({ ...foundOrder(row, item, 'mentioned', file.path), mentions });
@@ -114,5 +145,5 @@ export const findSubject = async (
   }
   /** The table's data files, by path. */
   const files = new Map(plan.files.map((each) => [each.file.path, each]));
-  return { orders, mentioned, incomplete, finder, files };
+  return { orders, mentioned, incomplete, finder, files, holds };
 };

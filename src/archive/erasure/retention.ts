@@ -1,4 +1,6 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Hold } from '../../platform/privacy/holds.ts';
+import { guardLengthenedOrders } from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { addMonths } from '../eligibility.ts';
 import { type AreaRules, listAreas } from '../journal/area-rules.ts';
@@ -16,6 +18,8 @@ export type Retained = {
   readonly areaId: string;
   readonly ground: string;
   readonly until: string | null;
+  /** The ids of the legal holds on the order. */
+  readonly holds?: readonly string[];
 };
 
 /**
@@ -23,18 +27,20 @@ export type Retained = {
  * retention period.
  */
 export const retainedBy = (
-  rules: AreaRules | undefined,
+  { rules, holds }: { readonly rules: AreaRules | undefined; readonly holds: readonly Hold[] },
   order: { readonly orderId: string; readonly areaId: string; readonly updatedAt: Date },
   now: Date,
 ): Retained | null => {
   const { orderId, areaId } = order;
-  if (rules?.hold) {
-    const since = rules.hold.since.toISOString().slice(0, 10);
+  const [hold] = holds;
+  if (hold) {
+    const since = hold.since.toISOString().slice(0, 10);
     return {
       orderId,
       areaId,
-      ground: `${retentionLegalBasis}; legal hold on the area since ${since}: ${rules.hold.reason}`,
+      ground: `${retentionLegalBasis}; legal hold on the ${hold.kind} since ${since}: ${hold.reason}`,
       until: null,
+      holds: holds.map(({ id }) => id),
     };
   }
   if (rules?.retentionMonths == null) return null;
@@ -57,6 +63,8 @@ export type AreaChange = {
   /** The minimum age at which the area's orders are archived. Null resets it to the default. */
   readonly olderThan?: string | null | undefined;
   readonly retentionMonths?: number | null | undefined;
+  /** A person has confirmed that `retentionMonths` replaces the stored dates of the desk's orders. */
+  readonly appliesToDesk?: boolean | undefined;
   readonly hold?: { readonly reason: string } | null | undefined;
 };
 
@@ -70,7 +78,7 @@ export const changeArea = async (
   change: AreaChange,
   { by, now }: { by: string; now: Date },
 ): Promise<void> => {
-  const { olderThan, retentionMonths, hold } = change;
+  const { olderThan, retentionMonths, appliesToDesk, hold } = change;
   // Settings that the change leaves undefined are omitted from the JSON sent to PostgreSQL, so their columns
   // keep their current values.
   const columns = {
@@ -83,17 +91,23 @@ export const changeArea = async (
   };
   await tx.query('INSERT INTO archive_areas (area_id) VALUES ($1) ON CONFLICT DO NOTHING', [areaId]);
   await tx.query(
-    `UPDATE archive_areas a SET (older_than, retention_months, hold_reason, hold_since, hold_by, updated_at) = (
-       SELECT older_than, retention_months, hold_reason, hold_since, hold_by, updated_at FROM jsonb_populate_record(a, $2))
+    `UPDATE archive_areas a SET (older_than, retention_months, hold_reason, hold_since, hold_by, updated_at, confirmed_days) = (
+       SELECT older_than, retention_months, hold_reason, hold_since, hold_by, updated_at, CASE
+         WHEN $3 AND retention_months IS NOT NULL
+           THEN greatest(retention_months * 365 / 12, (SELECT evidence_days FROM area_retention WHERE area_id = $1))
+         WHEN retention_months = a.retention_months THEN a.confirmed_days END
+       FROM jsonb_populate_record(a, $2))
      WHERE area_id = $1`,
-    [areaId, JSON.stringify(columns)],
+    [areaId, JSON.stringify(columns), appliesToDesk ?? false],
   );
+  if (retentionMonths) await guardLengthenedOrders(tx);
+
   await recordAudit(tx, {
     at: now,
     by,
     action: 'archive.area',
     resource: areaId,
     areaId,
-    detail: { olderThan, retentionMonths, hold },
+    detail: { olderThan, retentionMonths, appliesToDesk, hold },
   });
 };

@@ -1,10 +1,17 @@
 import { registerWith } from '../../archive/cli.ts';
+import type { RegisterCommands } from '../../platform/cli/context.ts';
+import { registerHold } from '../../privacy/privacy.ts';
 
-/**
- * Registers `lastro archive`, passing it a function that finds the issued reports that may contain given
- * orders. The reports module is loaded on first use.
- */
-export const register = registerWith({
+/** The reports module, which finds the issued reports that may contain given orders, is loaded on first use. */
+const registerArchive = registerWith({
   issuedReports: async (db, orders) =>
     (await import('../../reports/reports.ts')).reportsThatMayContain(db, orders),
 });
+
+/** Registers `lastro archive`, with the privacy module's `hold`. */
+export const register: RegisterCommands = (program, context) => {
+  registerArchive(program, context);
+
+  const archive = program.commands.find((command) => command.name() === 'archive');
+  if (archive) registerHold(archive, context);
+};

@@ -167,6 +167,14 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       about: 'erase a person from the desk, the archive and reports',
       load: () => import('../../privacy/cli.ts'),
     },
+    hold: {
+      about: 'place and lift legal holds',
+      load: async () => ({ register: (await import('../../privacy/privacy.ts')).registerHold }),
+    },
+    retention: {
+      about: "show or set how long an area's orders are kept",
+      load: async () => ({ register: (await import('../../privacy/privacy.ts')).registerRetention }),
+    },
   },
 };
 

@@ -33,6 +33,8 @@ export type Left = {
   readonly rows: number;
   readonly columns: readonly string[];
   readonly until: string | null;
+  /** The ids of the legal holds that keep them. */
+  readonly holds?: readonly string[];
 };
 
 export type TableOutcome = {
@@ -74,11 +76,11 @@ const leftIn = async (
   rule: TableRule | undefined,
   cpf: string,
 ): Promise<Left[]> => {
-  const { held = 'false', retained = 'false', until = 'NULL' } = rule ?? {};
+  const { held = 'false', heldBy = 'NULL::VARCHAR', retained = 'false', until = 'NULL' } = rule ?? {};
   const found = await allRows(
     session.connection,
     `SELECT CASE WHEN ${held} THEN 'legal_hold' WHEN ${retained} THEN 'retention' ELSE 'undeclared' END AS __ground,
-       count(*) AS __rows, max(${until})::VARCHAR AS __until,
+       count(*) AS __rows, max(${until})::VARCHAR AS __until, string_agg(DISTINCT ${heldBy}, chr(10)) AS __holds,
        ${schema.fields.map((field, at) => `bool_or(${mentionSql(field, cpf)}) AS __c${at}`).join(', ')}
      FROM ${relation} WHERE ${rule?.finds ?? rowMentionSql({ schema }, cpf)} GROUP BY 1`,
   );
@@ -87,6 +89,7 @@ const leftIn = async (
     rows: Number(row['__rows']),
     columns: schema.fields.flatMap(({ name }, at) => (row[`__c${at}`] === true ? [name] : [])),
     until: row['__ground'] === 'retention' ? (row['__until'] as string | null) : null,
+    ...(row['__ground'] === 'legal_hold' && { holds: String(row['__holds']).split('\n') }),
   }));
 };
 
@@ -100,6 +103,7 @@ const merged = (left: readonly Left[]): Left[] =>
         .flatMap(({ until }) => until ?? [])
         .sort()
         .at(-1) ?? null,
+    ...(ground === 'legal_hold' && { holds: [...new Set(each.flatMap(({ holds = [] }) => holds))] }),
   }));
 
 /** Combines the outcomes of two erasures from the same table. */

@@ -77,14 +77,55 @@ export type ErasureRequest = {
   readonly at: Date;
   /** The bank departments (areas) under a legal hold. */
   readonly heldAreas: readonly string[];
+  /** The ids of the other legal holds, by what each names: an order's id, a CPF, or a CNPJ's root followed by `/`. */
+  readonly heldKeys?: Readonly<Record<string, string>>;
+  /** The id of a legal hold on the person, which keeps every row. */
+  readonly personHold?: string | undefined;
 };
 
-/**
- * Whether a legal hold can apply to a table's rows. A table that belongs to no bank department (area) is
- * covered by a hold on any department.
- */
-export const isHeld = ({ readers, area }: TablePolicy, { heldAreas }: ErasureRequest): boolean =>
-  heldAreas.some((held) => area !== undefined || typeof readers === 'string' || readers.areas.includes(held));
+/** The id of a legal hold that covers the whole table: on the person, or on an area that is among its readers. */
+const holdOnTable = (
+  { readers, area }: TablePolicy,
+  { heldAreas, personHold }: ErasureRequest,
+): string | undefined =>
+  personHold ??
+  (area === undefined && typeof readers !== 'string'
+    ? heldAreas.find((held) => readers.areas.includes(held))
+    : undefined);
+
+/** Whether a legal hold can apply to rows that the table no longer has, such as raw records and earlier snapshots. */
+export const isHeld = (policy: TablePolicy, request: ErasureRequest): boolean =>
+  holdOnTable(policy, request) !== undefined || (policy.area !== undefined && request.heldAreas.length > 0);
+
+/** SQL for the values under which a column may name an order, a person or a company; see `heldKeys`. */
+const keysSql = ({ name, type }: Field): string[] => {
+  const text = `${quoteName(name)}::VARCHAR`;
+  if (type === 'long') return [`lpad(${text}, 11, '0')`, `left(lpad(${text}, 14, '0'), 8) || '/'`];
+  if (type !== 'string') return [];
+
+  const plain = `translate(${text}, ' ./-', '')`;
+  return [text, plain, `CASE WHEN length(${plain}) = 14 THEN left(${plain}, 8) || '/' END`];
+};
+
+/** SQL for the id of a legal hold that keeps a row, or null. A row whose area is empty may be a held area's. */
+const rowHoldSql = (policy: TablePolicy, fields: readonly Field[], request: ErasureRequest): string => {
+  const { heldAreas, heldKeys = {} } = request;
+  const area = fields.find(({ name }) => name.toLowerCase() === policy.area?.toLowerCase());
+  const whole =
+    holdOnTable(policy, request) ?? (policy.area !== undefined && !area ? heldAreas[0] : undefined);
+  if (whole !== undefined) return quoteText(whole);
+
+  const candidates = ['NULL::VARCHAR'];
+  if (area && heldAreas.length > 0) {
+    const value = `coalesce(${quoteName(area.name)}::VARCHAR, ${quoteText(heldAreas[0] ?? '')})`;
+    candidates.push(`CASE WHEN ${value} IN (${heldAreas.map(quoteText)}) THEN ${value} END`);
+  }
+  const [keys, ids] = [Object.keys(heldKeys).map(quoteText), Object.values(heldKeys).map(quoteText)];
+  const values = fields.flatMap(keysSql);
+  if (keys.length > 0 && values.length > 0)
+    candidates.push(`[${ids}][list_position([${keys}], list_intersect([${values}], [${keys}])[1])]`);
+  return `coalesce(${candidates})`;
+};
 
 /**
  * The SQL conditions and expressions that erase a person from one table. No condition ever evaluates to null.
@@ -101,6 +142,8 @@ export type RowRule = {
    */
   readonly held: string;
   readonly retained: string;
+  /** The id of the hold that keeps a row. */
+  readonly heldBy?: string;
   /** When a row's retention ends, as a date. */
   readonly until: string;
 };
@@ -130,11 +173,8 @@ export const subjectRule = (
 ): RowRule => {
   const find = (name: string | undefined): Field | undefined =>
     fields.find((field) => field.name.toLowerCase() === name?.toLowerCase());
-  const area = find(policy.area);
-  const hold =
-    area && request.heldAreas.length > 0
-      ? `coalesce(${quoteName(area.name)}::VARCHAR IN (${request.heldAreas.map(quoteText)}), true)`
-      : String(isHeld(policy, request));
+  const heldBy = rowHoldSql(policy, fields, request);
+  const hold = `(${heldBy} IS NOT NULL)`;
   const parts = subjects.map((subject) => {
     const [field, from] = [find(subject.column), find(subject.retain?.from)];
     const until = from
@@ -162,6 +202,7 @@ export const subjectRule = (
       ];
     }),
     held: `(${anyOf(parts.map(({ matches }) => matches))} AND ${hold})`,
+    heldBy,
     retained,
     until: `greatest(${parts.map(({ until }) => until).join(', ')})`,
   };

@@ -5,6 +5,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { chunksOf } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { readRetention } from '../../platform/privacy/retention.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
 import { type Proposed, previewRecords } from '../changes/preview.ts';
@@ -101,6 +102,16 @@ type Input = {
   read?: string[];
 } & Pick<ApplyOptions<never>, 'folder' | 'beforeCommit'>;
 
+/** The areas' evidenceRetentionDays in the stored records, as text to compare. */
+const evidenceDaysOf = async (db: Db): Promise<string> =>
+  (await readRetention(db))
+    .filter(({ source, evidenceRetentionDays }) => source === 'mandates' && evidenceRetentionDays !== null)
+    .map(({ areaId, evidenceRetentionDays }) => `${areaId} ${evidenceRetentionDays}`)
+    .join();
+
+const retentionNotice =
+  'note: evidenceRetentionDays applies to desk orders: a longer period to stored ones too, a shorter one only to new ones. `lastro retention` shows the periods in force, and can shorten them\n';
+
 const store = async (
   context: CliContext,
   { name, entries, sheet, read = [], ...input }: Input,
@@ -111,6 +122,7 @@ const store = async (
   const config = context.config();
   const db = await context.postgres();
   const { dryRun = false, json, document } = options;
+  const retentionDays = await evidenceDaysOf(db);
   const result = await withOpened(openConfiguredStore(config), (opened) =>
     applyEntries({ db, store: opened.store, clock: () => new Date() }, entries, {
       ...input,
@@ -140,6 +152,7 @@ const store = async (
   }
   const { counts, warnings, preview = [] } = result;
   await write(context.stderr, lines(warnings, 'warning: '));
+  if (retentionDays !== (await evidenceDaysOf(db))) await write(context.stderr, retentionNotice);
   const output = [
     ...(dryRun ? read : []),
     ...preview.map(previewText),

@@ -1,4 +1,5 @@
 import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
+import { defaultEvidenceDays } from '../../platform/privacy/retention.ts';
 import { centsOf } from './fields.ts';
 import type { Area, Content } from './schema.ts';
 
@@ -129,7 +130,7 @@ export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
   undeterminedLimitSeconds: (area.decisionDeadlineDays ?? 3) * daySeconds,
   ...(area.signingDeadlineDays ? { signingLimitSeconds: area.signingDeadlineDays * daySeconds } : {}),
   draftRetentionDays: area.draftRetentionDays ?? 30,
-  evidenceRetentionDays: area.evidenceRetentionDays ?? 3_650,
+  evidenceRetentionDays: area.evidenceRetentionDays ?? defaultEvidenceDays,
   ...(area.signingUrl && { signingUrl: area.signingUrl }),
   ...(area.signingHosts && { signingHosts: area.signingHosts }),
   callbackAllowed: area.callbacks ?? true,

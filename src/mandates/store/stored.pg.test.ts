@@ -255,7 +255,7 @@ it("the work list reports a company's quorum as unknown if its analysis fails, a
   expect((await db.query('SELECT cnpj FROM mandate_analyses')).rows).toEqual([{ cnpj }]);
 });
 
-it('data retention removes nothing while any bank department (area) has a legal hold', async () => {
+it('retention keeps the versions of a held company, and no others for a hold on an area', async () => {
   await stored(30);
   await stored(30, { name: 'Outro nome' });
   const clock = () => new Date(Date.now() + 10 * 86_400_000);
@@ -263,7 +263,14 @@ it('data retention removes nothing while any bank department (area) has a legal 
   await db.query(
     "INSERT INTO archive_areas (area_id, hold_reason, hold_since) VALUES ('CRD01', 'Lawsuit', now())",
   );
-  expect(await removed()).toBe(0);
+  await db.query("INSERT INTO legal_holds VALUES ('hld_1', 'company', $1, '{}', 'Lawsuit', 'x', now())", [
+    cnpjNumber(30),
+  ]);
+  const versions = async () =>
+    (await db.query('SELECT FROM versoes_mandato WHERE chave = $1', [cnpjNumber(30)])).rowCount;
+  await removed();
+  expect(await versions()).toBe(2);
+  await db.query('DELETE FROM legal_holds');
+  expect([await removed(), await versions()]).toEqual([1, 1]);
   await db.query('DELETE FROM archive_areas');
-  expect(await removed()).toBeGreaterThan(0);
 });

@@ -133,6 +133,9 @@ const reminderSql = `
       AND CASE $2::text WHEN 'signature_requested' THEN ${isWantedSql} WHEN 'quorum_missing' THEN p.pessoa_id = ANY ($3)
         ELSE p.signatario OR EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = $1 AND p.pessoa_id = ANY (d.signatarios)) END
       AND NOT EXISTS (SELECT FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = p.pessoa_id AND n.rodada = $4)
+      -- An order that has ended may be retained, but whoever was erased since hears no more of it.
+      AND (e.is_open OR NOT EXISTS (
+        SELECT FROM erasure_receipts r WHERE r.person_ids @> ARRAY[p.pessoa_id COLLATE "default"] AND r.erased_at > e.data_atualizacao))
     ORDER BY p.pessoa_id, p.parte
   ) d`;
 

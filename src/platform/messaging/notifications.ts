@@ -30,7 +30,7 @@ type Notification = {
   readonly idempotencyKey: string;
   readonly orderKey: string;
   readonly template: keyof typeof subjects;
-  readonly recipient: { readonly email: string | null };
+  readonly recipient: { readonly email: string | null; readonly document?: string | null };
   /** The e-mail's subject and text. Absent for orders placed by releases up to 0.2. */
   readonly message?: Pick<Mail, 'subject' | 'text'>;
 };
@@ -58,7 +58,7 @@ export const sendNotification = async (
     subject: subjects[template],
     text: `${subjects[template]}.\n\nOrdem: ${orderKey}\n`,
   };
-  await queueMails(deps, { id, orderKey, to: recipient.email, subject, text });
+  await queueMails(deps, { id, orderKey, to: recipient.email, document: recipient.document, subject, text });
   return { id, channel: 'email' };
 };
 

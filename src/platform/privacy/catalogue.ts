@@ -40,6 +40,8 @@ const tableSchema = z.strictObject({
   personId: z.string().optional(),
   /** Columns that cannot hold personal data, such as ids, states and hashes. */
   plain: columns,
+  /** The column with the key of an order or the CNPJ of a company. A legal hold on either keeps the row's texts. */
+  resource: z.string().optional(),
   /** A SQL condition for rows that must not be redacted yet. */
   busy: z.string().optional(),
   /**
@@ -52,6 +54,8 @@ const tableSchema = z.strictObject({
    * e-mail address.
    */
   identity: columns,
+  /** JSON columns in which an object with a `cpf` has that person's `name` and `email`, such as past versions. */
+  identityIn: columns,
 });
 
 const prefixSchema = z.strictObject({

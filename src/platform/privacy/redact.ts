@@ -3,6 +3,7 @@ import { escapeIdentifier, type Pool } from 'pg';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
 import { transaction } from '../postgres/pool.ts';
 import { type CataloguedTable, cataloguedTables } from './catalogue.ts';
+import { isHeldResourceSql } from './holds.ts';
 import { mentionSql, type Person } from './search.ts';
 
 /** The placeholder that replaces an erased text. */
@@ -22,12 +23,22 @@ const redactJson = (json: string, { cpf, aliases }: Person): string => {
   return stringify(redacted) ?? json;
 };
 
-const redactColumn = (db: Pool, { table, busy = 'false' }: CataloguedTable, name: string, person: Person) =>
+/** A SQL condition for the rows whose `column` names the person, and may be changed. */
+const erasableSql = (
+  { table, busy = 'false', resource }: CataloguedTable,
+  column: string,
+  person: Person,
+): string => {
+  const isHeld = resource ? isHeldResourceSql(`${table}.${resource}`) : 'false';
+  return `${mentionSql(column, person)} AND NOT (${busy}) AND NOT ${isHeld}`;
+};
+
+const redactColumn = (db: Pool, declared: CataloguedTable, name: string, person: Person) =>
   transaction(db, async (tx) => {
-    const column = escapeIdentifier(name);
+    const [{ table }, column] = [declared, escapeIdentifier(name)];
     const { rows } = await tx.query<{ place: string; text: string; type: string }>(
       `SELECT ctid::text AS place, ${column}::text AS text, pg_typeof(${column})::text AS type FROM ${table}
-       WHERE ${mentionSql(name, person)} AND NOT (${busy}) FOR UPDATE`,
+       WHERE ${erasableSql(declared, name, person)} FOR UPDATE`,
     );
     for (const { place, text, type } of rows) {
       const value = type === 'text' ? erasedText : redactJson(text, person);
@@ -43,6 +54,6 @@ export const redactMentions = async (db: Pool, person: Person, except: readonly 
   for (const declared of cataloguedTables().filter(({ activity }) => !except.includes(activity.name))) {
     for (const column of declared.redacted) await redactColumn(db, declared, column, person);
     for (const column of declared.deleted)
-      await db.query(`DELETE FROM ${declared.table} WHERE ${mentionSql(column, person)}`);
+      await db.query(`DELETE FROM ${declared.table} WHERE ${erasableSql(declared, column, person)}`);
   }
 };

@@ -21,12 +21,20 @@ export const mentionSql = (column: string, { cpf, aliases }: Person): string => 
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** Looks up the names and e-mail addresses that are stored for a CPF. */
+/** Looks up the names and e-mail addresses that are stored for a CPF, former ones included. */
 export const identify = async (db: Db, cpf: string): Promise<Person> => {
   const selects = cataloguedTables().flatMap(({ table, identity: [document, ...aliases] }) =>
     document ? [`SELECT lower(unnest(ARRAY[${aliases}])) AS alias FROM ${table} WHERE ${document} = $1`] : [],
   );
-  const { rows } = await db.query<{ alias: string | null }>(selects.join(' UNION '), [cpf]);
+  const inJson = cataloguedTables().flatMap(({ table, identityIn }) =>
+    identityIn.map(
+      (column) => `SELECT lower(unnest(ARRAY[entry->>'name', entry->>'email']))
+        FROM (SELECT ${column} FROM ${table} WHERE strpos(${column}, $1) > 0 OFFSET 0) naming,
+          jsonb_path_query(${column}::jsonb, 'strict $.** ? (@.cpf == $cpf)', jsonb_build_object('cpf', $1::text)) entry`,
+    ),
+  );
+  const { rows } = await db.query<{ alias: string | null }>([...selects, ...inJson].join(' UNION '), [cpf]);
+
   // Drop single-word names, which are not enough to tell people apart.
   return { cpf, aliases: rows.flatMap(({ alias }) => (alias && /\S[ @]\S/.test(alias) ? [alias] : [])) };
 };

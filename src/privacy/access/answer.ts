@@ -14,6 +14,7 @@ import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows } from '../contract.ts';
+import { lookUpPerson } from '../lookup.ts';
 import { findPerson } from '../stages.ts';
 
 export type SubjectDeps = {
@@ -85,9 +86,10 @@ export const subjectReport = async (
       at,
       signal,
     });
-  const holdings = await withOpened(openConfiguredLake({ config, pool }), ({ lake }) =>
-    findPerson(openJournal(config, pool, lake.store), { config, lake, cpf, archivedRows: archived }),
-  );
+  const holdings = await withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
+    const person = await lookUpPerson(openJournal(config, pool, lake.store), { cpf, at });
+    return findPerson({ ...person, db: pool, config, lake, archivedRows: archived });
+  });
 
   return { subject, purpose, generatedAt: at.toISOString(), ...holdings, notes };
 };

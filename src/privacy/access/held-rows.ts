@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
-import { ordersOfPerson } from '../../orders/orders.ts';
+import { ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { auditTextSql } from '../../platform/security/audit-texts.ts';
 
@@ -43,8 +43,12 @@ const ordersSql = `
  * Returns the desk's orders that involve a CPF: the person's roles, the contacts and evidence stored about
  * them, and the systems that were sent a message naming them. Other people's data is excluded.
  */
-export const ordersOf = async (deps: ArchivedOrderDeps, cpf: string): Promise<object[]> => {
-  const keys = (await ordersOfPerson(deps.db, cpf, new Date())).map(({ orderId }) => orderId);
+export const ordersOf = async (
+  deps: ArchivedOrderDeps,
+  cpf: string,
+  orders?: readonly PersonsOrder[],
+): Promise<object[]> => {
+  const keys = (orders ?? (await ordersOfPerson(deps.db, cpf, new Date()))).map(({ orderId }) => orderId);
   const rows: { sharedWith: { host: string }[] }[] = [];
   for (let at = 0; at < keys.length; at += ordersPerRead) {
     const page = keys.slice(at, at + ordersPerRead);

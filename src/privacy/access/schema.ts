@@ -22,6 +22,7 @@ export const subjectReportSchema = z
       namedByOthers: z.int().describe("Versions of other people's records that name the person."),
       documents: held,
     }),
+    emails: held.describe('The stored e-mails to the person, without their text.'),
     creditDecisions: held.describe('Credit decisions that were requested with the person as `customer`.'),
     database: held.describe('Every database column that has the person, with its ground and retention.'),
     store: held.describe(
@@ -43,6 +44,7 @@ export const subjectReportSchema = z
         archive: { snapshotId: null, orders: [], participantMetadata: [], participantEvents: [] },
         issuedReports: [],
         mandates: { record: [], companies: [], namedByOthers: 0, documents: [] },
+        emails: [],
         creditDecisions: [],
         database: [],
         store: [],

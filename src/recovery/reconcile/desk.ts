@@ -18,6 +18,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
+import { replayDroppedMail } from '../../privacy/privacy.ts';
 import { replayDeletedSchedules } from '../../reports/reports.ts';
 
 export type DeskReplayDeps = OutboxDeps & { readonly journal: Journal; readonly clock: () => Date };
@@ -38,6 +39,7 @@ export const replayDesk = async (
   const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
   await endRestoredSessions(journal.db);
   await replayDeletedSchedules(journal.db, backlog);
+  await replayDroppedMail(journal.db, backlog);
   await replayEndedSilences(journal.db, backlog);
   return [
     ...rotations,

@@ -74,7 +74,7 @@ export const reconcile = (
     };
     const writesStore = mode === 'take over';
     const unknownBatches = await archiving.findUnknownBatches(deps);
-    // Replay erasures before the archive's legal holds, so that a hold set after an erasure does not keep the
+    // Replay erasures before the archive's areas, so that a hold set after an erasure does not keep the
     // erased data.
     const { erasures, undone } = await eraseAgain(journal, backlog, replayed);
     const archiveRequest = { backlog, unknownBatches, writesStore, acceptLoss };

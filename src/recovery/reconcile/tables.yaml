@@ -13,9 +13,12 @@ reapplied:
   archive_restores: [archive.restore, archive.restore-removed]
   assinaturas: [desk.signature-removed, desk.signature]
   direitos_retirados: [access.withdrawal]
+  emails: [person.erasure]
   envelopes: [desk.ended, desk.placed, person.erasure]
+  erasure_receipts: [privacy.receipt]
   eventos_envelope: [desk.ended]
   iceberg_tables: [archive.table]
+  legal_holds: [privacy.hold]
   mandate_subscriptions: [desk.unsubscribed]
   model_cut_offs: [model.cut-off]
   model_roles: [model.champion]
@@ -57,7 +60,6 @@ back:
   - documentos_a_remover
   - documentos_assinados
   - documentos_mandato
-  - emails
   - empresas
   - entregas
   - entregas_area

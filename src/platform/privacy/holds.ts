@@ -1,0 +1,94 @@
+import { cpfsIn } from '../../shared/cpf-mentions.ts';
+import { plainDocument } from '../../shared/written/document.ts';
+import type { Db } from '../postgres/pool.ts';
+import { cataloguedTables } from './catalogue.ts';
+
+export const holdKinds = ['order', 'company', 'person', 'area'] as const;
+export type HoldKind = (typeof holdKinds)[number];
+
+/** A legal hold in force. The hold on an area has the area's id as its own. */
+export type Hold = {
+  readonly id: string;
+  readonly kind: HoldKind;
+  /** An order's id, a CNPJ, a CPF or an area's id. */
+  readonly subject: string;
+  readonly reason: string;
+  readonly by: string;
+  readonly since: Date;
+};
+
+/** Returns the holds in force, oldest first. */
+export const readHolds = async (db: Db): Promise<Hold[]> => {
+  const { rows } = await db.query<Hold>(
+    `SELECT hold_id AS id, kind, subject, reason, placed_by AS by, placed_at AS since
+     FROM active_holds ORDER BY placed_at, hold_id`,
+  );
+  return rows;
+};
+
+/** The first eight characters of a CNPJ, which a company's branches share. */
+export const companyRoot = (cnpj: string): string => cnpj.slice(0, 8);
+
+/** A PostgreSQL regular expression that captures whatever is spelt like a CPF. */
+export const anyCpfPattern = '(?<![0-9])(?:000)?((?:[0-9]{3}[ ./-]?){3}[0-9]{2})(?![0-9])';
+
+/** SQL that selects the CPFs in the columns in which an erasure looks for the people of order `order`. */
+const cpfsOfOrderSql = (order: string): string =>
+  cataloguedTables()
+    .filter((declared) => declared.order !== undefined)
+    .map(
+      ({ table, order: key, erased }) =>
+        `SELECT translate(cpf[1], ' ./-', '') AS cpf FROM ${table} part,
+           regexp_matches(concat_ws('|', ${erased.map((column) => `part.${column}`)}), '${anyCpfPattern}', 'g') cpf
+         WHERE part.${key} = ${order}.envelope_id`,
+    )
+    .join(' UNION ALL ');
+
+/**
+ * SQL that selects the ids of the holds on the desk order aliased as `order`: on the order, its area, a company that
+ * is a party to it, or a person whom it names anywhere. Its texts are read only while some person is held.
+ */
+export const holdsOnOrderSql = (order: string): string => `
+  SELECT hold_id FROM active_holds WHERE (kind, key) IN (('area', ${order}.area_id), ('order', ${order}.envelope_id))
+  UNION ALL
+  SELECT hold_id FROM active_holds WHERE kind = 'company' AND key = ANY (ARRAY(
+    SELECT left(party, 8) FROM (
+      SELECT ${order}.requisitante_id COLLATE "default" AS party
+      UNION ALL SELECT jsonb_path_query(${order}.pedido, '$.guarantors[*].document') #>> '{}') parties
+    WHERE length(party) = 14))
+  UNION ALL
+  SELECT hold_id FROM active_holds WHERE kind = 'person'
+    AND key = ANY (ARRAY(SELECT DISTINCT cpf COLLATE "default" FROM (${cpfsOfOrderSql(order)}) named))`;
+
+/** A SQL condition: a hold covers the order or the company whose id is in `column`. */
+export const isHeldResourceSql = (column: string): string => `(
+  EXISTS (SELECT FROM active_holds WHERE kind = 'company' AND length(${column}) = 14 AND key = left(${column}, 8))
+  OR EXISTS (SELECT FROM envelopes named_order
+    WHERE named_order.envelope_id = ${column} COLLATE "C" AND EXISTS (${holdsOnOrderSql('named_order')})))`;
+
+/** An order outside the desk's tables. `text` returns all of its content. */
+export type HoldableOrder = {
+  readonly orderId: string;
+  readonly areaId: string;
+  /** The ids of its requester and participants. */
+  readonly clients: readonly string[];
+  readonly text: () => string;
+};
+
+/** Returns the holds that cover an order, by the rule of `holdsOnOrderSql`. */
+export const holdsOn = (
+  holds: readonly Hold[],
+  { orderId, areaId, clients, text }: HoldableOrder,
+): Hold[] => {
+  const documents = clients.map(plainDocument);
+  const roots = documents.filter((document) => document.length === 14).map(companyRoot);
+  const people = holds.some(({ kind }) => kind === 'person') ? [...clients, ...cpfsIn(text())] : [];
+
+  const covers: Record<HoldKind, (subject: string) => boolean> = {
+    area: (subject) => subject === areaId,
+    order: (subject) => subject === orderId,
+    company: (subject) => roots.includes(companyRoot(subject)),
+    person: (subject) => people.includes(subject),
+  };
+  return holds.filter(({ kind, subject }) => covers[kind](subject));
+};

@@ -1,0 +1,69 @@
+import { otherCopiesText } from '../archive/archive.ts';
+import type { PersonsOrder } from '../orders/orders.ts';
+import { counted } from '../shared/wording/counted.ts';
+import type { PersonErased } from './erase.ts';
+import { leftoversText } from './leftovers.ts';
+import type { KeptByHold } from './receipt/outcome.ts';
+
+const grounds = {
+  open: 'it is not decided yet; cancel it first',
+  legal_hold: 'it is under a legal hold',
+  retention: 'the legal retention period of its evidence (LGPD, art. 16, I)',
+} as const;
+
+const mandateGrounds = {
+  in_office: 'the person is in office; end their term first',
+  named_by_others: 'a rule, an instrument or another entry names the person; change it first',
+  legal_hold: 'it is under a legal hold, or a held order cites it',
+} as const;
+
+const keptText = ({ orderId, areaId, kept }: PersonsOrder): string =>
+  `  ${orderId} (${areaId}) is retained${kept?.until ? ` until ${kept.until.toISOString().slice(0, 10)}` : ''}: ${kept ? grounds[kept.ground] : ''}`;
+
+const archiveText = (archive: PersonErased['archive']): string[] => {
+  if (archive === null) return ['archive: nothing was archived yet'];
+
+  const { found, erased, anonymised, retained, refs } = archive;
+  return [
+    `archive: ${counted(found.length, 'order')} found, ${erased} erased, ${anonymised} anonymised, ${retained.length} must be kept`,
+    ...retained.map(
+      ({ orderId, areaId, ground, until }) =>
+        `  ${orderId} (${areaId}) is retained${until === null ? '' : ` until ${until}`}: ${ground}`,
+    ),
+    ...refs.map((name) => `  the branch or tag ${name} keeps older snapshots; drop it and erase again`),
+    ...otherCopiesText(archive),
+  ];
+};
+
+const holdText = ({ id, kind, reason, kept }: KeptByHold): string => {
+  const records = kept.map((record) => `${record.place} ${record.id ?? "a person's record"}`);
+  return `hold ${id} (${kind}; ${reason}) kept: ${records.join(', ') || 'everything else that names the person'}`;
+};
+
+/** The output of `lastro erase`. */
+export const erasureText = (erased: PersonErased): string => {
+  const { dryRun, desk, archive, mandates, mail, reports, lake, holds } = erased;
+  const would = dryRun ? 'would be ' : '';
+
+  return [
+    `desk: ${counted(desk.erased.length, 'order')} ${would}erased, ${desk.kept.length} kept`,
+    ...desk.kept.map(keptText),
+    ...archiveText(archive),
+    `mandates: ${would}removed from ${counted(mandates.versions, 'version or change', 'versions and changes')}, kept in ${counted(mandates.kept.length, 'record')}`,
+    ...mandates.kept.map(({ record, ground }) => `  ${record}: ${mandateGrounds[ground]}`),
+    ...mandates.documents.kept.map(
+      ({ company, sha256 }) => `  the document ${sha256} of ${company} is kept: something else cites it`,
+    ),
+    ...(mail.sent + mail.unsent > 0
+      ? [`mail: ${counted(mail.sent + mail.unsent, 'e-mail')} ${would}deleted, ${mail.unsent} of them unsent`]
+      : []),
+    `reports: ${counted(reports.length, 'file')} ${would}deleted`,
+    `lake: ${would}erased from ${counted(lake.erased.length, 'table')}`,
+    ...lake.erased.map(
+      ({ table, rows, files }) => `  ${table}: ${counted(rows, 'row')} in ${counted(files, 'file')}`,
+    ),
+    ...holds.map(holdText),
+    ...leftoversText(erased),
+    'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
+  ].join('\n');
+};

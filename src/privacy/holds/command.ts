@@ -1,0 +1,153 @@
+import { changeArea, loadAreaCommands } from '../../archive/archive.ts';
+import { type Lake, openConfiguredLake } from '../../lake/lake.ts';
+import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { localUser } from '../../platform/cli/local-user.ts';
+import { type Journal, openJournal } from '../../platform/journal/journal.ts';
+import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
+import { publishOrWarn } from '../../platform/journal/watch.ts';
+import { type Db, transaction } from '../../platform/postgres/pool.ts';
+import { type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
+import { maskCpf } from '../../shared/mask.ts';
+import { counted } from '../../shared/wording/counted.ts';
+import { readDocument } from '../../shared/written/document.ts';
+import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
+import { placeHold, releaseHold } from './holds.ts';
+
+export type HoldOptions = {
+  reason?: string;
+  release?: boolean;
+  kind?: 'order' | 'area';
+  dryRun?: boolean;
+  json?: boolean;
+};
+
+/** What an id names, with the holds on it. `kind` is undefined if nothing known has that id. */
+type Target = { kind: HoldKind | undefined; subject: string; holds: Hold[] };
+
+const findTarget = async (deps: { db: Db; lake: Lake }, id: string, given?: HoldKind): Promise<Target> => {
+  const inForce = await readHolds(deps.db);
+  const byId = inForce.find((hold) => hold.id === id && (given ?? hold.kind) === hold.kind);
+  if (byId) return { kind: byId.kind, subject: byId.subject, holds: [byId] };
+
+  // An order's or an area's id may happen to be a valid CPF.
+  const document = readDocument(id);
+  const known = given ?? (await (await loadAreaCommands()).kindOfId(deps, id));
+  const subject = known === undefined ? (document ?? id) : id;
+  const holds = inForce.filter((hold) => hold.subject === subject && (known ?? hold.kind) === hold.kind);
+  const documentKind = document?.length === 11 ? 'person' : 'company';
+
+  return {
+    kind: known ?? holds[0]?.kind ?? (document === undefined ? undefined : documentKind),
+    subject,
+    holds,
+  };
+};
+
+export const holdText = ({ id, kind, subject, since, reason }: Hold): string =>
+  `${id}  ${kind} ${kind === 'person' ? maskCpf(subject) : subject}  since ${since.toISOString().slice(0, 10)}: ${reason}`;
+
+const incompleteText = (erasures: readonly IncompleteErasure[]): string[] =>
+  erasures.length === 0
+    ? []
+    : [
+        `The hold had left ${counted(erasures.length, 'erasure')} incomplete. Find each CPF in your register, and run:`,
+        ...erasures.map(
+          ({ reference, erasedAt }) =>
+            `  lastro erase CPF --reference ${reference}   # last run on ${erasedAt.toISOString().slice(0, 10)}`,
+        ),
+      ];
+
+const place = async (journal: Journal, { kind, subject, holds }: Target, reason: string, dryRun = false) => {
+  if (kind === undefined)
+    throw new ExpectedError(
+      'nothing was changed: that is no valid CPF or CNPJ, and no order or area has that id. To hold one that has not arrived yet, add --kind order or --kind area',
+    );
+  if (reason.trim() === '')
+    throw new ExpectedError('--reason: expected a text, such as the number of the lawsuit');
+  if (kind === 'area' && holds.some((hold) => hold.reason !== reason))
+    throw new ExpectedError(
+      `nothing was changed: an area takes one hold, and ${subject} has one. Hold the disputed orders, companies or people instead`,
+      1,
+    );
+  if (dryRun || holds.some((hold) => hold.reason === reason)) return;
+
+  const [by, at] = [`terminal:${localUser()}`, new Date()];
+  if (kind !== 'area') return placeHold(journal, { kind, subject, reason }, { by, at });
+  await transaction(journal.db, (tx) => changeArea(tx, subject, { hold: { reason } }, { by, now: at }));
+};
+
+const release = async (journal: Journal, { holds }: Target, dryRun = false): Promise<Hold> => {
+  const [hold] = holds;
+  if (!hold)
+    throw new ExpectedError('nothing was changed: it is under no legal hold; `lastro hold` lists them', 1);
+  if (holds.length > 1)
+    throw new ExpectedError(
+      `nothing was changed: it is under ${holds.length} holds. Lift one with \`lastro hold ID --release\`:\n${holds.map(holdText).join('\n')}`,
+      1,
+    );
+  if (dryRun) return hold;
+
+  const [by, at] = [`terminal:${localUser()}`, new Date()];
+  if (hold.kind === 'area')
+    await transaction(journal.db, (tx) => changeArea(tx, hold.id, { hold: null }, { by, now: at }));
+  else await releaseHold(journal, hold, { by, at });
+  return hold;
+};
+
+const changeHolds = async (context: CliContext, journal: Journal, target: Target, options: HoldOptions) => {
+  const { reason, dryRun, json } = options;
+  if (reason !== undefined && options.release)
+    throw new ExpectedError('expected --reason or --release, found both');
+  const isChange = reason !== undefined || options.release === true;
+  // If the object store is unavailable, the check is skipped, so that a hold can still be placed.
+  if (isChange && (await isBehind(journal).catch(() => false))) throw new DatabaseBehindError();
+
+  if (reason !== undefined) await place(journal, target, reason, dryRun);
+  const released = options.release ? await release(journal, target, dryRun) : null;
+  if (isChange && !dryRun) await publishOrWarn(context);
+
+  const holds = (await readHolds(journal.db)).filter(
+    ({ kind, subject }) => kind === target.kind && subject === target.subject,
+  );
+  const incompleteErasures = released ? await erasuresLeftBy(journal.db, released.id) : [];
+  const lines = [
+    ...(released && !dryRun ? [`lifted  ${holdText(released)}`] : []),
+    ...holds.map(holdText),
+    ...(holds.length === 0 && !isChange
+      ? ['It has no legal hold of its own; --reason TEXT places one.']
+      : []),
+    ...incompleteText(incompleteErasures),
+    ...(dryRun ? ['Dry run: nothing was changed.'] : []),
+  ];
+  await writeOutput(context, json, { holds, released, incompleteErasures }, lines.join('\n'));
+};
+
+/**
+ * Implements `lastro hold` and `lastro archive hold`.
+ * @param isArchive the latter takes an unknown id for an area's, and prints an area's archive rules
+ */
+export const holdCommand = async (
+  context: CliContext,
+  id: string | undefined,
+  options: HoldOptions,
+  isArchive: boolean,
+): Promise<void> => {
+  const [config, db] = [context.config(), await context.postgres()];
+  if (id === undefined) {
+    if (options.reason !== undefined || options.release)
+      throw new ExpectedError("expected an order's id, a CNPJ, a CPF or an area's id");
+    const holds = await readHolds(db);
+    return writeOutput(context, options.json, { holds }, holds.map(holdText).join('\n') || 'No legal holds.');
+  }
+
+  await withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
+    const target = await findTarget({ db, lake }, id, options.kind);
+    if (!isArchive || (target.kind ?? 'area') !== 'area')
+      return changeHolds(context, openJournal(config, db, lake.store), target, options);
+
+    await (await loadAreaCommands()).holdCommand(context, id, options);
+    const incomplete = options.release ? incompleteText(await erasuresLeftBy(db, id)) : [];
+    await write(context.stderr, incomplete.map((line) => `${line}\n`).join(''));
+  });
+};

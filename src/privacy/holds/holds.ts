@@ -1,0 +1,70 @@
+import type { Journal } from '../../platform/journal/journal.ts';
+import { type Db, transaction } from '../../platform/postgres/pool.ts';
+import { companyRoot, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
+import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
+import { recordAudit } from '../../platform/security/audit.ts';
+import { newId } from '../../shared/ids.ts';
+import { maskText } from '../../shared/mask.ts';
+
+type Actor = { readonly by: string; readonly at: Date };
+
+/** What the audit trail calls a hold's subject. Its sealed rows must not have a CPF. */
+const resourceOf = (kind: HoldKind, subject: string, [personId = '']: readonly string[]): string =>
+  kind === 'person' ? personId : subject;
+
+/** Places a hold on an order, a company or a person. With the same subject and reason as one in force, it does nothing. */
+export const placeHold = async (
+  journal: Journal,
+  { kind, subject, reason }: Pick<Hold, 'kind' | 'subject' | 'reason'>,
+  { by, at }: Actor,
+): Promise<void> => {
+  const id = newId('hld', at);
+  const personIds = kind === 'order' ? [] : await idsOfPerson(journal, subject);
+
+  await transaction(journal.db, async (tx) => {
+    const { rowCount } = await tx.query(
+      `INSERT INTO legal_holds (hold_id, kind, subject, person_ids, reason, placed_by, placed_at)
+       VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING`,
+      [id, kind, subject, personIds, reason, by, at],
+    );
+    const resource = resourceOf(kind, subject, personIds);
+    const detail = { holdId: id, kind, reason: maskText(reason) };
+    if (rowCount === 1) await recordAudit(tx, { at, by, action: 'hold.place', resource, detail });
+  });
+};
+
+/** Lifts a hold on an order, a company or a person, and forgets its subject. */
+export const releaseHold = ({ db }: Journal, { id, kind, subject }: Hold, { by, at }: Actor): Promise<void> =>
+  transaction(db, async (tx) => {
+    const { rows } = await tx.query<{ personIds: string[] }>(
+      `UPDATE legal_holds SET subject = NULL, released_at = $2 WHERE hold_id = $1 AND released_at IS NULL
+       RETURNING person_ids AS "personIds"`,
+      [id, at],
+    );
+    for (const { personIds } of rows) {
+      const resource = resourceOf(kind, subject, personIds);
+      await recordAudit(tx, { at, by, action: 'hold.release', resource, detail: { holdId: id, kind } });
+    }
+  });
+
+/** The holds in force, as the erasure of one person needs them. */
+export type ErasureHolds = {
+  /** The id of a hold on the person. Nothing of theirs is then erased. */
+  readonly personHold: string | undefined;
+  readonly heldAreas: readonly string[];
+  /** The ids of the remaining holds, by the key under which a row of the lake names their subject. */
+  readonly heldKeys: Readonly<Record<string, string>>;
+};
+
+export const holdsForErasure = async (db: Db, cpf: string): Promise<ErasureHolds> => {
+  const holds = await readHolds(db);
+  const keyOf = ({ kind, subject }: Hold): string =>
+    kind === 'company' ? `${companyRoot(subject)}/` : subject;
+  const others = holds.filter(({ kind, subject }) => kind !== 'area' && subject !== cpf);
+
+  return {
+    personHold: holds.find(({ kind, subject }) => kind === 'person' && subject === cpf)?.id,
+    heldAreas: holds.filter(({ kind }) => kind === 'area').map(({ id }) => id),
+    heldKeys: Object.fromEntries(others.map((hold) => [keyOf(hold), hold.id])),
+  };
+};

@@ -1,0 +1,13 @@
+# The format is in src/platform/privacy/catalogue.ts.
+- name: privacy
+  purpose: Keep disputed records, and prove each erasure
+  people: People under a legal hold, by CPF until it is lifted; erased people, by opaque id
+  ground: Legal obligation and the exercise of rights (LGPD, art. 7, II and VI; art. 6, X)
+  retention: No limit; a hold's CPF until the hold is lifted
+  tables:
+    legal_holds:
+      kept: subject placed_by
+      redacted: reason
+      busy: released_at IS NULL
+      plain: hold_id kind person_ids
+    erasure_receipts: { kept: reference erased_by, plain: receipt_id person_ids hold_ids outcome }

@@ -1,0 +1,136 @@
+import type { Hold } from '../../platform/privacy/holds.ts';
+import type { ErasureResult } from '../result.ts';
+
+/** A record that an erasure kept. `id` is an order's id, a company's CNPJ or a table's name, and never a person's. */
+export type KeptRecord = {
+  readonly place: 'desk' | 'archive' | 'dynamodb' | 'mandates' | 'lake';
+  readonly id: string | null;
+  /** `pending`: somebody must act first, as the output of `lastro erase` says. */
+  readonly ground: 'legal_hold' | 'retention' | 'open' | 'in_office' | 'named_by_others' | 'pending';
+  /** The day on which its retention period ends. */
+  readonly until: string | null;
+  readonly holds: readonly string[];
+};
+
+/** What a receipt says. It counts what was erased, and names only what stays. */
+export type Outcome = {
+  readonly erased: Readonly<
+    Record<
+      'orders' | 'archivedOrders' | 'mandateVersions' | 'documents' | 'emails' | 'reports' | 'lakeRows',
+      number
+    >
+  >;
+  readonly kept: readonly KeptRecord[];
+  /** Every column, table and folder that still has the person, and those among them that clear themselves. */
+  readonly remaining: readonly string[];
+  readonly expiring: readonly string[];
+  /** The processing activities that have data of the person which no erasure removes. */
+  readonly activities: readonly string[];
+};
+
+const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
+  if (!archive) return [];
+  const retained = [...archive.retained, ...archive.retainedMentions];
+  const pending = (place: KeptRecord['place'], id: string): KeptRecord => ({
+    place,
+    id,
+    ground: 'pending',
+    until: null,
+    holds: [],
+  });
+  const unchanged = archive.mentions.filter(
+    ({ orderId, outcome }) => outcome === 'kept' && !retained.some((order) => order.orderId === orderId),
+  );
+
+  return [
+    ...retained.map(({ orderId, until, holds = [] }): KeptRecord => {
+      const ground = holds.length > 0 ? 'legal_hold' : 'retention';
+      return { place: 'archive', id: orderId, ground, until, holds };
+    }),
+    ...unchanged.map(({ orderId }) => pending('archive', orderId)),
+    ...archive.refs.map((name) => pending('archive', name)),
+    ...archive.copies.map(({ orderId }) => pending('dynamodb', orderId)),
+  ];
+};
+
+/** Lists the records that an erasure kept, each once. */
+export const keptRecords = (result: ErasureResult, personHold: string | undefined): KeptRecord[] => {
+  const { desk, mandates, lake, remaining } = result;
+  const own = personHold === undefined ? [] : [personHold];
+  // The lake's copies of orders follow the orders.
+  const tables = lake.remaining.filter(
+    ({ table }) =>
+      !/^(gold\.envelopes|ordens\.)/.test(table) && remaining.some(({ place }) => place === `lake ${table}`),
+  );
+
+  const records: KeptRecord[] = [
+    ...desk.kept.map(({ orderId, kept }): KeptRecord => {
+      const until = kept?.until?.toISOString().slice(0, 10) ?? null;
+      return {
+        place: 'desk',
+        id: orderId,
+        ground: kept?.ground ?? 'pending',
+        until,
+        holds: kept?.holds ?? [],
+      };
+    }),
+    ...archiveRecords(result),
+    ...mandates.kept.map(({ record, ground, holds = [] }): KeptRecord => {
+      const id = record === 'a person' ? null : record;
+      return { place: 'mandates', id, ground, until: null, holds: [...new Set([...holds, ...own])] };
+    }),
+    ...tables.map(({ table, ground, until, holds = [] }): KeptRecord => {
+      const isLegal = ground === 'legal_hold' || ground === 'retention';
+      return { place: 'lake', id: table, ground: isLegal ? ground : 'pending', until, holds };
+    }),
+  ];
+  return [
+    ...new Map(records.map((record) => [`${record.place} ${record.id} ${record.ground}`, record])).values(),
+  ];
+};
+
+/** A legal hold, with the records that it kept from an erasure. */
+export type KeptByHold = Pick<Hold, 'id' | 'kind' | 'reason' | 'since'> & {
+  readonly kept: readonly Pick<KeptRecord, 'place' | 'id'>[];
+};
+
+/** Says what each hold kept. A hold on the person is always listed, since it also keeps their free text and mail. */
+export const keptByHolds = (
+  holds: readonly Hold[],
+  records: readonly KeptRecord[],
+  cpf: string,
+): KeptByHold[] =>
+  holds.flatMap(({ id, kind, subject, reason, since }) => {
+    const kept = records
+      .filter((record) => record.holds.includes(id))
+      .map((record) => ({ place: record.place, id: record.id }));
+    return kept.length > 0 || (kind === 'person' && subject === cpf)
+      ? [{ id, kind, reason, since, kept }]
+      : [];
+  });
+
+export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[]): Outcome => {
+  const { desk, archive, mandates, mail, reports, lake, database } = result;
+  // A folder's name may have the CPF.
+  const placesOf = (locations: readonly { place: string }[]): string[] => [
+    ...new Set(locations.map(({ place }) => place.replace(/^(store [^/]+\/).*/, '$1'))),
+  ];
+
+  return {
+    erased: {
+      orders: desk.erased.length,
+      archivedOrders: archive ? archive.erased + archive.anonymised : 0,
+      mandateVersions: mandates.versions,
+      documents: mandates.documents.removed,
+      emails: mail.unsent + mail.sent,
+      reports: reports.length,
+      lakeRows: lake.erased.reduce((sum, { rows }) => sum + rows, 0),
+    },
+    kept,
+    remaining: placesOf(result.remaining),
+    expiring: placesOf(result.expiring),
+    activities: [
+      ...new Set(database.filter(({ treatment }) => treatment === 'kept').map(({ activity }) => activity)),
+    ],
+  };
+};

@@ -1,0 +1,18 @@
+import type { LakeErasure } from '../lake/lake.ts';
+import type { MandateErasure } from '../mandates/mandates.ts';
+import type { PersonsOrder } from '../orders/orders.ts';
+import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import type { Leftovers } from './leftovers.ts';
+import type { Erased } from './stages.ts';
+
+/** What an erasure removed from each place, and what it left. */
+export type ErasureResult = Leftovers & {
+  readonly dryRun: boolean;
+  readonly desk: { readonly erased: readonly string[]; readonly kept: readonly PersonsOrder[] };
+  readonly archive: Erased<'archive'>['archive'];
+  readonly mandates: MandateErasure;
+  readonly mail: Pick<Erased<'database'>['mail'], 'unsent' | 'sent'>;
+  readonly reports: readonly string[];
+  readonly lake: LakeErasure;
+  readonly database: readonly DatabaseFinding[];
+};

@@ -1,0 +1,109 @@
+import { changeArea, loadAreaCommands, parseAge } from '../archive/archive.ts';
+import { openConfiguredLake } from '../lake/lake.ts';
+import { type RetentionEffect, retentionEffect } from '../orders/orders.ts';
+import { type CliContext, withOpened, write, writeOutput } from '../platform/cli/context.ts';
+import { ExpectedError } from '../platform/cli/errors.ts';
+import { localUser } from '../platform/cli/local-user.ts';
+import { requireReconciled } from '../platform/journal/command-check.ts';
+import { publishOrWarn } from '../platform/journal/watch.ts';
+import { transaction } from '../platform/postgres/pool.ts';
+import { type AreaRetention, defaultEvidenceDays, readRetention } from '../platform/privacy/retention.ts';
+import { counted } from '../shared/wording/counted.ts';
+
+export type RetentionOptions = { period?: string; confirm?: number; dryRun?: boolean; json?: boolean };
+
+const parsePeriod = (text: string): number | null => {
+  if (text === 'none') return null;
+  if (!/^[1-9]\d{0,3}mo$|^[1-9]\d{0,2}y$/.test(text))
+    throw new ExpectedError(
+      `--period: expected years or months, such as 10y or 60mo, or "none"; found ${text}`,
+    );
+  return parseAge(text).count;
+};
+
+const monthsText = (months: number): string =>
+  months % 12 === 0 ? counted(months / 12, 'year') : counted(months, 'month');
+
+/** Says how long an area's desk orders are kept. */
+export const deskPeriodText = ({
+  months,
+  appliesToDesk,
+  evidenceRetentionDays,
+  source,
+}: AreaRetention): string => {
+  if (appliesToDesk && months !== null) return `${monthsText(months)} after the decision`;
+
+  const days = evidenceRetentionDays ?? (source === 'mandates' ? defaultEvidenceDays : null);
+  const origin =
+    source === 'partner' ? "the partner's" : evidenceRetentionDays === null ? 'the default' : "the area's";
+  const own =
+    days === null ? 'evidenceRetentionDays' : `${counted(days, 'day')} (${origin} evidenceRetentionDays)`;
+  return `${own} after the decision, or until a later stored date${months === null ? '' : `, and at least ${monthsText(months)}`}`;
+};
+
+/** Says how long an area's archived DynamoDB orders are kept. */
+export const archivePeriodText = ({ months }: AreaRetention): string =>
+  months === null
+    ? 'no period: they stay until they are erased'
+    : `${monthsText(months)} after the last update`;
+
+const areaText = (area: AreaRetention): string =>
+  `${area.areaId}\n  desk orders               ${deskPeriodText(area)}\n  archived DynamoDB orders  ${archivePeriodText(area)}`;
+
+const effectText = ({ longer, shorter, due }: RetentionEffect, verb: 'would be' | 'will be'): string =>
+  `${counted(longer, 'desk order')} ${verb} kept longer, and ${shorter} for less time; of those, ${due} ${verb} deleted within the hour`;
+
+/** Sets an area's period, unless it shortens that of an order and the operator has not agreed to as many deletions. */
+const setPeriod = async (context: CliContext, areaId: string, period: string, options: RetentionOptions) => {
+  const [config, db, months] = [context.config(), await context.postgres(), parsePeriod(period)];
+  await requireReconciled(context, 'retention periods');
+  const { checkArea } = await loadAreaCommands();
+  const protection = {
+    rule: 'retention period',
+    commandFor: (id: string) => `lastro retention ${id} --period ${period}`,
+  };
+  const warning = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
+    checkArea({ db, lake }, areaId, protection),
+  );
+  if (warning) await write(context.stderr, `warning: ${warning}\n`);
+
+  const now = new Date();
+  const effect = await retentionEffect(db, { areaId, months, now });
+  const isAgreed = effect.shorter === 0 || effect.due <= (options.confirm ?? -1);
+  const changed = isAgreed && !options.dryRun;
+  if (changed) {
+    const change = { retentionMonths: months, appliesToDesk: true };
+    await transaction(db, (tx) => changeArea(tx, areaId, change, { by: `terminal:${localUser()}`, now }));
+    await publishOrWarn(context);
+  }
+
+  const areas = await readRetention(db, areaId);
+  const lines = changed
+    ? [...areas.map(areaText), effectText(effect, 'will be')]
+    : [
+        effectText(effect, 'would be'),
+        isAgreed
+          ? 'Dry run: nothing was changed.'
+          : `Nothing was changed. To confirm, add --confirm ${effect.due}`,
+      ];
+  await writeOutput(context, options.json, { areas, changed, ...effect }, lines.join('\n'));
+  if (!isAgreed && !options.dryRun) process.exitCode = 1;
+};
+
+/** Implements `lastro retention`. */
+export const retentionCommand = async (
+  context: CliContext,
+  areaId: string | undefined,
+  options: RetentionOptions,
+): Promise<void> => {
+  if (options.period !== undefined) {
+    if (areaId === undefined) throw new ExpectedError('expected the id of the area whose period to set');
+    return setPeriod(context, areaId, options.period, options);
+  }
+  if (options.confirm !== undefined) throw new ExpectedError('--confirm needs --period');
+
+  const areas = await readRetention(await context.postgres(), areaId);
+  if (areaId !== undefined && areas.length === 0)
+    throw new ExpectedError('no area has that id; `lastro retention` lists them', 1);
+  await writeOutput(context, options.json, { areas }, areas.map(areaText).join('\n') || 'No areas yet.');
+};
