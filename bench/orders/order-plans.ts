@@ -63,7 +63,7 @@ const queries: [string, () => Promise<unknown>][] = [
   [
     'One order, with parties, people and timeline',
     () =>
-      readOrder({ db, store: store.store }, last, ['CRD01'], {
+      readOrder({ db, store: store.store, clock: () => new Date() }, last, ['CRD01'], {
         language: 'en',
         explain: async (decision) => explainDecision({ ...decision, language: 'en' }),
       }),

@@ -3452,6 +3452,7 @@ export type NewReport = {
       | 'abandoned'
       | 'cancelada';
     createdBy?: string;
+    statuses?: 'archive' | 'decision';
   };
   from?: string;
   to?: string;
@@ -3490,7 +3491,8 @@ export type ReportKind = {
       | 'waiting'
       | 'verdict'
       | 'failureReason'
-      | 'createdBy';
+      | 'createdBy'
+      | 'statuses';
     required: boolean;
     about: string;
   }[];
@@ -3932,7 +3934,21 @@ export type Api = {
         | 'expired'
         | 'refused'
         | 'cancelled'
-        | 'timed_out';
+        | 'timed_out'
+        | (
+            | 'deciding'
+            | 'needs_review'
+            | 'awaiting_signatures'
+            | 'outdated'
+            | 'on_hold'
+            | 'signed'
+            | 'withdrawn'
+            | 'expired'
+            | 'refused'
+            | 'cancelled'
+            | 'timed_out'
+          )[]
+        | string;
       contractId?: string;
       updatedSince?: string;
       hold?: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';

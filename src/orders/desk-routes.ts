@@ -46,8 +46,6 @@ const companyParams = z.object({
     .describe('With or without punctuation. Write its slash as `%2F`.'),
 });
 
-export const instant = z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' });
-
 const maxRows = 100;
 
 const batchBody = z

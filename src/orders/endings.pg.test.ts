@@ -51,6 +51,19 @@ describe('order cancellation', () => {
     expect(rows).toEqual([{ coro_completo: null }]);
   });
 
+  it('a signature for a cancelled order is refused, saying that it was cancelled', async () => {
+    const { orderKey } = await desk.place(orderOf('alone'));
+    await cancel(orderKey);
+
+    const signatures = [{ document: '52998224725', signedAt: new Date().toISOString() }];
+    expect(
+      await desk.call('POST', `/v1/orders/${orderKey}/signatures`, { body: { signatures } }),
+    ).toMatchObject({
+      status: 409,
+      body: { reason: 'no_quorum', detail: expect.stringContaining('was cancelled') },
+    });
+  });
+
   it('posts one message however often an order is cancelled', async () => {
     const { orderKey } = await waitingOrder();
     const answers = await Promise.all([cancel(orderKey), cancel(orderKey), cancel(orderKey)]);

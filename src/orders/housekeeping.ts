@@ -4,6 +4,7 @@ import type { Partners } from '../partners/partners.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
+import { settleStrandedDeliveries } from '../platform/messaging/stranded.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { ensureEpoch } from '../platform/postgres/epochs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
@@ -60,6 +61,9 @@ export const runHousekeeping = async (
     sealed: await sealAudit({ db: deps.db, clock: deps.clock, ...deps.seal }),
   };
   if (Object.values(report).some((count) => count > 0)) deps.log.info(report, 'housekeeping');
+
+  const stranded = await settleStrandedDeliveries(deps);
+  if (stranded > 0) deps.log.warn({ stranded }, 'pending deliveries had no job');
   return report;
 };
 

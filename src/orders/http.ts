@@ -10,7 +10,7 @@ import { storableText } from '../platform/http/text-schema.ts';
 import { isMessageCursor, readMessages } from '../platform/messaging/outbox.ts';
 import { callerOf, readerOf } from './callers.ts';
 import type { OrdersDeps } from './dependencies.ts';
-import { deskRoutes, instant } from './desk-routes.ts';
+import { deskRoutes } from './desk-routes.ts';
 import { type DocumentDeps, documentRoutes } from './document/document.ts';
 import { orderStatuses, waitReasons } from './model.ts';
 import { cancelOrder, placeOrder } from './orders.ts';
@@ -23,10 +23,11 @@ import { reviewSchema } from './review/review.ts';
 import { reviewOrder } from './review/review-order.ts';
 import { addContactsRoute } from './signer-contacts/routes.ts';
 import { signingRoutes } from './signing/routes.ts';
-import { holdReasonSchema, orderStateSchema, signingStateSchema } from './signing/schema.ts';
+import { holdReasonSchema, signingStateSchema } from './signing/schema.ts';
 import { simulateOrder } from './simulation.ts';
 import { draftExample, newOrderExample } from './view/examples.ts';
 import { findOrders, getOrder, isOrderKey } from './view/find-orders.ts';
+import { dayOrInstant, instantOf, stateList, statesOf } from './view/list-query.ts';
 import {
   areasSchema,
   createdOrderSchema,
@@ -45,9 +46,9 @@ const messageOperation = operationsOf('messages');
 
 const listQuery = z.strictObject({
   areaId: areaKey.optional(),
-  state: orderStateSchema.optional(),
+  state: stateList.optional().describe('One state, or several separated by commas.'),
   contractId: storableText(64).min(1).optional().describe('Only orders with exactly this `contractId`.'),
-  updatedSince: instant.optional().describe('Changed at or after.'),
+  updatedSince: dayOrInstant.optional().describe('Changed at or after.'),
   hold: holdReasonSchema.optional().describe('Only orders on hold for this reason.'),
   contradicted: z.enum(['true', 'false']).optional(),
   status: z.enum(orderStatuses).optional(),
@@ -68,8 +69,8 @@ const listQuery = z.strictObject({
     .describe(
       "Word prefixes of a company's or a person's name, a CNPJ or its first 8 characters, a CPF, a contract id's prefix or a part of it with a digit, or an order key.",
     ),
-  from: instant.optional().describe('Created at or after.'),
-  to: instant.optional().describe('Created before.'),
+  from: dayOrInstant.optional().describe('Created at or after. A day starts at midnight in São Paulo.'),
+  to: dayOrInstant.optional().describe('Created before.'),
   cursor: z.string().max(200).optional(),
   limit: z.coerce.number().int().min(1).max(200).default(50),
 });
@@ -81,8 +82,8 @@ const messagesQuery = z.strictObject({
     .optional()
     .describe('The `next` of the previous page. Default: the first message.'),
   orderKey: storableText(64).optional().describe('Only the messages about this order.'),
-  from: instant.optional().describe('Created at or after.'),
-  to: instant.optional().describe('Created before.'),
+  from: dayOrInstant.optional().describe('Created at or after. A day starts at midnight in São Paulo.'),
+  to: dayOrInstant.optional().describe('Created before.'),
   limit: z.coerce.number().int().min(1).max(1_000).default(100),
 });
 
@@ -186,15 +187,16 @@ export const orderRoutes =
         { serialPerClient: true },
       ),
       async (request) => {
-        const { cursor, from, to, mine, q, updatedSince, contradicted, ...filter } = request.query;
+        const { cursor, from, to, mine, q, state, updatedSince, contradicted, ...filter } = request.query;
         const page = await findOrders(deps, callerOf(request), {
           ...filter,
           text: q,
-          updatedSince: updatedSince ? new Date(updatedSince) : undefined,
+          state: statesOf(state),
+          updatedSince: instantOf(updatedSince),
           contradicted: contradicted && contradicted === 'true',
           createdBy: mine === 'true' ? principalOf(request).subject : undefined,
-          from: from ? new Date(from) : undefined,
-          to: to ? new Date(to) : undefined,
+          from: instantOf(from),
+          to: instantOf(to),
           after: checkedCursor(cursor, isOrderKey),
         });
         return { items: page.orders, next: page.next };
@@ -265,10 +267,12 @@ export const orderRoutes =
         { serialPerClient: true },
       ),
       async (request) => {
-        const { after, ...filter } = request.query;
+        const { after, from, to, ...filter } = request.query;
         return readMessages(deps.db, {
           areas: visibleAreas(principalOf(request)),
           after: checkedCursor(after, isMessageCursor),
+          from: instantOf(from)?.toISOString(),
+          to: instantOf(to)?.toISOString(),
           ...filter,
         }) as Promise<z.output<typeof messagePageSchema>>;
       },

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type CallOptions, type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 import { claimIdempotencyKey } from '../platform/http/idempotency.ts';
@@ -41,6 +41,50 @@ const ordersIn = async (): Promise<number> => {
 };
 
 describe('a repeated Idempotency-Key', () => {
+  const reversed = (value) =>
+    value?.constructor === Object
+      ? Object.fromEntries(
+          Object.entries(value)
+            .reverse()
+            .map(([name, member]) => [name, reversed(member)]),
+        )
+      : value;
+
+  it.each([
+    ['small', ''],
+    ['parsed in a thread', ' '.repeat(70_000)],
+  ])('replays a body with its members in another order: %s', async (_, padding) => {
+    const [key, body] = [randomUUID(), { ...request, metadata: { a: '1', b: '2' } }];
+    const first = await post(key, body);
+
+    const authorization = `Bearer ${await desk.token('CRD01', 'orders:read orders:write')}`;
+    const again = await fetch(`${desk.url}/v1/orders`, {
+      method: 'POST',
+      headers: { authorization, 'content-type': 'application/json', 'idempotency-key': key },
+      body: JSON.stringify(reversed(body)) + padding,
+    });
+    expect([again.headers.get('idempotent-replayed'), await again.text()]).toEqual(['true', first.text]);
+  });
+
+  it('replays under the hash that release 0.5.0 stored', async () => {
+    const key = randomUUID();
+    const first = await post(key);
+    const stored = hash('sha256', JSON.stringify(['order', request]));
+    await desk.db.query('UPDATE chaves_idempotencia SET hash_corpo = $2 WHERE chave = $1', [key, stored]);
+
+    expect((await post(key)).text).toBe(first.text);
+  });
+
+  it('with another body names the order that exists', async () => {
+    const key = randomUUID();
+    const { orderKey } = (await post(key)).body;
+
+    expect(await post(key, { ...request, contractId: 'other' })).toMatchObject({
+      status: 422,
+      body: { orderKey, detail: expect.stringContaining(`created /v1/orders/${orderKey}`) },
+    });
+  });
+
   it('a request that repeats an idempotency key and body gets the first response byte for byte, and creates nothing', async () => {
     const key = randomUUID();
     const first = await post(key);

@@ -6,6 +6,7 @@ import { testDatabase } from '../../test/services/postgres.ts';
 import { transactionsOver } from '../../test/services/visibility.ts';
 import { silentLog } from '../platform/log.ts';
 import { readMessages } from '../platform/messaging/outbox.ts';
+import { dayInBrazil } from '../shared/brazil-time.ts';
 import { newId } from '../shared/ids.ts';
 import { resumeWaiting } from './assembly/assembly.ts';
 import { runHousekeeping } from './housekeeping.ts';
@@ -70,6 +71,23 @@ describe('the list of orders', () => {
     const offset = encodeURIComponent(first?.createdAt.replace('Z', '+00:00') ?? '');
     expect(keysOf(await list(`to=${offset}`))).toEqual([]);
     expect(keysOf(await list(`from=${third?.createdAt}&to=${first?.createdAt}`))).toEqual([]);
+  });
+
+  it('takes several states, and plain days in São Paulo', async () => {
+    const { orderKey } = await desk.place(orderOf('alone'));
+    await desk.call('POST', `/v1/orders/${orderKey}/cancel`);
+    const all = keysOf(await list('limit=200'));
+
+    const cancelled = keysOf(await list('state=cancelled'));
+    expect(cancelled[0]).toBe(orderKey);
+    expect(keysOf(await list('state=signed,cancelled'))).toEqual(cancelled);
+    expect(keysOf(await list('state=deciding&state=cancelled&limit=200'))).toEqual(all);
+    expect((await desk.call('GET', '/v1/orders?state=signed,open')).status).toBe(422);
+
+    const today = dayInBrazil(new Date());
+    expect(keysOf(await list(`from=${today}&updatedSince=${today}&limit=200`))).toEqual(all);
+    expect(keysOf(await list(`to=${today}`))).toEqual([]);
+    expect((await desk.call('GET', `/v1/messages?to=${today}`)).body.messages).toEqual([]);
   });
 
   it('the order list applies its filters on every page', async () => {
@@ -191,11 +209,16 @@ describe('query plans with 10,000 orders', () => {
 
   it('uses an index to read one order', async () => {
     const plan = await planOf(() =>
-      readOrder({ db: explained.pool, store: openMemoryStore().store }, keys[7] ?? '', ['A7'], async () => ({
-        text: '',
-        people: {},
-        remedies: [],
-      })),
+      readOrder(
+        { db: explained.pool, store: openMemoryStore().store, clock: () => new Date() },
+        keys[7] ?? '',
+        ['A7'],
+        async () => ({
+          text: '',
+          people: {},
+          remedies: [],
+        }),
+      ),
     );
     expect(plan).not.toMatch(/Seq Scan on envelopes/);
   });

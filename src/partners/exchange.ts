@@ -4,6 +4,7 @@ import { context, propagation } from '@opentelemetry/api';
 import { isBelow } from '../platform/connections/connections.ts';
 import { connectionErrorOf } from '../platform/connections/errors.ts';
 import type { HttpClient, OutboundResponse } from '../platform/connections/http-client.ts';
+import { retryAfterMs } from '../platform/connections/retry-after.ts';
 import { readJsonText } from '../shared/json-text.ts';
 import type { PartnerName } from './contract.ts';
 import { PartnerUnavailable, type UnavailableReason } from './unavailable.ts';
@@ -47,13 +48,6 @@ export type Reply = {
  * tenth of this size.
  */
 export const maxResponseBytes = 4 * 1024 * 1024;
-
-/** Parses `Retry-After` from seconds into milliseconds. The date form is ignored. */
-const retryAfterMs = (headers: OutboundResponse['headers']): number | undefined => {
-  const value = headers['retry-after'];
-  const seconds = typeof value === 'string' && /^\d{1,5}$/.test(value) ? Number(value) : undefined;
-  return seconds === undefined ? undefined : seconds * 1000;
-};
 
 const failureReasons = {
   timeout: 'timeout',
@@ -105,7 +99,9 @@ export const classify = (
   { status, headers, body }: OutboundResponse,
 ): Reply => {
   const failure = (reason: UnavailableReason, detail: string): PartnerUnavailable =>
-    new PartnerUnavailable(partner, reason, detail, { retryAfterMs: retryAfterMs(headers) });
+    new PartnerUnavailable(partner, reason, detail, {
+      retryAfterMs: retryAfterMs(headers['retry-after'], new Date()),
+    });
   if (status === 429) throw failure('throttled', 'status 429');
   if (status >= 500) throw failure('server_error', `status ${status}`);
   if (status < 200 || (status >= 300 && status < 400))

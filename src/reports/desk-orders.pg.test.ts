@@ -96,6 +96,12 @@ describe("reports of the desk's orders", () => {
     expect(rows.map((row) => row.status_ordem).sort()).toEqual(['concluida', 'em_assinatura', 'recusada']);
   });
 
+  it('trends count them by their decision with statuses=decision', async () => {
+    const rows = await rowsOf({ kind: 'order-trends', parameters: { statuses: 'decision' } });
+
+    expect(rows.map((row) => `${row.status_ordem} ${row.ordens}`).sort()).toEqual(['concluido 2', 'falha 1']);
+  });
+
   it.skipIf(!hasPoppler).each([
     ['order-rules', 'A regra pede'],
     ['order-events', 'As assinaturas completam o quórum'],

@@ -25,6 +25,7 @@ export const parameterNames = [
   'participantId',
   'orderId',
   ...listParameterNames,
+  'statuses',
 ] as const;
 
 const instant = z.string().describe('RFC 3339, UTC.');

@@ -141,7 +141,7 @@ const addList = (parent: Command, context: CliContext): Command =>
   parent
     .command('list')
     .description('list orders, newest first')
-    .option('--state <state>', 'only orders in this state, such as signed')
+    .option('--state <state>', 'only orders in these states, such as signed or refused,cancelled')
     .option('--contract-id <id>', 'only orders with exactly this reference')
     .option('--search <text>', "a company's name or CNPJ, or the start of a contract id")
     .option('--updated-since <time>', 'only orders changed since this day or RFC 3339 time', instantOption)

@@ -4,7 +4,8 @@ import type { HoldReason, SigningState } from './signing-state.ts';
 import type { OrderState } from './states.ts';
 
 export type StateFilter = {
-  state?: OrderState | undefined;
+  /** One state, or any of several. */
+  state?: OrderState | readonly OrderState[] | undefined;
   status?: OrderStatus | undefined;
   signingState?: SigningState | undefined;
   waiting?: WaitReason | undefined;
@@ -50,8 +51,10 @@ export const stateConditions = (filter: StateFilter, add: (value: unknown) => st
   const shows = (column: string, value: string, candidates: string): string =>
     `${candidates} AND coalesce(${column} = ${add(value)}, false)`;
 
+  const states = [state ?? []].flat().map((name) => shows('state', name, candidatesByState[name]));
+
   return [
-    state && shows('state', state, candidatesByState[state]),
+    state && `(${states.join(' OR ')})`,
     status && `status_envelope = ${add(toStatusEnvelope(status))}`,
     signingState && shows('signing_state', signingState, candidatesByState[signingState]),
     waiting && `wait_reason IS NOT NULL AND wait_reason = ${add(waiting)}`,

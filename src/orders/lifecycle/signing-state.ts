@@ -133,6 +133,8 @@ export const isOverdue = ({ deadline }: Pick<SigningRow, 'deadline'>, now: Date)
 /** @throws Problem `conflict`, with the reason, unless the order awaits signatures */
 export function assertAwaiting(order: SigningRow | undefined): asserts order is SigningRow {
   if (!order?.isDecided) throw conflict('not_decided', 'The order has not been decided yet.');
+  if (order.orderState === 'cancelled')
+    throw conflict('no_quorum', 'The order was cancelled, so there is nothing to sign.');
   if (order.state === null)
     throw conflict('no_quorum', 'The order has no quorum, so there is nothing to sign.');
   if (order.state !== 'awaiting_signatures')

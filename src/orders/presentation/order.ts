@@ -30,6 +30,8 @@ export type PresentedOrder = {
   decidedAt?: string | null;
   signing?: Signing | null;
   timeline?: readonly { type: string; at: string }[];
+  /** The signing deadline has passed, although the expiry may not be recorded yet. */
+  isOverdue?: boolean;
 };
 
 type State = Omit<OrderPresentation, 'signable' | 'signersDeclared' | 'lastValidDay'>;
@@ -163,7 +165,7 @@ const completion = (
 
 const signingState = (
   signing: Signing,
-  { parties, timeline }: PresentedOrder,
+  { parties, timeline, isOverdue }: PresentedOrder,
   first: Party,
   words: OrderWording,
 ): State => {
@@ -187,8 +189,10 @@ const signingState = (
       headline: words.withdrawn(when),
       details: [words.withdrawalCause[withdrawal.cause], words.unsignable],
     };
-  if (state === 'expired')
-    return { tone: 'off', label, headline: words.expired(when), details: [words.unsignable] };
+  if (state === 'expired' || isOverdue) {
+    const headline = words.expired(words.moment(signing.endedAt ?? deadline ?? ''));
+    return { tone: 'off', label: words.label.expired, headline, details: [words.unsignable] };
+  }
   if (signing.outdated) {
     const day = words.day(`${firstToLapse(parties)?.presentation.lastValidDay}T12:00:00-03:00`);
     return {

@@ -57,7 +57,7 @@ const readInThread = openFairThreads<Uint8Array, ThreadResult>(new URL('./read-o
 export const readLargeBody = async ({ principal }: Caller, body: unknown): Promise<unknown> => {
   if (!Buffer.isBuffer(body)) return body;
   const result = await readInThread(callerKey(principal), body);
-  if ('read' in result) return new BodyFromThread(result.json, result.read);
+  if ('read' in result) return new BodyFromThread(result, result.read);
   const { type, message, violations } = result.refusal;
   throw new Problem(type, message, { violations });
 };

@@ -1,4 +1,4 @@
-import { readJsonBody } from '../../platform/http/hooks/json-body.ts';
+import { comparableJson, readJsonBody } from '../../platform/http/hooks/json-body.ts';
 import { type FieldViolation, maxViolations, Problem } from '../../platform/http/problem.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
 import { checkGuarantorDetails } from './guarantor-details.ts';
@@ -41,14 +41,14 @@ export const readOrder = async (body: unknown): Promise<ReadOrder> => {
  * threads.
  */
 export type ThreadResult =
-  | { json: string; read: ReadOrder }
+  | { json: string; canonical: string; read: ReadOrder }
   | { refusal: Pick<Problem, 'type' | 'message' | 'violations'> };
 
 /** Worker thread entry: parses a body, and runs `readOrder` on it. */
 export default async (bytes: Uint8Array): Promise<ThreadResult> => {
   try {
     const body = readJsonBody(bytes);
-    return { json: JSON.stringify(body), read: await readOrder(body) };
+    return { json: JSON.stringify(body), canonical: comparableJson(body), read: await readOrder(body) };
   } catch (error) {
     if (!(error instanceof Problem)) throw error;
     return { refusal: { type: error.type, message: error.message, violations: error.violations } };

@@ -24,7 +24,7 @@ import type { Review } from './review.ts';
  * @throws Problem `not-found`; `conflict` if it is not waiting
  */
 export const getOrderAwaitingReview = async (
-  deps: Pick<OrdersDeps, 'db' | 'store' | 'archivedOrder'>,
+  deps: Pick<OrdersDeps, 'db' | 'store' | 'clock' | 'archivedOrder'>,
   reader: Reader,
   orderKey: string,
 ): Promise<OrderView> => {

@@ -127,6 +127,7 @@ describe('signatures reported late', () => {
   it('a signature after the deadline does not count', async () => {
     const orderKey = await timed.decide(declaredOrder({ ana: {} }, 1, { areaId: 'CRD02' }));
     goTo(31);
+    expect((await read(orderKey)).presentation).toMatchObject({ signable: false, label: 'Expirada' });
     expect((await sign(orderKey, { ana: 30.5 })).signing?.signatures[0]?.reason).toBe('after_deadline');
     await expect(remind(timed.deps, timed.reader, orderKey)).rejects.toMatchObject({
       members: { reason: 'expired' },

@@ -37,7 +37,7 @@ export const missingOrder = async (
  * @throws Problem `not-found`, also for another area's order, so that its existence is not disclosed
  */
 export const getOrder = async (
-  deps: Pick<OrdersDeps, 'db' | 'store' | 'archivedOrder'>,
+  deps: Pick<OrdersDeps, 'db' | 'store' | 'clock' | 'archivedOrder'>,
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
   orderKey: string,
 ): Promise<OrderView> => {

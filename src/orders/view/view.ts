@@ -5,6 +5,7 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import type { DecisionToExplain, Explained, Language } from '../../quorum/quorum.ts';
 import { maskEmail, maskPhone } from '../../shared/mask.ts';
 import { type ReviewRecord, reviewRecordsSql } from '../assembly/review-records.ts';
+import { isOverdue } from '../lifecycle/signing-state.ts';
 import {
   decidingParty,
   type OpenOrder,
@@ -54,7 +55,7 @@ type WholeRow = SummaryRow &
  * exist.
  */
 export const readOrder = async (
-  deps: ArchivedOrderDeps,
+  deps: ArchivedOrderDeps & { clock: () => Date },
   orderKey: string,
   areas: readonly string[] | null,
   voice: Voice,
@@ -65,7 +66,7 @@ export const readOrder = async (
     ? await readWholeOrders(deps, [orderKey], (whole) => readRow(whole, orderKey, areas))
     : stored;
 
-  return row ? orderOf(db, row, voice) : null;
+  return row ? orderOf(db, row, voice, deps.clock()) : null;
 };
 
 const readRow = async (
@@ -96,7 +97,7 @@ const readRow = async (
   return rows[0];
 };
 
-const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> => {
+const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<OrderView> => {
   const context = {
     ...voice,
     request: row.pedido,
@@ -117,7 +118,11 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
   const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
   return {
     ...order,
-    presentation: presentOrder({ ...order, timeline }, row.parametros, orderWordings[voice.language]),
+    presentation: presentOrder(
+      { ...order, timeline, isOverdue: isOverdue({ deadline: row.prazo_assinatura }, now) },
+      row.parametros,
+      orderWordings[voice.language],
+    ),
     remindable: row.parametros.notifyParticipants && remindedPeople(order).length > 0,
     metadata: row.pedido.metadata,
     ...(signingUrl && { signingUrl }),

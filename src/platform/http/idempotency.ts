@@ -2,11 +2,14 @@ import { hash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { type Db, prepared } from '../postgres/pool.ts';
 import { callerKey, type Principal } from './auth.ts';
-import { BodyFromThread } from './hooks/json-body.ts';
+import { BodyFromThread, comparableJson } from './hooks/json-body.ts';
 import { Problem } from './problem.ts';
 
-/** An idempotency key with its owner and the hash of the request body. */
-export type IdempotencyKey = { owner: string; key: string; bodyHash: string };
+/**
+ * An idempotency key with its owner and the hash of the request body. `writtenHash` computes the hash that releases up
+ * to 0.5.0 stored, which depends on the order of the body's members.
+ */
+export type IdempotencyKey = { owner: string; key: string; bodyHash: string; writtenHash?: () => string };
 
 /** The response to a POST, which is returned again if the request is repeated. */
 export type StoredResponse = { status: number; location: string; body: string };
@@ -29,8 +32,8 @@ export const idempotencyHeader = (headers: IncomingHttpHeaders): string | undefi
 };
 
 /**
- * Builds a request's idempotency key, or returns undefined if the request has none. The hash of the body
- * ignores whitespace outside strings. It includes the kind of request (`use`), so that an order's response is
+ * Builds a request's idempotency key, or returns undefined if the request has none. The hash is that of the body's
+ * JSON value, however it is written. It includes the kind of request (`use`), so that an order's response is
  * never replayed for a report request, which needs another scope.
  */
 export const keyOfBody = (
@@ -38,17 +41,18 @@ export const keyOfBody = (
   key: string | undefined,
   use: 'order' | 'report' | 'decision',
   body: unknown,
-): IdempotencyKey | undefined =>
-  key === undefined
-    ? undefined
-    : {
-        owner: callerKey(principal),
-        key,
-        bodyHash: hash(
-          'sha256',
-          `["${use}",${body instanceof BodyFromThread ? body.json : JSON.stringify(body ?? null)}]`,
-        ),
-      };
+): IdempotencyKey | undefined => {
+  if (key === undefined) return undefined;
+
+  const hashOf = (json: string): string => hash('sha256', `["${use}",${json}]`);
+  const isFromThread = body instanceof BodyFromThread;
+  return {
+    owner: callerKey(principal),
+    key,
+    bodyHash: hashOf(isFromThread ? body.canonical : comparableJson(body)),
+    writtenHash: () => hashOf(isFromThread ? body.json : JSON.stringify(body ?? null)),
+  };
+};
 
 /**
  * SQL that stores responses under their idempotency keys, in the transaction that does the work, alone or as part of a
@@ -179,23 +183,34 @@ export const respondOnce = async (
   return response;
 };
 
+/** Names what the first request created, so that a caller who meant to retry does not create it again. */
+const keyReused = (location: string): Problem => {
+  const reused = 'This Idempotency-Key was used with a different body in the last 24 hours';
+  if (location === '')
+    return new Problem('idempotency-key-reused', `${reused}. Use a new key for a new request.`);
+
+  const orderKey = /^\/v1\/orders\/(.+)/.exec(location)?.[1];
+  return new Problem(
+    'idempotency-key-reused',
+    `${reused}, and that request created ${location}. Use a new key only if you want another.`,
+    { members: { location, ...(orderKey && { orderKey }) } },
+  );
+};
+
 /**
  * The response stored under this key, or null.
  * @throws Problem `idempotency-key-reused` if the key was used with another body
  */
 export const previousResponse = async (
   db: Db,
-  { owner, key, bodyHash }: IdempotencyKey,
+  { owner, key, bodyHash, writtenHash }: IdempotencyKey,
   now: Date,
 ): Promise<StoredResponse | null> => {
   // This call only looks up the stored response. It runs outside a transaction, so the advisory lock that it
   // takes on the idempotency key is released at once.
   const found = await claimIdempotencyKey(db, owner, key, now);
   if (found.state !== 'answered') return null;
-  if (found.bodyHash !== bodyHash)
-    throw new Problem(
-      'idempotency-key-reused',
-      'This Idempotency-Key was used with a different body in the last 24 hours. Use a new key for a new request.',
-    );
+
+  if (found.bodyHash !== bodyHash && found.bodyHash !== writtenHash?.()) throw keyReused(found.location);
   return { status: found.status, location: found.location, body: found.body };
 };

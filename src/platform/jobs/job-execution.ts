@@ -4,7 +4,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { Log } from '../log.ts';
 import { traced } from '../telemetry.ts';
-import { type JobContext, PermanentJobError, type Queue } from './jobs.ts';
+import { type JobContext, PermanentJobError, type Queue, RetryLaterError } from './jobs.ts';
 
 const errorOutput = (error: unknown): { message: string; name: string } => ({
   name: error instanceof Error ? error.name : 'Error',
@@ -44,6 +44,29 @@ export const allowRetry = async (
       [jobs.map(([id]) => id), jobs.map(([, queue]) => queue)],
     )
     .catch((error: unknown) => log.warn({ err: error }, 'interrupted jobs may have used their last attempt'));
+};
+
+/**
+ * Sets the delay that pg-boss gives a running job when it fails: a fixed one if the handler asked for more than the
+ * back-off, and otherwise the back-off again.
+ */
+const setRetryDelay = async (
+  boss: PgBoss,
+  queue: Queue<object>,
+  job: Job<unknown>,
+  error: unknown,
+): Promise<void> => {
+  const asked = error instanceof RetryLaterError ? Math.ceil(error.afterMs / 1_000) : 0;
+  const shortestBackOff = queue.retryDelaySeconds * 2 ** job.retryCount;
+  const backsOff = asked <= shortestBackOff;
+  if (backsOff && job.retryCount === 0) return;
+
+  const delay = backsOff ? queue.retryDelaySeconds : Math.min(asked, queue.retryDelayMaxSeconds);
+  await boss.getDb().executeSql(
+    `UPDATE pgboss.job SET retry_backoff = $3, retry_delay = $4
+     WHERE name = $1 AND id = $2 AND state = 'active' AND NOT (retry_backoff AND $3)`,
+    [queue.name, job.id, backsOff, delay],
+  );
 };
 
 /** Runs `handler` on the jobs of a queue, at most `concurrency` at a time, and traces, times and logs each one. */
@@ -98,6 +121,9 @@ export const workOn = async <Data extends object>(
         log.info(about, 'job interrupted by shutdown; will retry');
       } else if (givesUp || attempt >= queue.retryLimit) log.error(about, 'job failed');
       else log.warn(about, 'job failed; will retry');
+
+      // If the database is away, the job keeps its delay.
+      if (!givesUp) await setRetryDelay(boss, queue, job, error).catch(() => {});
       return { id, status: givesUp ? 'deadletter' : 'failed', output: errorOutput(error) };
     } finally {
       running.delete(id);

@@ -45,6 +45,20 @@ export class PermanentJobError extends Error {
   }
 }
 
+/**
+ * Thrown by a handler that was asked to wait. The next attempt comes after the back-off or after `afterMs`, whichever is
+ * later, but no later than the queue's longest delay.
+ */
+export class RetryLaterError extends Error {
+  readonly afterMs: number;
+
+  constructor(message: string, afterMs: number) {
+    super(message);
+    this.name = 'RetryLaterError';
+    this.afterMs = afterMs;
+  }
+}
+
 /** `group` names the job's group, if the queue has `maxPerGroup`. */
 export type EnqueueOptions = { afterSeconds?: number; key?: string; group?: string };
 

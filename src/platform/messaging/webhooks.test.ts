@@ -55,6 +55,17 @@ const send = async (to: string, { allowPrivate = true, timeoutMs = 60_000 } = {}
 };
 
 describe('webhook delivery', () => {
+  it('passes on a Retry-After in seconds or as a date, and ignores any other', async () => {
+    const afterMs = (header: string): Promise<unknown> => {
+      answer = { status: 429, headers: { 'retry-after': header } };
+      return send(`${url}/hook`).catch((error) => error.afterMs ?? error.message);
+    };
+
+    expect(await afterMs('20')).toBe(20_000);
+    expect(await afterMs(new Date(Date.now() + 3_600_000).toUTCString())).toBeGreaterThan(3_000_000);
+    expect(await afterMs('soon')).toContain('found 429');
+  });
+
   it('signs a webhook so that a Standard Webhooks receiver can verify it', async () => {
     await send(`${url}/hook`);
     const [call] = received;

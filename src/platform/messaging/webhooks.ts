@@ -6,8 +6,9 @@ import type { WebhookReceiver } from '../connections/definition.ts';
 import { ConnectionError } from '../connections/errors.ts';
 import { openHttpClients } from '../connections/http-client.ts';
 import { isInNetworks } from '../connections/networks.ts';
+import { retryAfterMs } from '../connections/retry-after.ts';
 import { secretValue } from '../connections/secrets.ts';
-import { PermanentJobError } from '../jobs/jobs.ts';
+import { PermanentJobError, RetryLaterError } from '../jobs/jobs.ts';
 
 type SendOptions = {
   /** The areas on whose behalf the message is sent; null for all. Default: none. */
@@ -141,12 +142,13 @@ const openCircuitBreaker = (clock: () => Date) => {
 
 /**
  * Sends signed webhooks (Standard Webhooks: `webhook-id`, `webhook-timestamp`, `webhook-signature`).
- * Redirects are not followed. Any status but 2xx is a failure, and 410 is permanent.
+ * Redirects are not followed. Any status but 2xx is a failure, and 410 is permanent. A failure's
+ * `Retry-After` delays the next attempt.
  * @param timeoutMs for the whole attempt, from the DNS lookup to the response status
  */
 export const openWebhooks = ({
   secret,
-  timeoutMs = 10_000,
+  timeoutMs = 20_000,
   clock,
   ...policy
 }: WebhookPolicy & {
@@ -178,7 +180,7 @@ export const openWebhooks = ({
         // One signature for each secret, so that a receiver can switch at any time during a rotation.
         'webhook-signature': signers.map((signer) => signer.sign(id, now, body)).join(' '),
       };
-      const { status } = await http
+      const { status, headers: responseHeaders } = await http
         .send({ method: 'POST', url, headers, body, timeoutMs, maxBytes: 0 })
         .catch((error: unknown) => {
           breaker.silent(address.origin);
@@ -188,8 +190,11 @@ export const openWebhooks = ({
         });
       breaker.answered(address.origin);
       if (status === 410) throw new PermanentJobError(`webhook ${id}: the receiver answered 410 (gone)`);
-      if (status < 200 || status > 299)
-        throw new Error(`webhook ${id}: expected status 2xx, found ${status}`);
+      if (status >= 200 && status <= 299) return;
+
+      const failure = `webhook ${id}: expected status 2xx, found ${status}`;
+      const afterMs = retryAfterMs(responseHeaders['retry-after'], clock());
+      throw afterMs === undefined ? new Error(failure) : new RetryLaterError(failure, afterMs);
     },
     close: http.close,
   };

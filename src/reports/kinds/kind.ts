@@ -1,4 +1,4 @@
-import type { ParameterName, ReportColumnDescription } from '../contract.ts';
+import type { ParameterName, ReportColumnDescription, ReportParameters } from '../contract.ts';
 
 /**
  * A column of a report kind. `sql` may refer to `o`, the order's row in `ordens_arquivadas`, and `e`, the
@@ -53,4 +53,6 @@ export type ReportKind = {
   /** A list for people: newest first, and in a spreadsheet with Portuguese titles and amounts in reais. */
   readonly isList?: true;
   readonly columns: readonly KindColumn[];
+  /** The same columns with other SQL, if a parameter changes their values. */
+  readonly columnsFor?: (parameters: ReportParameters) => readonly KindColumn[];
 };

@@ -32,6 +32,25 @@ import { parameterRules } from './parameters.ts';
 
 const month = `strftime(o.data_criacao AT TIME ZONE 'America/Sao_Paulo', '%Y-%m')`;
 
+const trendColumns = (statusSql: string): ReportKind['columns'] => [
+  { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
+  area,
+  { ...status, sql: statusSql, onPaper: statusSql },
+  { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
+  {
+    name: 'requisitantes',
+    title: 'Requisitantes',
+    type: 'integer',
+    sql: 'count(DISTINCT o.cliente_requisitante_id)',
+  },
+  {
+    name: 'variacao',
+    title: 'Variação',
+    type: 'integer',
+    sql: `count(*) - lag(count(*)) OVER (PARTITION BY o.area_id, ${statusSql} ORDER BY ${month})`,
+  },
+];
+
 /** All report kinds, in display order. */
 const kinds: readonly ReportKind[] = [
   {
@@ -188,26 +207,10 @@ const kinds: readonly ReportKind[] = [
     title: 'Tendência das ordens',
     about: 'Order counts by month, area and status, with the change from the previous month.',
     audience: 'area',
-    parameters: { areaId: 'optional' },
+    parameters: { areaId: 'optional', statuses: 'optional' },
     isTotals: true,
-    columns: [
-      { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
-      area,
-      { ...status, sql: 'o.status_comum', onPaper: 'o.status_comum' },
-      { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
-      {
-        name: 'requisitantes',
-        title: 'Requisitantes',
-        type: 'integer',
-        sql: 'count(DISTINCT o.cliente_requisitante_id)',
-      },
-      {
-        name: 'variacao',
-        title: 'Variação',
-        type: 'integer',
-        sql: `count(*) - lag(count(*)) OVER (PARTITION BY o.area_id, o.status_comum ORDER BY ${month})`,
-      },
-    ],
+    columns: trendColumns('o.status_comum'),
+    columnsFor: ({ statuses }) => trendColumns(statuses === 'decision' ? 'o.status_ordem' : 'o.status_comum'),
   },
   ordersOverview,
 ];

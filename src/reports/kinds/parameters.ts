@@ -102,6 +102,12 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
   verdict: ofList('Decisão', '`quorum`, `no_quorum` or `undetermined`.'),
   failureReason: ofList('Motivo', "The order's `failureReason`, such as `no_rule`."),
   createdBy: ofList('Criadas por', 'The id of the user or client that placed the order.'),
+  statuses: {
+    title: 'Situações',
+    about:
+      "`archive` (default): desk orders count under the archive's statuses. `decision`: under their `status_ordem`, as in the other reports.",
+    condition: () => ({}),
+  },
 };
 
 /** Returns the condition that one of these clients requested the order or takes part in it. */

@@ -62,7 +62,9 @@ export const produceReport = async (
   const found = findKind(request.kind);
   if (denied !== null || !found)
     throw new ReportDeniedError(denied ?? `unknown report kind: ${request.kind}`);
-  const kind = request.format === 'pdf' ? onPaper(found) : found;
+
+  const chosen = { ...found, columns: found.columnsFor?.(request.parameters) ?? found.columns };
+  const kind = request.format === 'pdf' ? onPaper(chosen) : chosen;
   signal.throwIfAborted();
   const conditions = orderConditions(request, viewer);
   const session = await openDuckDb(deps.limits);

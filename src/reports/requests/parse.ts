@@ -44,6 +44,7 @@ export const reportRequestSchema = z.strictObject({
       q: clientId.trim().min(2).optional(),
       ...stateFilterShape,
       createdBy: id.optional(),
+      statuses: z.enum(['archive', 'decision']).optional(),
     })
     .default({}),
   from: instant.optional().describe('Orders created at or after.'),

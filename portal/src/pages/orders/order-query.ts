@@ -1,7 +1,10 @@
 import type { Query } from '../../api/client.ts';
 import { plainDocument, startOfDay } from '../../format.ts';
 
-type ListQuery = Query<'GET /v1/orders'>;
+type AnyListQuery = Query<'GET /v1/orders'>;
+
+/** A view of the list has at most one state. */
+type ListQuery = Omit<AnyListQuery, 'state'> & { state?: Extract<AnyListQuery['state'], string[]>[number] };
 
 /** The order list's URL parameters: the view and additional filters. */
 export type OrderSearch = {

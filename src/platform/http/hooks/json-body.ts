@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { canonicalJson } from '../../../shared/canonical-json.ts';
 import { readJsonText } from '../../../shared/json-text.ts';
 import { maxViolations, Problem } from '../problem.ts';
 
@@ -18,13 +19,26 @@ export const threadBodyBytes = 65_536;
 export class BodyFromThread<Result> {
   /** The body as `JSON.stringify` writes it. */
   readonly json: string;
+  /** The body as `comparableJson` writes it. */
+  readonly canonical: string;
   readonly result: Result;
 
-  constructor(json: string, result: Result) {
+  constructor({ json, canonical }: { json: string; canonical: string }, result: Result) {
     this.json = json;
+    this.canonical = canonical;
     this.result = result;
   }
 }
+
+/** Returns the same text for bodies with the same JSON value, in any order of members. */
+export const comparableJson = (body: unknown): string => {
+  try {
+    return canonicalJson(body ?? null);
+  } catch {
+    // Such a body, as one with a lone surrogate, has no canonical form. Its validation reports why.
+    return JSON.stringify(body);
+  }
+};
 
 /**
  * Parses a request body strictly. It rejects duplicate members, numbers that lose precision

@@ -1,0 +1,27 @@
+// Query parameters that the lists of orders and of messages share.
+
+import { z } from 'zod';
+import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
+import { type OrderState, orderStates } from '../lifecycle/states.ts';
+import { orderStateSchema } from '../signing/schema.ts';
+
+/** An instant, or a day, which stands for its start in São Paulo. Read it with `instantOf`. */
+export const dayOrInstant = z.union([z.iso.datetime({ offset: true }), z.iso.date()], {
+  error: 'expected a day like 2026-12-31, or an RFC 3339 timestamp',
+});
+
+export const instantOf = (text: string | undefined): Date | undefined =>
+  text === undefined ? undefined : new Date(isLocalDate(text) ? startOfDay(text) : text);
+
+const anyState = `(${orderStates.join('|')})`;
+
+/** One state or several: separated by commas, or as a repeated parameter. Read it with `statesOf`. */
+export const stateList = z.union(
+  [orderStateSchema, z.array(orderStateSchema), z.string().regex(new RegExp(`^${anyState}(,${anyState})+$`))],
+  { error: `expected one or more of ${orderStates.join(', ')}` },
+);
+
+export const statesOf = (list: z.output<typeof stateList> | undefined): OrderState[] | undefined => {
+  const names = typeof list === 'string' ? list.split(',') : list;
+  return names && orderStates.filter((state) => names.includes(state));
+};
