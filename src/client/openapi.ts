@@ -102,6 +102,7 @@ export type Signing = {
     signedOn?: string | null;
     reportedAt?: string;
     onPaper?: boolean;
+    parties?: string[] | null;
     reference: string | null;
     counts: boolean;
     reason:
@@ -854,6 +855,7 @@ export type SignatureReport = {
     signedAt?: string | null;
     signedOn?: string | null;
     reference?: string | null;
+    parties?: string[] | null;
     paper?: string | null;
   }[];
 };
@@ -2428,6 +2430,8 @@ export type MandateInstrument = {
   until?: string;
   registry?: string;
   document?: string;
+  replaces?: string[];
+  replacesRules?: string[];
   delegatedFrom?: string;
   grantedBy?: string[];
   powers?: string[];
@@ -2618,6 +2622,7 @@ export type CompanyMandate = {
     reason: string | null;
     document: string | null;
     isErased: boolean;
+    isCorrection: boolean;
   }[];
   pendingChanges: string[];
   orders: {
@@ -2720,6 +2725,7 @@ export type MandateChangeSummary = {
   status: 'pending' | 'approved' | 'rejected';
   subjects: string[];
   reason: string;
+  isCorrection: boolean;
   author: { id: string; name: string | null };
   owner: { id: string; name: string | null };
   contributors: string[];
@@ -2775,6 +2781,7 @@ export type MandateChange = {
   status: 'pending' | 'approved' | 'rejected';
   subjects: string[];
   reason: string;
+  isCorrection: boolean;
   author: { id: string; name: string | null };
   owner: { id: string; name: string | null };
   contributors: string[];
@@ -2798,6 +2805,19 @@ export type MandateChange = {
       amountCents: number | null;
       signatures: number;
     }[];
+  };
+  correctedOrders: {
+    total: number;
+    items: {
+      orderKey: string;
+      areaId: string;
+      contractId: string | null;
+      requester: string | null;
+      power: string;
+      amountCents: number | null;
+      effect: 'signature_counts' | 'completed' | 'contradiction_lifted' | 'signature_lost' | 'contradicted';
+    }[];
+    isWhole: boolean;
   };
   resubmits: {
     id: string;
@@ -4218,6 +4238,7 @@ export type Api = {
         status: 'pending' | 'approved' | 'rejected';
         subjects: string[];
         reason: string;
+        isCorrection: boolean;
         author: { id: string; name: string | null };
         owner: { id: string; name: string | null };
         contributors: string[];
@@ -4232,6 +4253,7 @@ export type Api = {
   'POST /v1/mandates/changes': {
     body: {
       records: MandateRecords;
+      isCorrection?: boolean;
       basedOn?: Record<string, number>;
       merges?: boolean;
       resubmits?: string;
@@ -4241,7 +4263,12 @@ export type Api = {
     answer: MandateChange;
   };
   'POST /v1/mandates/changes/preview': {
-    body: { records: MandateRecords; basedOn?: Record<string, number>; merges?: boolean };
+    body: {
+      records: MandateRecords;
+      basedOn?: Record<string, number>;
+      merges?: boolean;
+      isCorrection?: boolean;
+    };
     answer: {
       names: Record<string, string>;
       records: MandatePreview[];
@@ -4256,6 +4283,24 @@ export type Api = {
           amountCents: number | null;
           signatures: number;
         }[];
+      };
+      correctedOrders: {
+        total: number;
+        items: {
+          orderKey: string;
+          areaId: string;
+          contractId: string | null;
+          requester: string | null;
+          power: string;
+          amountCents: number | null;
+          effect:
+            | 'signature_counts'
+            | 'completed'
+            | 'contradiction_lifted'
+            | 'signature_lost'
+            | 'contradicted';
+        }[];
+        isWhole: boolean;
       };
     };
   };

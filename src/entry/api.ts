@@ -11,6 +11,7 @@ import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
 import { orderRoutes } from '../orders/http.ts';
 import {
+  correctedOrdersFinder,
   liveOrders,
   openOrdersOf,
   paperRoutes,
@@ -130,6 +131,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       config,
       partners: parts.orders.partners,
       openOrders: openOrdersOf,
+      findCorrectedOrders: correctedOrdersFinder({ ...parts.orders, decisions }),
       keys: parts.keys,
       documentSigner,
     })(app);

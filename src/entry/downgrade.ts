@@ -94,6 +94,31 @@ const addedAfterFourthRelease: Restriction[] = [
 
 const addedAfterFifthRelease: Restriction[] = [
   {
+    what: 'Mandates with an instrument that replaces another or some rules',
+    advice: 'Give what it replaces an until; then remove replaces and replacesRules',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_replacement_or_correction(conteudo)`,
+  },
+  {
+    what: 'Pending corrections, and pending changes with such an instrument',
+    advice: 'Approve or reject them',
+    sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
+      WHERE situacao = 'pending' AND has_replacement_or_correction(registros)`,
+  },
+  {
+    what: 'Open orders with a signature for only some parties, or with one that is older than a correction',
+    advice: 'Complete or withdraw them',
+    sql: `${openOrders} AND EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id
+      AND (a.partes IS NOT NULL OR EXISTS (SELECT FROM evidencias p, versoes_mandato v
+        WHERE p.envelope_id = e.envelope_id AND v.correcao AND v.vigente_desde > a.assinada_em
+          AND strpos(p.corpo, v.chave) > 0)))`,
+  },
+  {
+    what: 'Orders that the upgrade from 0.5.0 put on hold',
+    advice: 'Review or withdraw them',
+    sql: `${openOrders} AND recorded_hold ? 'heldBy'`,
+  },
+  {
     what: 'Pending changes that others than their author wrote or owned',
     advice: 'Approve or reject them',
     sql: "SELECT alteracao_id AS name FROM alteracoes_mandato WHERE situacao = 'pending' AND contributors <> '{}'",

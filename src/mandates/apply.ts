@@ -13,7 +13,7 @@ import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
 import { companyWarnings } from './model/warnings.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
-import { readStoredCatalog, rowOf } from './store/records.ts';
+import { type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
   type Counts,
   commitStaged,
@@ -37,6 +37,7 @@ export type ApplyOptions<Preview> = {
   /** False if a partner system defines the powers and platforms, so that their keys cannot be checked. */
   checksKeys: boolean;
   dryRun?: boolean | undefined;
+  isCorrection?: boolean | undefined;
   /** Hook that can read the incoming records from the staging table `staged`, before anything is stored. */
   preview?: (db: Db) => Promise<Preview>;
   /** Hook that runs under the mandates write lock. It can abort the commit by throwing. */
@@ -138,18 +139,18 @@ export const applyEntries = async <Preview>(
     await putContent({ db: staging.db, store }, sha256, bytes);
   }
   options.signal?.throwIfAborted();
-  const at = clock();
-  const change = {
+  const provenance = (at = clock()): Provenance => ({
     id: newId('chg', at),
     at,
     author: options.author,
     approver: null,
     reason: options.reason ?? null,
     document: support?.sha256 ?? null,
-  };
+    isCorrection: options.isCorrection,
+  });
   return {
     ok: true,
-    counts: await commitStaged(staging.db, change, options.beforeCommit),
+    counts: await commitStaged(staging.db, provenance, options.beforeCommit),
     warnings,
     preview,
   };

@@ -1,12 +1,14 @@
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { addReaderOptions } from '../files/reader-options.ts';
-import type { RegisterCommands } from '../platform/cli/context.ts';
+import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
+import type { FindCorrectedOrders } from './changes/corrected-orders.ts';
 
 const examples = `
 Examples:
   lastro mandates apply aurora.yaml --dry-run    check the file and show what would change
   lastro mandates apply aurora.yaml              store it, effective immediately
+  lastro mandates correct aurora.yaml            correct a typing error, also for past days
   lastro mandates import diretores.xlsx          update representatives from a spreadsheet
   lastro mandates show 11.222.333/0001-81        show the signers and upcoming expirations
   lastro mandates export --out all.yaml          export all records
@@ -23,6 +25,34 @@ const readingOption = (preset: string): Option =>
     .choices(['stored', 'known'])
     .default(preset);
 
+const storing = (mandates: Command, name: string, description: string): Command =>
+  mandates
+    .command(name)
+    .description(description)
+    .option('--dry-run', 'check the file and show what would change, without storing it')
+    .option('--reason <text>', 'reason, recorded with each new version')
+    .option('--document <file>', 'a PDF or image that supports the change')
+    .option(...jsonOption);
+
+/** Adds `lastro mandates correct`. The caller supplies the part that reads orders. */
+export const registerCorrect = (
+  mandates: Command,
+  context: CliContext,
+  findOrders: FindCorrectedOrders,
+): void => {
+  storing(
+    mandates,
+    'correct',
+    "store companies as corrections of typing errors, which hold from their papers' dates",
+  )
+    .argument('<file>', 'the mandates file, or - for standard input')
+    .option('--accept-orders', 'store it even if an earlier signature starts to count')
+    .action(async (file, { acceptOrders = false, ...options }) => {
+      const correction = { findOrders, acceptsOrders: acceptOrders };
+      await (await import('./commands/apply.ts')).applyCommand(context, file, { ...options, correction });
+    });
+};
+
 /** Registers the `lastro mandates` commands. */
 export const register: RegisterCommands = (program, context) => {
   const mandates = program
@@ -33,20 +63,16 @@ export const register: RegisterCommands = (program, context) => {
       if (['show', 'export', 'worklist'].includes(command.name()))
         await (await import('./restore/commands.ts')).warnOfRestore(context);
     });
-  const storing = (name: string, description: string) =>
-    mandates
-      .command(name)
-      .description(description)
-      .option('--dry-run', 'check the file and show what would change, without storing it')
-      .option('--reason <text>', 'reason, recorded with each new version')
-      .option('--document <file>', 'a PDF or image that supports the change')
-      .option(...jsonOption);
-  storing('apply', 'store the records of a YAML or JSON file in one transaction')
+  storing(mandates, 'apply', 'store the records of a YAML or JSON file in one transaction')
     .argument('<file>', 'the mandates file, or - for standard input')
     .action(async (file, options) =>
       (await import('./commands/apply.ts')).applyCommand(context, file, options),
     );
-  const importing = storing('import', 'update representatives from a CSV or XLSX file in one transaction')
+  const importing = storing(
+    mandates,
+    'import',
+    'update representatives from a CSV or XLSX file in one transaction',
+  )
     .argument('<file>', 'one row per person and role, with the columns cnpj, cpf, nome and cargo')
     .option('--replace', 'remove people of the listed companies who are not in the file')
     .option(

@@ -49,6 +49,7 @@ export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> &
   config: Config;
   partners: InForceDeps['partners'];
   openOrders: ChangeDeps['openOrders'];
+  findCorrectedOrders: ChangeDeps['findCorrectedOrders'];
 };
 
 const operation = operationsOf('mandates');

@@ -2,7 +2,9 @@
 
 export { assuming, conditionsOf } from './analysis/conditions.ts';
 export { requireCompany, requireStaff } from './changes/access.ts';
+export type { FindCorrectedOrders } from './changes/corrected-orders.ts';
 export { parseOption } from './commands/options.ts';
+export { openSources } from './commands/sources.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
 export { withPrecedenceByAmount } from './model/papers/by-amount.ts';
@@ -20,7 +22,7 @@ export {
   readProvenance,
 } from './source/citations.ts';
 export { listPowerKeys, readPowersAsKnown } from './source/powers-as-known.ts';
-export { isOnlyFromMandates } from './source/responses.ts';
+export { isOnlyFromMandates, versionsIn } from './source/responses.ts';
 export { usesStoredRecords, withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings, type OpenCeiling } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
@@ -33,7 +35,7 @@ export {
   putContent,
   readContent,
 } from './store/documents.ts';
-export { isOrBranchOfSql, withRepresented } from './store/history.ts';
+export { type Hindsight, isOrBranchOfSql, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';
 export { releaseUndoneDocuments } from './store/undone-documents.ts';
@@ -49,5 +51,5 @@ export {
 } from './uploads.ts';
 export { documentExample } from './view/examples.ts';
 export { mandatesOfPerson } from './view/person-data.ts';
-export { documentSchema, type OpenOrders } from './view/schema.ts';
+export { type CorrectedOrder, documentSchema, type OpenOrders } from './view/schema.ts';
 export { findWarnings } from './view/warnings.ts';

@@ -17,6 +17,7 @@
     unconfirmed_mandates: { erased: chave, plain: tipo hash_sha256 }
     lost_subject_keys: { plain: inner_pad outer_pad }
     mandate_work_items: { plain: list cnpj kind ref }
+    analysed_releases: { plain: release }
     mandate_analyses: { plain: cnpj }
     mandate_drafts: { deleted: name title page content, kept: owner }
     mandate_subscriptions: { deleted: email, kept: client_id subject rights }

@@ -31,6 +31,8 @@ export { checkAuthority } from './authority/authority.ts';
 export { signatureCheckRoutes } from './authority/routes.ts';
 export type { Authority } from './authority/schema.ts';
 export { openOrdersOf } from './changes/affected.ts';
+export { correctedOrdersFinder } from './changes/corrected-orders.ts';
+export type { RehearsalDeps } from './changes/rehearsal.ts';
 export { findUpgradedOrders } from './changes/upgrade.ts';
 export type { OrdersDeps } from './dependencies.ts';
 export {

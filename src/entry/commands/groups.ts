@@ -52,7 +52,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     order: { about: 'place, show, list, sign and withdraw orders', load: () => import('../order/cli.ts') },
     mandates: {
       about: 'manage areas, companies and their signing rules',
-      load: () => import('../../mandates/cli.ts'),
+      load: () => import('./mandates.ts'),
     },
     quorum: {
       about: 'decide, explain, lint and verify quorum cases',

@@ -3,7 +3,6 @@ import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
 const descriptions = {
-  new_reading: 'the upgrade may have changed who signs (see `lastro mandates show`)',
   rule_without_effect: 'a rule has no effect',
   rule_bypassed: 'a general rule bypasses a stricter one',
   attorney_bypasses: 'an attorney signs alone what a prevailing clause restricts',

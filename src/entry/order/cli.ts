@@ -175,21 +175,37 @@ const addSign = (parent: Command, context: CliContext): Command =>
     .argument('<cpf...>', 'the people who signed')
     .option('--at <time>', 'when they signed, in RFC 3339 (default: now)')
     .option('--reference <id>', "the signing platform's id for the signatures")
+    .option(
+      '--for <document>',
+      'the CPF or CNPJ of a party that they signed for; repeatable (default: all)',
+      repeated,
+    )
     .addHelpText('after', '\nExamples:\n  lastro order sign CCB-1 90000000094 90000000175')
-    .action((name: string, people: string[], options: Options & { at?: string; reference?: string }) =>
-      withApi(context, options, async ({ api }) => {
-        const { at: signedAt = new Date().toISOString(), reference } = options;
-        const signatures = people.map((cpf) => ({ document: plainDocument(cpf), signedAt, reference }));
+    .action(
+      (
+        name: string,
+        people: string[],
+        options: Options & { at?: string; reference?: string; for?: string[] },
+      ) =>
+        withApi(context, options, async ({ api }) => {
+          const { at: signedAt = new Date().toISOString(), reference } = options;
+          const parties = options.for?.map(plainDocument);
+          const signatures = people.map((cpf) => ({
+            document: plainDocument(cpf),
+            signedAt,
+            reference,
+            parties,
+          }));
 
-        const path = await pathOf(api, name, options);
-        const order = await api('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
-        await printOrder(context, options, order);
+          const path = await pathOf(api, name, options);
+          const order = await api('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
+          await printOrder(context, options, order);
 
-        const counted = order.signing?.signatures
-          .filter(({ counts }) => counts)
-          .map(({ document }) => document);
-        if (!signatures.every(({ document }) => counted?.includes(document))) process.exitCode = 1;
-      }),
+          const counted = order.signing?.signatures
+            .filter(({ counts }) => counts)
+            .map(({ document }) => document);
+          if (!signatures.every(({ document }) => counted?.includes(document))) process.exitCode = 1;
+        }),
     );
 
 const addWithdraw = (parent: Command, context: CliContext): Command =>

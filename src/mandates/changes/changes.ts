@@ -17,6 +17,12 @@ import { activateKeepingPowers } from '../store/usual-powers.ts';
 import { actorSql, readKeyNames } from '../view/company.ts';
 import type { ChangeSummary, ChangeView, OpenOrders, Preview } from '../view/schema.ts';
 import { mayApproveFromOutside, mayChange, requireOutsider } from './access.ts';
+import {
+  correctedOrdersView,
+  type FindCorrectedOrders,
+  readCorrectedOrders,
+  withOrders,
+} from './corrected-orders.ts';
 import { reapply } from './correction.ts';
 import { differencesOf } from './differences.ts';
 import type { InForceDeps } from './in-force.ts';
@@ -29,6 +35,7 @@ export type ChangeDeps = InForceDeps & {
   checksKeys: boolean;
   /** The open orders in which these companies and people take part. */
   openOrders: (db: Db, principal: Principal, documents: readonly string[]) => Promise<OpenOrders>;
+  findCorrectedOrders: FindCorrectedOrders;
 };
 export type Caller = { principal: Principal; requestId: string };
 
@@ -41,6 +48,7 @@ type Row = Omit<ChangeSummary, 'proposedAt' | 'decidedAt'> & {
 const summaryColumns = `alteracao_id AS id, situacao AS status, motivo AS reason, ${actorSql('autor')} AS author,
   ${actorSql('coalesce(owner, autor)')} AS owner, contributors,
   proposta_em AS "proposedAt", ${actorSql('decidida_por')} AS "decidedBy", decidida_em AS "decidedAt", justificativa AS note, chaves,
+  registros::json->0->'isCorrection' IS NOT NULL AS "isCorrection",
   ARRAY(SELECT r->'content'->>'name' FROM json_array_elements(registros::json) r) AS subjects`;
 
 const summaryOf = ({ chaves: _, proposedAt, decidedAt, ...row }: Row): ChangeSummary => ({
@@ -174,10 +182,15 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
     summary.decidedAt ? new Date(summary.decidedAt) : clock(),
     summary.status !== 'pending',
   );
+  const corrected = await readCorrectedOrders(
+    deps.findCorrectedOrders,
+    summary.status === 'pending' ? records : [],
+  );
 
   return {
     ...summary,
-    digest,
+    digest: withOrders(digest, corrected),
+    correctedOrders: correctedOrdersView(principal, corrected),
     document: await findDocument(db, records, document),
     isOutdated,
     resubmits: await comparedWithRejected(db, records, resubmits),
@@ -349,7 +362,9 @@ export const approveChange = async (
   const { db, clock } = deps;
   // Compare outside the transaction, because it may wait for a partner system. That is safe, since a change's
   // proposed records are immutable.
-  const loosened = await loosenedAreas(deps, (await loadChange(db, principal, id)).records);
+  const { records: proposed } = await loadChange(db, principal, id);
+  const loosened = await loosenedAreas(deps, proposed);
+  const corrected = await readCorrectedOrders(deps.findCorrectedOrders, proposed);
   return transaction(db, async (tx) => {
     const { summary, records, document, ...change } = await loadPending(tx, principal, id);
     await requireSecondPerson(tx, principal, summary.author.id, 'The author of a change cannot approve it.');
@@ -366,7 +381,7 @@ export const approveChange = async (
         'conflict',
         'A record has changed since this change was proposed. Reject it and propose it again.',
       );
-    if (digest !== change.digest)
+    if (digest !== withOrders(change.digest, corrected))
       throw new Problem(
         'conflict',
         'The digest does not match this change. Retrieve the change and send its digest.',
@@ -378,6 +393,7 @@ export const approveChange = async (
       author: summary.author.id,
       approver: principal.subject,
       reason: summary.reason,
+      isCorrection: summary.isCorrection,
       document,
       requestId,
     };

@@ -29,6 +29,7 @@ import { namesOf } from '../view/company.ts';
 import { ruleName } from '../view/ends.ts';
 import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
+import { amendmentFindings } from './amendment-findings.ts';
 import { departuresOf } from './departures.ts';
 import { differencesOf } from './differences.ts';
 import { grantFindings } from './grant-findings.ts';
@@ -43,7 +44,7 @@ import {
 } from './in-force.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
-export type Proposed = Entry & { basedOn: number };
+export type Proposed = Entry & { basedOn: number; isCorrection?: true };
 
 type Item = Record<string, unknown>;
 
@@ -316,6 +317,7 @@ const companyImpact = async (
           message,
         })),
       ...grants,
+      ...(await amendmentFindings({ before, after }, at)),
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,
         code,

@@ -16,6 +16,7 @@ import { rebase } from './rebase.ts';
 export type Proposal = {
   records: Partial<Record<Kind, unknown[]>>;
   basedOn?: Record<string, number> | undefined;
+  isCorrection?: boolean | undefined;
   merges?: boolean | undefined;
 };
 
@@ -31,7 +32,7 @@ export const invalid = (violations: FieldViolation[]): Problem =>
 export const checkProposal = async (
   { db, clock, checksKeys }: { db: Db; clock: () => Date; checksKeys: boolean },
   principal: Principal,
-  { records, basedOn = {}, merges = false }: Proposal,
+  { records, basedOn = {}, merges = false, isCorrection }: Proposal,
 ): Promise<Proposed[]> => {
   const given = kinds.flatMap((kind) =>
     (records[kind] ?? []).map((value, index) => ({ kind, value, index })),
@@ -88,7 +89,13 @@ export const checkProposal = async (
         'conflict',
         `A record is now at version ${version}. Read it again and repeat the edit.`,
       );
-    if (!content || hashOfContent(content) !== hashOfContent(latest.content)) proposed.push(latest);
+    if (content && hashOfContent(content) === hashOfContent(latest.content)) continue;
+
+    if (isCorrection && (entry.kind !== 'companies' || !content))
+      throw invalid([
+        { pointer: '/isCorrection', message: 'allowed only if every changed record is a stored company' },
+      ]);
+    proposed.push({ ...latest, ...(isCorrection && { isCorrection }) });
   }
   return proposed;
 };

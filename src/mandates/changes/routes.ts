@@ -33,6 +33,7 @@ import {
   rejectChange,
   returnedDays,
 } from './changes.ts';
+import { correctedOrdersView, readCorrectedOrders } from './corrected-orders.ts';
 import { addDraftRoutes } from './drafts.ts';
 import { addOwnerRoutes } from './owners.ts';
 import { previewRecords } from './preview.ts';
@@ -50,7 +51,11 @@ const records = { companies: [companyExample] };
  * because it gives better messages.
  */
 const unread = z.partialRecord(z.enum(kinds), z.array(z.unknown()));
-const baseFields = { basedOn: proposalFields.basedOn, merges: proposalFields.merges };
+const baseFields = {
+  basedOn: proposalFields.basedOn,
+  merges: proposalFields.merges,
+  isCorrection: proposalFields.isCorrection,
+};
 const ownCheck = { validatorCompiler: checkedByRoute, bodyLimit: 1_048_576 };
 
 const staffOf = (request: FastifyRequest): Caller => {
@@ -120,9 +125,17 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
                 names: changeSchema.shape.names,
                 records: z.array(previewSchema),
                 openOrders: changeSchema.shape.openOrders,
+                correctedOrders: changeSchema.shape.correctedOrders,
               })
               .meta({
-                examples: [{ names: {}, records: [previewExample], openOrders: changeExample.openOrders }],
+                examples: [
+                  {
+                    names: {},
+                    records: [previewExample],
+                    openOrders: changeExample.openOrders,
+                    correctedOrders: changeExample.correctedOrders,
+                  },
+                ],
               }),
           },
           operationId: 'previewMandateChange',
@@ -144,7 +157,9 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       );
       await auditReads(deps, request, resourcesOf(previews));
       const openOrders = await affectedOrders(deps, principalOf(request), proposed);
-      return { names: await readKeyNames(deps.db), records: previews, openOrders };
+      const corrected = await readCorrectedOrders(deps.findCorrectedOrders, proposed);
+      const correctedOrders = correctedOrdersView(principalOf(request), corrected);
+      return { names: await readKeyNames(deps.db), records: previews, openOrders, correctedOrders };
     },
   );
 };

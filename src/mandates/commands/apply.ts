@@ -16,13 +16,21 @@ import { assumedTexts, readSheet, rowTexts, type Sheet } from '../sheet/sheet.ts
 import { ownsReferenceData } from '../source/sources.ts';
 import { readRecords } from '../store/records.ts';
 import type { Preview } from '../view/schema.ts';
+import { type Correction, correctedOrderText, reviewCorrection } from './correct.ts';
 import { parseOption } from './options.ts';
 import { openSources } from './sources.ts';
 import { previewText } from './text.ts';
 
-export type ApplyCommandOptions = { dryRun?: boolean; reason?: string; document?: string; json?: boolean };
+export type ApplyCommandOptions = {
+  dryRun?: boolean;
+  reason?: string;
+  document?: string;
+  json?: boolean;
+  /** Set if the file corrects typing errors. */
+  correction?: Correction;
+};
 
-/** Runs `lastro mandates apply`. */
+/** Runs `lastro mandates apply` and `lastro mandates correct`. */
 export const applyCommand = (
   context: CliContext,
   file: string,
@@ -121,8 +129,13 @@ const store = async (
     options.reason === undefined ? undefined : parseOption('--reason', text(4_000), options.reason);
   const config = context.config();
   const db = await context.postgres();
-  const { dryRun = false, json, document } = options;
   const retentionDays = await evidenceDaysOf(db);
+  const { dryRun = false, json, document, correction } = options;
+  const review = async (staged: Db) => ({
+    preview: dryRun ? await previewStaged(context, staged) : [],
+    corrected: correction && (await reviewCorrection(staged, correction, dryRun)),
+  });
+
   const result = await withOpened(openConfiguredStore(config), (opened) =>
     applyEntries({ db, store: opened.store, clock: () => new Date() }, entries, {
       ...input,
@@ -131,7 +144,8 @@ const store = async (
       document,
       checksKeys: ownsReferenceData(config),
       dryRun,
-      ...(dryRun && { preview: (staged: Db) => previewStaged(context, staged) }),
+      isCorrection: correction !== undefined,
+      preview: review,
       signal: context.signal,
     }),
   );
@@ -150,13 +164,18 @@ const store = async (
       `nothing was stored: ${errorCount} ${errorCount === 1 ? 'error' : 'errors'}${shown}\n${lines(errors, '').trimEnd()}`,
     );
   }
-  const { counts, warnings, preview = [] } = result;
+  const { counts, warnings } = result;
+  const { preview = [], corrected } = result.preview ?? {};
   await write(context.stderr, lines(warnings, 'warning: '));
   if (retentionDays !== (await evidenceDaysOf(db))) await write(context.stderr, retentionNotice);
   const output = [
     ...(dryRun ? read : []),
     ...preview.map(previewText),
     ...(preview.length === maxPreviews ? [`Only the first ${maxPreviews} changes are shown.`] : []),
+    ...(corrected?.orders.map(correctedOrderText) ?? []),
+    ...(corrected?.isWhole === false
+      ? ['Not every signed order was examined. The worker checks them all.']
+      : []),
     ...Object.entries(counts).map(
       ([kind, { created, changed, unchanged }]) =>
         `${kind}: ${created} new, ${changed} changed, ${unchanged} unchanged`,
@@ -167,7 +186,14 @@ const store = async (
   await writeOutput(
     context,
     json,
-    { dryRun, ...counts, warnings, ...sheet, ...(dryRun && { preview }) },
+    {
+      dryRun,
+      ...counts,
+      warnings,
+      ...sheet,
+      ...(dryRun && { preview }),
+      ...(corrected && { correctedOrders: corrected.orders }),
+    },
     output.join('\n'),
   );
 };

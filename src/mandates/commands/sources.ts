@@ -7,8 +7,8 @@ import { usesStoredRecords, withMandates } from '../source/sources.ts';
 
 /** Opens the stored mandates and partner systems that orders query, for a read-only command. */
 export const openSources = async (
-  context: CliContext,
-): Promise<InForceDeps & { close: () => Promise<void> }> => {
+  context: Pick<CliContext, 'config' | 'postgres'>,
+): Promise<InForceDeps & { partners: ReturnType<typeof withMandates>; close: () => Promise<void> }> => {
   const config = context.config();
   const db = await context.postgres();
   const contract = await contractVersion(config, db);

@@ -1,7 +1,7 @@
 import { parseInput } from '../../quorum/quorum.ts';
 import { roleId } from '../../shared/wording/roles.ts';
 import { centsOf } from './fields.ts';
-import { chainOf, isPowerOfAttorney, termOf } from './instruments.ts';
+import { chainOf, isPowerOfAttorney, startOf, statedStartOf } from './instruments.ts';
 import {
   grantDaysOf,
   isSameGrant,
@@ -16,6 +16,7 @@ import { caseOf, openIds } from './quorum-case.ts';
 import {
   type Company,
   documentOf,
+  type Instrument,
   type Issue,
   type MandateRule,
   type Path,
@@ -56,6 +57,39 @@ export const companyIssues = (company: Company): Issue[] => {
 const checkTerm = ({ from, until }: Pick<Representative, 'from' | 'until'>, refuse: Refuse): void =>
   refuse(from && until && until < from, ['until'], 'expected a day on or after "from"');
 
+const checkReplacements = (company: Company, instrument: Instrument, refuse: Refuse): void => {
+  const { replaces = [], replacesRules = [] } = instrument;
+  if (replaces.length + replacesRules.length === 0) return;
+
+  const start = startOf(instrument);
+  refuse(!start, ['issued'], 'expected "issued" or "from": what is replaced ends the day before');
+  const isNotOlder = (id: string | undefined): boolean => {
+    const [other] = chainOf(company, id);
+    return Boolean(other && start && (startOf(other) ?? '') >= start);
+  };
+  const unknown = (list: string): string =>
+    `expected the id of one of the company's "${list}"; keep the replaced one in that list`;
+
+  for (const [index, id] of replaces.entries()) {
+    const path = ['replaces', index];
+    const isAbove = chainOf(company, instrument.delegatedFrom).some((other) => other.id === id);
+    refuse(chainOf(company, id).length === 0, path, unknown('instruments'));
+    refuse(isNotOlder(id), path, 'expected an instrument that starts before this one');
+    refuse(isAbove, path, 'an instrument cannot replace one that it is delegated from');
+  }
+
+  for (const [index, id] of replacesRules.entries()) {
+    const path = ['replacesRules', index];
+    const rule = company.rules?.find((other) => other.id === id);
+    refuse(!rule, path, unknown('rules'));
+    refuse(
+      isNotOlder(rule?.instrument),
+      path,
+      'expected a rule of an instrument that starts before this one',
+    );
+  }
+};
+
 const checkInstruments = (company: Company, refuse: Refuse): void => {
   const { instruments = [] } = company;
   const isUnknown = (id: string | undefined): boolean =>
@@ -65,6 +99,7 @@ const checkInstruments = (company: Company, refuse: Refuse): void => {
     const { id, delegatedFrom } = instrument;
     const refuseIt = within(refuse, 'instruments', index);
     checkTerm(instrument, refuseIt);
+    checkReplacements(company, instrument, refuseIt);
     for (const field of ['powers', 'upTo', 'grantedBy'] as const)
       refuseIt(
         instrument[field] && !isPowerOfAttorney(instrument),
@@ -128,7 +163,7 @@ const checkRepresentative = (
     entry.from ||
     until ||
     reservationsOf(entry).length > 0 ||
-    own.some((other) => termOf(company, other).from !== termOf(company, entry).from);
+    own.some((other) => statedStartOf(company, other) !== statedStartOf(company, entry));
   refuse(
     mandatory.has(documentOf(entry)) &&
       (delegatedBy || afterTerm === 'unconfirmed' || (own.length > 1 && isRestricted())),

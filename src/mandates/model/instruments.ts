@@ -1,4 +1,5 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { startOfDay } from '../../shared/local-days.ts';
 import type { Company, Instrument, Representative } from './schema.ts';
 
 /** The dates of a representative, rule, approval or instrument. */
@@ -34,14 +35,76 @@ const narrowed = (term: Term, limit: Term): Term => {
   };
 };
 
+/** An instrument's first day. */
+export const startOf = ({ from, issued }: Pick<Instrument, 'from' | 'issued'>): string | undefined =>
+  from ?? issued;
+
+/** The last days that replacements give, by the id of the instrument or rule that is replaced. */
+type LastDays = Record<'replaces' | 'replacesRules', Map<string, string[]>>;
+
+const lastDayIndexes = new WeakMap<readonly Instrument[], LastDays>();
+
+/** An instrument that was never in force replaces nothing. */
+const lastDaysIn = (instruments: readonly Instrument[]): LastDays => {
+  const known = lastDayIndexes.get(instruments);
+  if (known) return known;
+
+  const index: LastDays = { replaces: new Map(), replacesRules: new Map() };
+  for (const instrument of instruments) {
+    const { until = '9', revokedAt, replaces, replacesRules } = instrument;
+    const start = (replaces ?? replacesRules) && startOf(instrument);
+    if (!start || until < start) continue;
+    if (revokedAt && Date.parse(revokedAt) <= Date.parse(startOfDay(start))) continue;
+
+    for (const field of ['replaces', 'replacesRules'] as const)
+      for (const id of instrument[field] ?? [])
+        index[field].set(id, [...(index[field].get(id) ?? []), addDays(start, -1)]);
+  }
+
+  lastDayIndexes.set(instruments, index);
+  return index;
+};
+
+/** A representative, rule or approval. Only a rule has an `id`. */
+export type Dated = Term & Pick<Representative, 'instrument'> & { id?: string | undefined };
+
+/** Returns an entry's last day before another instrument replaces it or its instrument, if one does. */
+export const replacedAfter = (company: WithInstruments, entry: Dated): string | undefined => {
+  if (!company.instruments) return undefined;
+
+  const { replaces, replacesRules } = lastDaysIn(company.instruments);
+  const chain = chainOf(company, entry.instrument);
+  // A rule of a later instrument may reuse the id of a replaced one.
+  const start = (chain[0] && startOf(chain[0])) ?? '';
+  const own = replacesRules.get(entry.id ?? '')?.filter((lastDay) => start <= lastDay) ?? [];
+  return earliest(...chain.flatMap(({ id }) => replaces.get(id) ?? []), ...own);
+};
+
+/** The latest `from` of an entry and its instruments, whatever their `issued`. */
+export const statedStartOf = (company: WithInstruments, entry: Dated): string | undefined =>
+  [entry, ...chainOf(company, entry.instrument)]
+    .flatMap(({ from }) => from ?? [])
+    .sort()
+    .at(-1);
+
 /**
- * Returns the effective term of a representative, rule or approval: its own dates, narrowed by its instrument and by
- * those that the instrument is delegated from. `grantTermOf` also follows `delegatedBy`.
+ * Returns the effective term of a representative, rule or approval: its own dates, narrowed by its instrument, by
+ * those that the instrument is delegated from, and by whatever replaces them. `grantTermOf` also follows `delegatedBy`.
+ * The term may be empty.
  */
-export const termOf = (company: WithInstruments, entry: Term & Pick<Representative, 'instrument'>): Term => {
+export const termOf = (company: WithInstruments, entry: Dated): Term => {
   const { from, until, afterTerm, afterTermUntil, revokedAt } = entry;
-  const own: Term = { from, until, afterTerm, afterTermUntil, revokedAt };
-  return chainOf(company, entry.instrument).reduce(narrowed, own);
+  const chain = chainOf(company, entry.instrument);
+  const limits: Term[] = chain.map((paper) =>
+    isPowerOfAttorney(paper) ? { ...paper, from: startOf(paper) } : paper,
+  );
+  const lastDay = replacedAfter(company, entry);
+  if (lastDay) limits.push({ until: lastDay });
+  const term = limits.reduce(narrowed, { from, until, afterTerm, afterTermUntil, revokedAt });
+
+  // By-laws can restate a term that ended before they were issued, such as that of a director who stays in office.
+  const issued = chain[0]?.issued;
+  return term.from === undefined && issued && issued <= (until ?? '9') ? { ...term, from: issued } : term;
 };
 
 export const addDays = (day: string, days: number): string =>

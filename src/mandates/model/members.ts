@@ -194,8 +194,8 @@ export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
 
 /**
  * Returns a mandatory signer's term of office as a restriction on the person, because the quorum engine
- * ignores their group memberships. If they have several entries, all start on the same day, and the latest
- * end applies.
+ * ignores their group memberships. If they have several entries, the one that ends last applies, together
+ * with those that lead up to it without a gap.
  */
 export const termAsReservation = (company: Company, entry: Representative): Reservation[] => {
   const own = (company.people ?? []).filter((other) => documentOf(other) === documentOf(entry));
@@ -203,7 +203,11 @@ export const termAsReservation = (company: Company, entry: Representative): Rese
   const validity = own
     .map((one) => grantTermOf(company, one))
     .map((term) => validityOf(term.afterTerm === 'stays' ? { ...term, until: term.afterTermUntil } : term))
-    .reduce((one, other) => (spanOf(other).end > spanOf(one).end ? other : one));
+    .sort((one, other) => (spanOf(one).end > spanOf(other).end ? -1 : 1))
+    .reduce((joined, earlier) => {
+      const [span, { start }] = [spanOf(earlier), spanOf(joined)];
+      return span.start < start && span.end >= start ? { from: earlier.from, to: joined.to } : joined;
+    });
   if (own.every((one) => isNeverInForce(company, one))) return [{ kind: 'suspended' }];
   return validity.from === null && validity.to === null ? [] : [{ kind: 'validity', ...validity }];
 };

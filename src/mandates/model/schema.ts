@@ -32,10 +32,19 @@ const instrumentSchema = z
     id: key,
     kind: z.enum(['contrato_social', 'estatuto', 'ata', 'procuracao', 'substabelecimento', 'outro']),
     title: name.optional(),
-    issued: day.optional().describe('The date on the document. It does not limit the term.'),
+    issued: day.optional().describe('The date on the document. It is the first day if there is no `from`.'),
     ...term,
     registry: text(500).optional().describe('Where it is registered, such as "JUCESP 123.456/25-1".'),
     document,
+    replaces: keys
+      .optional()
+      .describe('The `id`s of the instruments that end the day before this one starts.'),
+    replacesRules: z
+      .array(text(100))
+      .min(1)
+      .max(200)
+      .optional()
+      .describe('In a partial amendment: the `id`s of the rules that end the day before it starts.'),
     delegatedFrom: key.optional().describe('The `id` of the instrument that it is delegated from.'),
     grantedBy: z
       .array(cpfOrCnpj)

@@ -35,3 +35,16 @@ export const recordedResponse = <T>(
   recorded && isFromMandates(recorded)
     ? { ...recorded, partner, value: JSON.parse(recorded.raw).value as T, fromCache: false }
     : undefined;
+
+const versionsPattern = /^\{"source":"mandates","versions":(\{[^}]*\})/;
+
+/** Returns the lowest version of each company's record that these responses were built from, by CNPJ. */
+export const versionsIn = (responses: readonly { raw: string }[]): Record<string, number> => {
+  const lowest: Record<string, number> = {};
+  for (const { raw } of responses) {
+    const versions: Record<string, number> = JSON.parse(versionsPattern.exec(raw)?.[1] ?? '{}');
+    for (const [cnpj, version] of Object.entries(versions))
+      lowest[cnpj] = Math.min(version, lowest[cnpj] ?? version);
+  }
+  return lowest;
+};

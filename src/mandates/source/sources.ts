@@ -19,6 +19,7 @@ import {
 import { approvalsOf } from '../model/compile.ts';
 import { catalogKinds, enabledPowers, overlaid, referenceDataOf } from '../model/reference-data.ts';
 import { readStoredAnswers, readStoredAnswersAsOf } from '../store/answers.ts';
+import type { Hindsight } from '../store/history.ts';
 import { readOwnOrHeadOffice, readRecord } from '../store/records.ts';
 import { completed, completedPeople } from './completed.ts';
 import { readCivilRecords, readContacts } from './people.ts';
@@ -34,7 +35,7 @@ import {
 } from './stored-partners.ts';
 
 export type SourcesDeps = NotificationDeps &
-  Pick<SourceDeps, 'asOf' | 'powersAsOf' | 'ignoresCorrections'> & {
+  Pick<SourceDeps, 'asOf' | 'powersAsOf' | 'ignoresCorrections' | 'hindsight'> & {
     config: Pick<Config, 'MANDATES_SERVE' | 'MANDATES_FIRST' | 'MANDATES_ADD_APPROVALS' | 'SMTP_URL'> &
       Partial<Pick<Config, 'NOTIFY_PARTNER_OF_HOLDS'>>;
   };
@@ -75,8 +76,8 @@ export const withMandates = (
 ): OpenPartners &
   ApprovalSource & {
     notifiesOfHolds: (areaId: string) => Promise<boolean>;
-    asOf: (at: Date, powersAt?: Date) => Partners;
-    asStoredAt: (at: Date) => Partners;
+    asOf: (at: Date | undefined, powersAt?: Date, hindsight?: Hindsight) => Partners;
+    asStoredAt: (at: Date, hindsight?: Hindsight) => Partners;
   } => {
   const { MANDATES_SERVE: served = external ? [] : partnerNames, MANDATES_FIRST: isFirst } = deps.config;
   const unserved = external ? [] : partnerNames.filter((partner) => !served.includes(partner));
@@ -112,8 +113,9 @@ export const withMandates = (
       (isFirst === true && (await mailsFor(deps, areaId))),
     storesPeople: !external || served.includes('people') || isFirst,
     // Only stored mandates are read as of the past instant. Partner systems still return current data.
-    asOf: (asOf, powersAsOf) => withMandates({ ...deps, asOf, powersAsOf }, external),
-    asStoredAt: (asOf) => withMandates({ ...deps, asOf, ignoresCorrections: true }, external),
+    asOf: (asOf, powersAsOf, hindsight) => withMandates({ ...deps, asOf, powersAsOf, hindsight }, external),
+    asStoredAt: (asOf, hindsight) =>
+      withMandates({ ...deps, asOf, hindsight, ignoresCorrections: true }, external),
     states: () => external?.states() ?? closed,
     close: async () => external?.close(),
   };
@@ -297,14 +299,14 @@ const notifications = (
 });
 
 const storedApprovals = async (
-  { db, clock, config, asOf }: SourcesDeps,
+  { db, clock, config, asOf, hindsight }: SourcesDeps,
   parties: readonly string[],
 ): Promise<PartnerResult<Record<string, Approval[]>>> => {
   const at = clock();
   const found = await Promise.all(
     parties.map(async (party): Promise<[string, Approval[]]> => {
       const company = config.MANDATES_ADD_APPROVALS
-        ? await readOwnOrHeadOffice(party, (cnpj) => readRecord(db, 'companies', cnpj, asOf))
+        ? await readOwnOrHeadOffice(party, (cnpj) => readRecord(db, 'companies', cnpj, asOf, hindsight))
         : null;
       const added = company ? approvalsOf(company.content, { version: company.version, prefix: '' }) : [];
       const kept = await (asOf

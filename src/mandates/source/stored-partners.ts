@@ -13,6 +13,7 @@ import type { Versioned } from '../model/holdings.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
+import type { Hindsight } from '../store/history.ts';
 import {
   readHoldings,
   readOwnOrHeadOffice,
@@ -34,6 +35,7 @@ export type SourceDeps = {
   powersAsOf?: Date | undefined;
   /** Reads powers from the versions stored at `asOf`, without the dates that later versions give. */
   ignoresCorrections?: boolean;
+  hindsight?: Hindsight | undefined;
 };
 
 /**
@@ -79,13 +81,17 @@ export const storedReferenceData = async ({ db, clock }: SourceDeps): Promise<Pa
   responseOf('domains', referenceDataOf(withBuiltIn(await readCatalog(db))), clock());
 
 const readCompany = async (
-  { db, asOf, powersAsOf, ignoresCorrections }: SourceDeps,
+  { db, asOf, powersAsOf, ignoresCorrections, hindsight }: SourceDeps,
   cnpj: string,
 ): Promise<Versioned | null> => {
-  if (powersAsOf) return readCompanyAsKnown(db, cnpj, powersAsOf, { undated: 'assumed' });
+  if (powersAsOf) return readCompanyAsKnown(db, cnpj, powersAsOf, { ...hindsight, undated: 'assumed' });
 
-  const stored = asOf && ignoresCorrections ? await readVersionAt(db, cnpj, asOf) : null;
-  return stored ?? readRecord(db, 'companies', cnpj, asOf);
+  const proposed = asOf ? undefined : hindsight?.proposed?.get(cnpj);
+  if (proposed) return { content: proposed, version: 0 };
+
+  const seen = hindsight?.seenVersions?.[cnpj];
+  const stored = asOf && ignoresCorrections ? await readVersionAt(db, cnpj, asOf, seen) : null;
+  return stored ?? readRecord(db, 'companies', cnpj, asOf, hindsight);
 };
 
 /** A company's powers; null if it is not stored. */
@@ -114,10 +120,12 @@ export const storedPowers = async (
  * unless the mandate denies it. `isStored` is false if there is no mandate.
  */
 export const storedOperators = async (
-  { db, clock, asOf }: SourceDeps,
+  { db, clock, asOf, hindsight }: SourceDeps,
   { company, documents }: { company: string; documents: readonly string[] },
 ): Promise<{ isStored: boolean; answer: PartnerResult<RegistryOperator[]> }> => {
-  const own = await readOwnOrHeadOffice(company, (cnpj) => readRecord(db, 'companies', cnpj, asOf));
+  const own = await readOwnOrHeadOffice(company, (cnpj) =>
+    readRecord(db, 'companies', cnpj, asOf, hindsight),
+  );
   const operators = documents.map((document) => ({
     document,
     active: true,

@@ -11,11 +11,11 @@ import {
   rowActWords,
   sentence,
 } from '../../shared/wording/mandates.ts';
-import { chainOf } from '../model/instruments.ts';
+
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
 import type { Moment, Records } from '../view/reading.ts';
-import type { CompanyView, EntryState } from '../view/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
 import { cnpjWords } from '../view/words.ts';
 import {
   approvalScopeWords,
@@ -80,28 +80,16 @@ const citationOf = (
   return sentence([source, text && `“${text}”`], ': ') || 'Não informado';
 };
 
-/**
- * Describes the status of each representative, rule and approval in words, or gives null if it had not yet
- * taken effect. For a day before the first stored version, one without a start date is reported as unproven
- * if its instrument was issued after that day.
- */
-const termsOf = (company: Company, { moment, records }: Input) => {
+/** Describes the status of each entry and instrument in words, or gives null if it had not yet taken effect. */
+const termsOf = (company: Company, { moment }: Input) => {
   const states = statesOf(company, moment.at);
-  const day = dayInBrazil(moment.at);
-  const wordsOf = (state: EntryState, instrument: string | undefined): string | null => {
-    if (state.state === 'not_started') return null;
-    const isLater = (chainOf(company, instrument)[0]?.issued ?? '') > day;
-    return records.isBeforeRecord && state.state === 'in_force' && !state.from && isLater
-      ? 'Não comprovado: o instrumento é posterior a esta data'
-      : termWords(state);
-  };
-  const of = (list: 'people' | 'rules' | 'approvals') =>
-    states[list].map((state, index) => wordsOf(state, company[list]?.[index]?.instrument));
+  const of = (list: keyof typeof states) =>
+    states[list].map((state) => (state.state === 'not_started' ? null : termWords(state)));
   return {
     people: of('people'),
     rules: of('rules'),
     approvals: of('approvals'),
-    instruments: states.instruments.map((state, index) => wordsOf(state, company.instruments?.[index]?.id)),
+    instruments: of('instruments'),
   };
 };
 

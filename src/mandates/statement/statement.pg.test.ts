@@ -203,8 +203,8 @@ describe('a statement of powers', () => {
       const states = async (day: string) =>
         (await pagesOf((await download(`day=${day}`, staff, company.cnpj)).file))
           .join(' ')
-          .match(/Em vigor|Não comprovado/g);
-      expect(await states(inDays(-31))).toEqual(Array(3).fill('Não comprovado'));
+          .match(/Em vigor/g);
+      expect(await states(inDays(-31))).toBeNull();
       expect(await states(inDays(-30))).toEqual(Array(3).fill('Em vigor'));
     },
   );

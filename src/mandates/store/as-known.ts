@@ -1,43 +1,43 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { Versioned } from '../model/holdings.ts';
-import { chainOf, termOf } from '../model/instruments.ts';
-import { issuedOn } from '../model/papers/attorneys.ts';
-import type { Company, Representative } from '../model/schema.ts';
-import { readRecordAsOf } from './history.ts';
+import { type Dated, statedStartOf, termOf } from '../model/instruments.ts';
+import type { Company } from '../model/schema.ts';
+import { withCorrections } from './corrections.ts';
+import { type Hindsight, readVersionsSince } from './history.ts';
 import { companyAsKnown } from './known-at.ts';
-import { readVersionAt } from './records.ts';
 
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
 
 /**
- * Estimates a company's record for a day before its first stored version, from that version's entries that
- * have no start date. Rules and refused approvals are assumed to have been in force; granted approvals are
- * not. A representative is marked uncertain unless their instrument was already issued. Omitting such a
- * representative would lower the number of signers that `all` and `majority` require.
+ * Estimates a company's record for a day before its first stored version, from that version's entries without `from`.
+ * Those whose instrument has `issued` start then. Of the others, rules and refused approvals are assumed to have been
+ * in force, granted approvals are not, and a representative is uncertain: omitting one would lower the number of
+ * signers that `all` and `majority` require.
  */
-export const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
-  const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;
-  const isUndated = (entry: Pick<Representative, 'from' | 'instrument'>): boolean =>
-    termOf(first, entry).from === undefined;
-  const wasIssued = ({ instrument }: Representative): boolean =>
-    (chainOf(first, instrument)[0]?.issued ?? '9') <= day;
+export const undatedPart = (first: Company, assumesAll: boolean): Company => {
+  const { instruments = [], people = [], rules = [], approvals = [], ...company } = first;
+  const lacksFrom = (entry: Dated): boolean => statedStartOf(first, entry) === undefined;
+  const isIssued = ({ instrument }: Dated): boolean => termOf(first, { instrument }).from !== undefined;
+
   return {
     ...company,
+    instruments: instruments.filter(
+      ({ id }) => lacksFrom({ instrument: id }) && isIssued({ instrument: id }),
+    ),
     people: people
-      .filter((entry) => isUndated(entry) && (assumesAll || (issuedOn(first, entry) ?? day) <= day))
+      .filter(lacksFrom)
       .map((entry) =>
-        assumesAll || wasIssued(entry)
+        assumesAll || isIssued(entry)
           ? entry
           : { ...entry, reservations: [...(entry.reservations ?? []), startUnknown] },
       ),
-    rules: rules.filter(isUndated),
-    approvals: approvals.filter((approval) => isUndated(approval) && approval.holds === false),
+    rules: rules.filter(lacksFrom),
+    approvals: approvals.filter((entry) => lacksFrom(entry) && (isIssued(entry) || entry.holds === false)),
   };
 };
 
 /**
- * Returns a company's record as it applied at an instant, taking later corrections into account ("Past days"
+ * Returns a company's record as it applied at an instant, taking later versions into account ("Past days"
  * in `docs/desk/statements.md`). Unlike `readRecord`, it also answers for an instant before the oldest stored
  * version, and then sets `isBeforeRecord`. Null if the company is not stored.
  * @param undated how a representative without a start date counts before the oldest version
@@ -46,23 +46,15 @@ export const readCompanyAsKnown = async (
   db: Db,
   cnpj: string,
   at: Date,
-  { undated = 'uncertain' }: { undated?: 'uncertain' | 'assumed' } = {},
+  { undated = 'uncertain', ...hindsight }: Hindsight & { undated?: 'uncertain' | 'assumed' } = {},
 ): Promise<(Versioned & { isBeforeRecord: boolean }) | null> => {
-  if (await readVersionAt(db, cnpj, at)) {
-    const known = await readRecordAsOf(db, { kind: 'companies', key: cnpj, at });
-    return known && { ...known, isBeforeRecord: false };
-  }
-  const { rows } = await db.query<Versioned>(
-    `SELECT versao AS version, conteudo::json AS content FROM versoes_mandato
-     WHERE tipo = 'companies' AND chave = $1 ORDER BY versao`,
-    [cnpj],
-  );
-  const [first] = rows;
-  if (!first) return null;
-  const versions = rows.map(({ content }) => content);
-  const content = companyAsKnown(
-    undatedPart(first.content, dayInBrazil(at), undated === 'assumed'),
-    versions,
-  );
-  return { version: first.version, content, isBeforeRecord: true };
+  const rows = await readVersionsSince(db, { kind: 'companies', key: cnpj, at }, hindsight);
+  const [first, ...later] = withCorrections(rows);
+  if (!rows[0] || !first) return null;
+
+  const { version, isLater: isBeforeRecord } = rows[0];
+  const content = isBeforeRecord
+    ? companyAsKnown(undatedPart(first, undated === 'assumed'), [first, ...later])
+    : companyAsKnown(first, later);
+  return { version, content, isBeforeRecord };
 };

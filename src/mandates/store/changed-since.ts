@@ -1,14 +1,13 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
-import type { Term } from '../model/instruments.ts';
-import type { Company } from '../model/schema.ts';
+import { chainOf, type Dated, startOf, termOf } from '../model/instruments.ts';
+import type { Company, Instrument } from '../model/schema.ts';
 import { undatedPart } from './as-known.ts';
+import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
 
-type CompanyVersion = { content: Company; storedAt: number };
-
-type Entry = Term & { instrument?: string | undefined };
+type StoredVersion = CompanyVersion & { storedAt: number };
 
 /** The work grows with the square of the versions. For a company with more, its whole past is taken as changed. */
 const maxVersions = 60;
@@ -16,11 +15,11 @@ const maxVersions = 60;
 const instantOf = (date: string | undefined, absent: number): number =>
   date === undefined ? absent : Date.parse(isLocalDate(date) ? startOfDay(date) : date);
 
-const undatedText = ({ from, until, afterTerm, afterTermUntil, revokedAt, ...rest }: Entry): string =>
+const undatedText = ({ from, until, afterTerm, afterTermUntil, revokedAt, ...rest }: Dated): string =>
   canonicalJson(rest);
 
 /** The earliest instant that two datings of one entry can treat differently. */
-const firstRedated = (one: Entry, other: Entry): number => {
+const firstRedated = (one: Dated, other: Dated): number => {
   const earlier = (field: 'from' | 'until' | 'revokedAt', absent: number): number =>
     Math.min(instantOf(one[field], absent), instantOf(other[field], absent));
   const staysAlike = one.afterTerm === other.afterTerm && one.afterTermUntil === other.afterTermUntil;
@@ -35,17 +34,17 @@ const firstRedated = (one: Entry, other: Entry): number => {
 };
 
 const firstDifferenceIn = (
-  before: readonly Entry[],
-  after: readonly Entry[],
-  startOf: (entry: Entry) => number,
+  before: readonly Dated[],
+  after: readonly Dated[],
+  firstInstant: (entry: Dated) => number,
 ): number => {
   const [old, now] = [Map.groupBy(before, undatedText), Map.groupBy(after, undatedText)];
 
   const instants = [...new Set([...old.keys(), ...now.keys()])].flatMap((text) => {
     const [ones = [], others = []] = [old.get(text), now.get(text)];
     return [
-      ...ones.map((one, index) => (others[index] ? firstRedated(one, others[index]) : startOf(one))),
-      ...others.slice(ones.length).map(startOf),
+      ...ones.map((one, index) => (others[index] ? firstRedated(one, others[index]) : firstInstant(one))),
+      ...others.slice(ones.length).map(firstInstant),
     ];
   });
   return Math.min(...instants);
@@ -54,15 +53,22 @@ const firstDifferenceIn = (
 /** A lower bound for the first instant at which two readings of a company give different powers. */
 const firstDifference = (before: Company, after: Company): number => {
   const [known = [], instruments = []] = [before.instruments, after.instruments];
-  const startOf = ({ from, instrument }: Entry): number =>
-    instantOf(from ?? instruments.find(({ id }) => id === instrument)?.from, -Infinity);
-  // A new instrument matters only through the entries that cite it.
-  const kept = instruments.filter(({ id }) => known.some((one) => one.id === id));
+  const firstInstant = (entry: Dated): number =>
+    Math.min(
+      ...[before, after]
+        .filter((company) => chainOf(company, entry.instrument).length > 0 || entry.instrument === undefined)
+        .map((company) => instantOf(termOf(company, entry).from, -Infinity)),
+    );
+
+  // A new instrument matters only through the entries that cite it, and from its start for what it replaces.
+  const isKept = ({ id }: Instrument): boolean => known.some((old) => old.id === id);
+  const replacing = instruments.filter((paper) => !isKept(paper) && (paper.replaces ?? paper.replacesRules));
 
   return Math.min(
-    firstDifferenceIn(known, kept, () => -Infinity),
+    firstDifferenceIn(known, instruments.filter(isKept), () => -Infinity),
+    ...replacing.map((paper) => instantOf(startOf(paper), -Infinity)),
     ...(['people', 'rules', 'approvals'] as const).map((list) =>
-      firstDifferenceIn(before[list] ?? [], after[list] ?? [], startOf),
+      firstDifferenceIn(before[list] ?? [], after[list] ?? [], firstInstant),
     ),
   );
 };
@@ -72,18 +78,23 @@ const textWithoutContacts = ({ people = [], ...company }: Company): string =>
 
 /**
  * Returns the earliest instant, in milliseconds, at which the last of a company's versions can change a power. That is
- * when it was stored, unless its dates correct the past. The result may be too early, but never too late.
+ * when it was stored, unless it is a correction or its dates change the past.
+ * The result may be too early, but never too late.
  * @param stored oldest first
  */
-export const companyChangedSince = (stored: readonly CompanyVersion[]): number => {
-  const [oldest, previous, last] = [stored[0], stored.at(-2), stored.at(-1)];
-  if (!oldest || !previous || !last) return -Infinity;
+export const companyChangedSince = (stored: readonly StoredVersion[]): number => {
+  const [previous, last] = [stored.at(-2), stored.at(-1)];
+  if (!previous || !last) return -Infinity;
   if (textWithoutContacts(previous.content) === textWithoutContacts(last.content)) return last.storedAt;
-  if (stored.length > maxVersions) return -Infinity;
+  if (stored.length > maxVersions || last.isCorrection) return -Infinity;
 
   // A signature on paper can precede the oldest version.
-  const versions = [{ content: undatedPart(oldest.content, '', true), storedAt: -Infinity }, ...stored];
-  const contents = versions.map(({ content }) => content);
+  const corrected = withCorrections(stored);
+  const contents = [undatedPart(corrected[0] as Company, true), ...corrected];
+  const versions = contents.map((content, index) => ({
+    content,
+    storedAt: stored[index - 1]?.storedAt ?? -Infinity,
+  }));
 
   const instants = versions.slice(0, -1).map(({ content, storedAt }, index) => {
     // Repeating the previous version puts both readings in the same normal form.
@@ -92,8 +103,8 @@ export const companyChangedSince = (stored: readonly CompanyVersion[]): number =
     const after = companyAsKnown(content, contents.slice(index + 1));
 
     // The oldest version also stands for those that retention has removed.
-    const first = Math.max(firstDifference(before, after), content === oldest.content ? -Infinity : storedAt);
-    return first < (versions[index + 1] as CompanyVersion).storedAt ? first : Infinity;
+    const first = Math.max(firstDifference(before, after), index === 1 ? -Infinity : storedAt);
+    return first < (versions[index + 1] as StoredVersion).storedAt ? first : Infinity;
   });
   return Math.min(last.storedAt, ...instants);
 };
@@ -101,8 +112,9 @@ export const companyChangedSince = (stored: readonly CompanyVersion[]): number =
 /** Returns the earliest instant at which a version of a stored company or person can change a power. */
 export const readChangedSince = async (db: Db, document: string, version: number): Promise<Date> => {
   const isCompany = document.length === 14;
-  const { rows } = await db.query<CompanyVersion>(
-    `SELECT conteudo::json AS content, floor(extract(epoch FROM vigente_desde) * 1000)::float8 AS "storedAt"
+  const { rows } = await db.query<StoredVersion>(
+    `SELECT conteudo::json AS content, correcao AS "isCorrection",
+       floor(extract(epoch FROM vigente_desde) * 1000)::float8 AS "storedAt"
      FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND versao <= $3 ORDER BY versao DESC LIMIT ${maxVersions + 1}`,
     [isCompany ? 'companies' : 'people', document, version],
   );

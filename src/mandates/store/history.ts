@@ -1,6 +1,47 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Company, Content, Kind } from '../model/schema.ts';
+import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
+
+/** What a reader of the past knows besides the stored versions. Both are by CNPJ. */
+export type Hindsight = {
+  /**
+   * The version that was read at or after the instant. A later one was not committed yet, whatever its date says, so
+   * it was not in force.
+   */
+  seenVersions?: Readonly<Record<string, number>> | undefined;
+  /** Corrections that are not stored yet, to see what they would do. */
+  proposed?: ReadonlyMap<string, Company> | undefined;
+};
+
+type Asked<K extends Kind> = { kind: K; key: string; at: Date };
+type Version<K extends Kind> = {
+  version: number;
+  content: Content<K>;
+  isCorrection: boolean;
+  isLater: boolean;
+};
+
+/** Returns the version of a record that was in force at an instant, if any, and all later ones. */
+export const readVersionsSince = async <K extends Kind>(
+  db: Db,
+  { kind, key, at }: Asked<K>,
+  { seenVersions, proposed }: Hindsight = {},
+): Promise<Version<K>[]> => {
+  const { rows } = await db.query<Version<K>>(
+    `SELECT versao AS version, conteudo::json AS content, correcao AS "isCorrection", vigente_desde > $3 AS "isLater"
+     FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND versao >= (
+       SELECT least(coalesce(max(versao), 0), $4::int) FROM versoes_mandato
+       WHERE tipo = $1 AND chave = $2 AND vigente_desde <= $3)
+     ORDER BY versao`,
+    [kind, key, at, seenVersions?.[key] ?? null],
+  );
+
+  const [last, content] = [rows.at(-1), proposed?.get(key) as Content<K> | undefined];
+  return last && content
+    ? [...rows, { version: last.version + 1, content, isCorrection: true, isLater: true }]
+    : rows;
+};
 
 /**
  * Returns a record at a past instant as known today, with the number of the version stored at that time.
@@ -9,20 +50,16 @@ import { companyAsKnown } from './known-at.ts';
  */
 export const readRecordAsOf = async <K extends Kind>(
   db: Db,
-  { kind, key, at }: { kind: K; key: string; at: Date },
+  asked: Asked<K>,
+  hindsight?: Hindsight,
 ): Promise<{ content: Content<K>; version: number } | null> => {
-  const { rows } = await db.query<{ version: number; content: Content<K>; isLater: boolean }>(
-    `SELECT versao AS version, conteudo::json AS content, vigente_desde > $3 AS "isLater" FROM versoes_mandato
-     WHERE tipo = $1 AND chave = $2 AND versao >= (
-       SELECT coalesce(max(versao), 0) FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND vigente_desde <= $3)
-     ORDER BY versao`,
-    [kind, key, at],
-  );
-  const [base, ...later] = rows;
+  const rows = await readVersionsSince(db, asked, hindsight);
+  const [base] = rows;
   if (!base || (base.isLater && base.version === 1)) return null;
-  if (kind !== 'companies') return base;
-  const versions = later.map(({ content }) => content as Company);
-  return { version: base.version, content: companyAsKnown(base.content as Company, versions) as Content<K> };
+  if (asked.kind !== 'companies') return base;
+
+  const [first, ...later] = withCorrections(rows as CompanyVersion[]);
+  return { version: base.version, content: companyAsKnown(first as Company, later) as Content<K> };
 };
 
 /**

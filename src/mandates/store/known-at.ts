@@ -1,12 +1,26 @@
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { addDays, daysOf, earliest, type Term, termOf } from '../model/instruments.ts';
+import {
+  addDays,
+  chainOf,
+  type Dated,
+  daysOf,
+  earliest,
+  isPowerOfAttorney,
+  replacedAfter,
+  startOf,
+  statedStartOf,
+  type Term,
+  termOf,
+} from '../model/instruments.ts';
 import { grantTermOf, isSameGrant, overlap } from '../model/members.ts';
-import { citesPowerOfAttorney, issuedOn, mayOverlap } from '../model/papers/attorneys.ts';
+import { citesPowerOfAttorney, mayOverlap } from '../model/papers/attorneys.ts';
 import type { Company, Instrument, MandateApproval, MandateRule, Representative } from '../model/schema.ts';
 import { withDistinctInstruments } from './instrument-ids.ts';
+import { succeeds, withReplacements } from './replaced.ts';
+import { type Matchers, pairUp, sameClause, sameRepresentative, withoutDates } from './same-entry.ts';
 
-/** A representative, rule or approval. */
-type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
+type Papers = Pick<Company, 'instruments'>;
 
 /**
  * The representatives, rules or approvals in a later version of a company's record. `isDated` returns whether
@@ -14,15 +28,9 @@ type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string
  */
 type Version<T> = {
   items: readonly T[];
-  isDated: (item: Item) => boolean;
-  impliedStart: (item: Item) => string | undefined;
+  isDated: (item: Dated) => boolean;
+  impliedStart: (item: Dated) => string | undefined;
 };
-
-/**
- * Predicates that recognise the same representative, rule or approval in a later version of a company's
- * record, most reliable first.
- */
-type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
 
 /**
  * A representative, rule or approval, followed through the versions of a company's record. `known` is the
@@ -31,49 +39,17 @@ type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
  */
 type Tracked<T> = { known: T; latest: T; original?: T; removedIn?: Version<T> };
 
-const withoutDates = <T extends Item>({ from, until, afterTerm, afterTermUntil, ...rest }: T) => rest;
-
 const datesOf = ({ from, until, afterTerm, afterTermUntil }: Term): Term =>
   Object.fromEntries(
     Object.entries({ from, until, afterTerm, afterTermUntil }).filter(([, value]) => value !== undefined),
   );
-
-const withoutCitation = ({ instrument, clause, ...rest }: Item): object => rest;
-
-const sameRepresentative: Matchers<Representative> = [
-  (one, other) =>
-    isSameGrant(one, other) &&
-    one.instrument === other.instrument &&
-    one.from === other.from &&
-    one.until === other.until,
-  (one, other) => isSameGrant(one, other) && one.from === other.from && one.until === other.until,
-  (one, other) => isSameGrant(one, other) && one.from === other.from,
-  (one, other) => isSameGrant(one, other) && overlap(one, other),
-  isSameGrant,
-];
-
-const texts = new WeakMap<Item, string>();
-const textOf = (item: Item): string => {
-  const text = texts.get(item) ?? canonicalJson(withoutCitation(withoutDates(item)));
-  texts.set(item, text);
-  return text;
-};
-
-const sameClause: Matchers<Item> = [
-  (one, other) =>
-    one.instrument === other.instrument && one.from === other.from && textOf(one) === textOf(other),
-  (one, other) => one.from === other.from && textOf(one) === textOf(other),
-  (one, other) => textOf(one) === textOf(other),
-  (one, other) => one.id !== undefined && one.id === other.id,
-  (one, other) => one.from !== undefined && one.from === other.from,
-];
 
 /**
  * Returns the entry `known` with the start and end dates of `later`, the same entry in a later version. If
  * `later` only removes `afterTerm` (staying in office after the term of office ends), that is a dismissal
  * without a date, so it is not applied retroactively.
  */
-const redated = <T extends Item>(known: T, later: T): T => {
+const redated = <T extends Dated>(known: T, later: T): T => {
   const { from, until, afterTerm, afterTermUntil } = later;
   const isSame = from === known.from && until === known.until;
   if (isSame && (afterTermUntil === known.afterTermUntil || afterTerm === undefined)) return known;
@@ -90,7 +66,7 @@ const revoked = <T extends Term>(known: T, original: Term | undefined, later: Te
   return { ...rest, ...(revokedAt && { revokedAt }) } as T;
 };
 
-const follow = <T extends Item>(
+const follow = <T extends Dated>(
   { known, original }: Tracked<T>,
   later: T,
   { isDated }: Version<T>,
@@ -99,7 +75,12 @@ const follow = <T extends Item>(
     // If a representative, rule or approval cited no legal instrument and a later version links it to one,
     // that instrument's dates apply to it.
     const instrument = entry.instrument ?? later.instrument;
-    const filed = { ...revoked(entry, original, later), ...(instrument && { instrument }) };
+    const id = later.id ?? entry.id;
+    const filed = {
+      ...revoked(entry, original, later),
+      ...(instrument && { instrument }),
+      ...(id && { id }),
+    };
     return [{ known: filed, latest: later, ...(original && { original }) }];
   };
   if (original && (later.from === undefined || later.from === original.from))
@@ -108,76 +89,94 @@ const follow = <T extends Item>(
   return tracked(later.from === known.from ? redated(known, later) : later);
 };
 
-const advance = <T extends Item>(
+const advance = <T extends Dated>(
+  papers: Papers,
   tracked: readonly Tracked<T>[],
   version: Version<T>,
   matchers: Matchers<T>,
 ): Tracked<T>[] => {
+  // Entries that are still in the record are matched first, so that a removed one cannot take their counterparts.
   const unmatched = new Set(version.items);
-  const successors = new Map<Tracked<T>, T>();
-  // Representatives, rules or approvals that are still in the record are matched to the next version first,
-  // so that a removed one cannot take their counterparts.
-  const rounds = [
-    tracked.filter(({ removedIn }) => !removedIn),
-    tracked.filter(({ removedIn }) => removedIn),
-  ];
-  for (const [entries, matches] of rounds.flatMap((round) => matchers.map((one) => [round, one] as const)))
-    for (const entry of entries) {
-      const found = !successors.has(entry) && unmatched.values().find((item) => matches(entry.latest, item));
-      if (!found) continue;
-      successors.set(entry, found);
-      unmatched.delete(found);
-    }
+  const successors = new Map(
+    [tracked.filter(({ removedIn }) => !removedIn), tracked.filter(({ removedIn }) => removedIn)].flatMap(
+      (entries) => [...pairUp(entries, unmatched, matchers, ({ latest }) => latest)],
+    ),
+  );
+
   return [
     ...tracked.flatMap((entry) => {
       const later = successors.get(entry);
       if (later) return follow(entry, later, version);
       // Removing a representative, rule or approval has no effective date, so one that was stored at the
       // requested past instant still applies then. One that was both added and removed after that instant
-      // does not.
-      return entry.original ? [{ removedIn: version, ...entry }] : [];
+      // does not, unless it was replaced.
+      return entry.original || replacedAfter(papers, entry.known) ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
   ];
 };
 
-const listAsKnown = <T extends Item>(
+/** Whether `later` cites a newer instrument, before whose start `earlier` had ended. It is then another entry. */
+const beginsAfter = (papers: Papers, earlier: Dated, later: Dated): boolean => {
+  if (earlier.instrument === later.instrument || earlier.instrument === undefined) return false;
+
+  const [paper] = chainOf(papers, later.instrument);
+  const { until, afterTerm, afterTermUntil } = termOf(papers, earlier);
+  const end = (afterTerm ? afterTermUntil : until) ?? '9';
+  return paper !== undefined && end < (startOf(paper) ?? '');
+};
+
+const firstDay = '1900-01-01';
+
+/** Whether an entry that cited no instrument was later filed under by-laws. Their `issued` does not start it. */
+const isFiledLater = (papers: Papers, { known, original }: Tracked<Dated>): boolean =>
+  original !== undefined &&
+  original.instrument === undefined &&
+  !citesPowerOfAttorney(papers, known) &&
+  statedStartOf(papers, known) !== termOf(papers, known).from;
+
+const listAsKnown = <T extends Dated>(
+  papers: Papers,
   base: readonly T[] | undefined,
   later: readonly Version<T>[],
   matchers: Matchers<T>,
-  whenRemoved = (known: T, _version: number): T => known,
-): T[] =>
-  later
-    .reduce(
-      (tracked: Tracked<T>[], version) => advance(tracked, version, matchers),
-      (base ?? []).map((item) => ({ known: item, latest: item, original: item })),
-    )
-    .map(({ known, original, removedIn }) => {
-      if (removedIn) return whenRemoved(known, later.indexOf(removedIn));
-      const from = original ? undefined : later.at(-1)?.impliedStart(known);
-      return from ? { ...known, from } : known;
-    });
+): Tracked<T>[] => {
+  const sameEntry = matchers.map(
+    (matches) => (one: T, other: T) => matches(one, other) && !beginsAfter(papers, one, other),
+  );
+  const tracked = later.reduce(
+    (entries: Tracked<T>[], version) => advance(papers, entries, version, sameEntry),
+    (base ?? []).map((item) => ({ known: item, latest: item, original: item })),
+  );
+
+  return tracked.map((entry) => {
+    const isNew = !entry.original && !entry.removedIn;
+    const implied = isNew ? later.at(-1)?.impliedStart(entry.known) : undefined;
+    const from = isFiledLater(papers, entry) ? firstDay : implied;
+    return from ? { ...entry, known: { ...entry.known, from } } : entry;
+  });
+};
 
 /**
- * Returns the first day of an undated entry of a power of attorney that was entered after `base`: the day of issue.
- * Its rules begin no later than its new holders, who would otherwise be unbounded.
+ * Returns the first day of an undated rule of an undated power of attorney that was entered after `base`. It begins
+ * with the first new holder, who would otherwise be unbounded.
  */
-const impliedStartOf = (base: Company, version: Company, item: Item): string | undefined => {
+const impliedStartOf = (base: Company, version: Company, item: Dated): string | undefined => {
   const isNew =
     citesPowerOfAttorney(version, item) && !base.instruments?.some(({ id }) => id === item.instrument);
-  if (!isNew || termOf(version, item).from !== undefined) return undefined;
+  if (!isNew || !('power' in item) || termOf(version, item).from !== undefined) return undefined;
 
-  const holders = ('power' in item ? (version.people ?? []) : []).filter(
+  const holders = (version.people ?? []).filter(
     (entry) =>
       entry.instrument === item.instrument &&
       !base.people?.some((old) => isSameGrant(old, entry) && !old.instrument && old.from === entry.from),
   );
-  return earliest(issuedOn(version, item), ...holders.map(({ from }) => from));
+  return earliest(...holders.map(({ from }) => from));
 };
 
 /**
  * Returns every instrument from any version, with its content as first stored and its dates from the last
- * version that lists it.
+ * version that lists it. By-laws that were on record without `issued` do not take it, because they were in force.
  */
 const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrument[] =>
   [
@@ -189,7 +188,12 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
     const [first, last] = [versions[0], versions.at(-1)] as [Instrument, Instrument];
     const delegatedFrom = first.delegatedFrom ?? last.delegatedFrom;
     const original = base.instruments?.includes(first) ? first : undefined;
-    return { ...revoked(redated(first, last), original, last), ...(delegatedFrom && { delegatedFrom }) };
+    const issued = original && !original.issued && !isPowerOfAttorney(original) ? undefined : last.issued;
+    return {
+      ...revoked(redated(first, last), original, last),
+      ...(delegatedFrom && { delegatedFrom }),
+      ...(issued && { issued }),
+    };
   });
 
 /**
@@ -197,7 +201,7 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
  * That time may come from its legal instrument or from the person who delegated the powers, even if they were
  * added later.
  */
-const withRevocations = (company: Company): Representative[] =>
+export const withRevocations = (company: Company): Representative[] =>
   (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
 
 /** Returns the portions of a term of office that lie before and after the term `other`. */
@@ -235,20 +239,51 @@ const withoutOverlaps = (
 };
 
 /**
- * A company at a past instant according to what is known now: the version that was stored then, corrected by the
- * start, end and revocation dates in later versions. Every other change takes effect when it is stored ("When a signature counts" in
- * `docs/reference/signing-rules.md`).
+ * Carries revocations across a replacement, where one person has an entry under each instrument. A paper that is older
+ * than a revocation does not undo it, and a later entry's revocation also ends the removed one before it.
+ */
+const acrossReplacements = (
+  papers: Papers,
+  { known, original, removedIn }: Tracked<Representative>,
+  all: readonly Tracked<Representative>[],
+): Representative => {
+  const start = termOf(papers, known).from ?? '';
+  const endsIt = ({ instrument, revokedAt = '' }: Representative): boolean =>
+    (removedIn !== undefined && succeeds(papers, instrument, known.instrument)) ||
+    (!original && succeeds(papers, known.instrument, instrument) && start < dayInBrazil(new Date(revokedAt)));
+
+  return all
+    .map((other) => other.known)
+    .filter((other) => other.revokedAt && isSameGrant(known, other) && endsIt(other))
+    .reduce((ended, other) => revoked(ended, ended, other), known);
+};
+
+/** A later instrument may reuse a rule's id. The earlier rule then loses it, and keeps the end that it gave. */
+const withDistinctIds = (papers: Papers, rules: readonly MandateRule[]): MandateRule[] =>
+  rules.map((rule) => {
+    const { id, ...unnamed } = rule;
+    if (id === undefined || rules.findLast((other) => other.id === id) === rule) return rule;
+    return { ...unnamed, ...datesOf({ until: termOf(papers, rule).until }) };
+  });
+
+/**
+ * A company at a past instant according to what is known now: the version that was stored then, with the start, end
+ * and revocation dates and the replacements in later versions. Every other change takes effect when it is stored
+ * ("When a signature counts" in `docs/reference/signing-rules.md`).
  * @param since the versions stored since, oldest first
  */
 export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {
   if (since.length === 0) return base;
-  const later = withDistinctInstruments(base, since);
-  const instruments = instrumentsAsKnown(base, later);
+  const { versions: later, storedIds } = withDistinctInstruments(base, since);
+  const dated = { instruments: instrumentsAsKnown(base, later) };
+  const instruments = withReplacements(dated.instruments, { versions: [base, ...later], storedIds });
+  const papers = { instruments };
+
   // A representative, rule or approval that has no start date of its own and is added to an existing legal
   // instrument takes effect when it is stored, not from the instrument's date.
   const isDatedIn =
     (version: Company) =>
-    (item: Item): boolean =>
+    (item: Dated): boolean =>
       (item.from ?? impliedStartOf(base, version, item)) !== undefined ||
       (!base.instruments?.some(({ id }) => id === item.instrument) &&
         termOf(version, item).from !== undefined);
@@ -258,32 +293,39 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
       isDated: isDatedIn(version),
       impliedStart: (item) => impliedStartOf(base, version, item),
     }));
+  const [laterPeople, laterRules, laterApprovals] = [
+    each(withRevocations),
+    each(({ rules }) => rules),
+    each(({ approvals }) => approvals),
+  ];
+
   // Two powers of attorney often have the same wording, and each needs its own rule to bound its holders.
   const sameRule = sameClause.map(
-    (matches) => (one: Item, other: Item) => !mayOverlap({ instruments }, one, other) && matches(one, other),
+    (matches) => (one: Dated, other: Dated) => !mayOverlap(papers, one, other) && matches(one, other),
   );
+  const rules = listAsKnown<MandateRule>(papers, base.rules, laterRules, sameRule).map(({ known }) => known);
+  const approvals = listAsKnown<MandateApproval>(papers, base.approvals, laterApprovals, sameClause);
+
   // Extending a legal instrument does not extend the term of office of a person who had already been removed
   // from it.
-  const asWhenRemoved = (entry: Representative, version: number): Representative => {
-    const then = termOf({ instruments: instrumentsAsKnown(base, later.slice(0, version)) }, entry);
-    if (canonicalJson(datesOf(then)) === canonicalJson(datesOf(termOf({ instruments }, entry)))) return entry;
+  const asWhenRemoved = (entry: Representative, removedIn: Version<Representative>): Representative => {
+    const before = later.slice(0, laterPeople.indexOf(removedIn));
+    const then = termOf({ instruments: instrumentsAsKnown(base, before) }, entry);
+    if (canonicalJson(datesOf(then)) === canonicalJson(datesOf(termOf(dated, entry)))) return entry;
     return { ...withoutDates(entry), ...datesOf(then) };
   };
-  const people = listAsKnown(withRevocations(base), each(withRevocations), sameRepresentative, asWhenRemoved);
+  const tracked = listAsKnown(papers, withRevocations(base), laterPeople, sameRepresentative);
+  const people = tracked.map((entry) => {
+    const known = acrossReplacements(papers, entry, tracked);
+    return entry.removedIn ? asWhenRemoved(known, entry.removedIn) : known;
+  });
+
   return {
     ...base,
     ...(instruments.length > 0 && { instruments }),
     facts: Object.assign({}, ...later.map(({ facts }) => facts), base.facts),
-    people: withoutOverlaps({ instruments }, people),
-    rules: listAsKnown<MandateRule>(
-      base.rules,
-      each(({ rules }) => rules),
-      sameRule,
-    ),
-    approvals: listAsKnown<MandateApproval>(
-      base.approvals,
-      each(({ approvals }) => approvals),
-      sameClause,
-    ),
+    people: withoutOverlaps(papers, people),
+    rules: withDistinctIds(papers, rules),
+    approvals: approvals.map(({ known }) => known),
   };
 };

@@ -8,7 +8,7 @@ import { searchWords } from '../../shared/search-words.ts';
 import { holdingsOf, listedCompanies, type Versioned } from '../model/holdings.ts';
 import type { Catalog } from '../model/reference-data.ts';
 import { type Content, documentOf, type Entry, type Kind, keyOf } from '../model/schema.ts';
-import { readRecordAsOf } from './history.ts';
+import { type Hindsight, readRecordAsOf } from './history.ts';
 
 export type Stored<K extends Kind> = { content: Content<K>; version: number };
 
@@ -81,6 +81,8 @@ export type Provenance = {
   /** The SHA-256 of the document that supports the change. */
   document: string | null;
   requestId?: string;
+  /** The new versions of stored companies correct typing errors, so they hold for the past too. */
+  isCorrection?: boolean | undefined;
 };
 
 /** Serialises all writers of mandates until the transaction ends. Orders never wait for it. */
@@ -105,8 +107,8 @@ export const activate = async (
        SELECT s.*, coalesce(m.versao, 0) + 1 AS versao FROM ${relation} s LEFT JOIN mandatos m USING (tipo, chave)
        WHERE m.hash_sha256 IS DISTINCT FROM s.hash_sha256
      ), versao AS (
-       INSERT INTO versoes_mandato (tipo, chave, versao, conteudo, vigente_desde, alteracao_id, autor, aprovador, motivo, documento)
-       SELECT tipo, chave, versao, conteudo, $3, $1, $4, $5, $6, $7 FROM novo
+       INSERT INTO versoes_mandato (tipo, chave, versao, conteudo, vigente_desde, alteracao_id, autor, aprovador, motivo, documento, correcao)
+       SELECT tipo, chave, versao, conteudo, $3, $1, $4, $5, $6, $7, $9 AND tipo = 'companies' AND versao > 1 FROM novo
      ), pessoas AS (
        DELETE FROM pessoas_mandato p USING novo n WHERE (p.tipo, p.chave) = (n.tipo, n.chave)
      ), atual AS (
@@ -130,6 +132,7 @@ export const activate = async (
       change.reason,
       change.document,
       change.requestId ?? null,
+      change.isCorrection ?? false,
     ],
   );
   await tx.query(
@@ -175,21 +178,28 @@ export const readRecord = <K extends Kind>(
   kind: K,
   key: string,
   asOf?: Date,
+  hindsight?: Hindsight,
 ): Promise<Stored<K> | null> =>
   asOf
-    ? readRecordAsOf(db, { kind, key, at: asOf })
+    ? readRecordAsOf(db, { kind, key, at: asOf }, hindsight)
     : (readBatched(db, { kind, key }) as Promise<Stored<K> | null>);
 
 /**
  * Returns the version of a company's record that was in force at an instant, or the current version if `at`
  * is null.
+ * @param version the number of that version, if it is known. It decides instead of `at`.
  */
-export const readVersionAt = async (db: Db, cnpj: string, at: Date | null): Promise<Versioned | null> => {
+export const readVersionAt = async (
+  db: Db,
+  cnpj: string,
+  at: Date | null,
+  version?: number,
+): Promise<Versioned | null> => {
   const { rows } = await db.query<Versioned>(
     `SELECT versao AS version, conteudo::json AS content FROM versoes_mandato
-     WHERE tipo = 'companies' AND chave = $1 AND ($2::timestamptz IS NULL OR vigente_desde <= $2)
+     WHERE tipo = 'companies' AND chave = $1 AND coalesce(versao = $3, vigente_desde <= $2, true)
      ORDER BY versao DESC LIMIT 1`,
-    [cnpj, at],
+    [cnpj, at, version ?? null],
   );
   return rows[0] ?? null;
 };

@@ -115,10 +115,11 @@ export async function* stagedFiles(db: Db): AsyncGenerator<{ sha256: string; pat
 
 /**
  * Commits all staged records and documents atomically. `check` runs under the lock and can abort by throwing.
+ * @param provenance called under the lock, so that versions are dated as close to their commit as possible
  */
 export const commitStaged = async (
   db: Db,
-  change: Provenance,
+  provenance: () => Provenance,
   check?: (tx: Tx) => Promise<void>,
 ): Promise<Partial<Record<Kind, Counts>>> => {
   const tx = db as Tx;
@@ -127,6 +128,7 @@ export const commitStaged = async (
   await lockMandates(tx);
   await check?.(tx);
   const counts = await stagedCounts(tx);
+  const change = provenance();
   const stored = await activateKeepingPowers(tx, { table: 'staged' }, change);
   await tx.query(
     `INSERT INTO documentos_mandato (parte, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)

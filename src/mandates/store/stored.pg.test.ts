@@ -244,9 +244,14 @@ it("the work list reports a company's quorum as unknown if its analysis fails, a
     "UPDATE versoes_mandato SET conteudo = replace(conteudo, 'isoladamente', 'unknown') WHERE chave = $1",
     [cnpj],
   );
-  await db.query('DELETE FROM mandate_analyses WHERE cnpj <> $1', [cnpj]);
   const failed: string[] = [];
-  await analyseCompanies({ db, clock: () => new Date(), onFailure: (key) => failed.push(key) });
+  const deps = { db, clock: () => new Date(), onFailure: (key: string) => failed.push(key) };
+
+  // A release's first run queues every company.
+  await db.query('DELETE FROM mandate_analyses');
+  await analyseCompanies(deps, () => false);
+  await db.query('DELETE FROM mandate_analyses WHERE cnpj <> $1', [cnpj]);
+  await analyseCompanies(deps);
   const { rows } = await db.query('SELECT list, loses_quorum FROM mandate_work_items ORDER BY list');
   expect([failed, rows]).toEqual([
     [cnpj],

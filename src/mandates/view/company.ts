@@ -221,7 +221,7 @@ export const actorSql = (column: string): string =>
 const readHistory = async (db: Db, cnpj: string): Promise<CompanyView['history']> => {
   const { rows } = await db.query<Omit<CompanyView['history'][number], 'since'> & { since: Date }>(
     `SELECT versao AS version, vigente_desde AS since, ${actorSql('autor')} AS author, ${actorSql('aprovador')} AS approver,
-       motivo AS reason, documento AS document, apagado_em IS NOT NULL AS "isErased"
+       motivo AS reason, documento AS document, apagado_em IS NOT NULL AS "isErased", correcao AS "isCorrection"
      FROM versoes_mandato WHERE tipo = 'companies' AND chave = $1 ORDER BY versao DESC LIMIT 100`,
     [cnpj],
   );

@@ -95,6 +95,7 @@ export const changeSummaryExample: ChangeSummary = {
   status: 'pending',
   subjects: [name],
   reason: 'Contrato social de 10/11/2026.',
+  isCorrection: false,
   author: { id: 'ana.operadora', name: 'Ana Moreira' },
   owner: { id: 'ana.operadora', name: 'Ana Moreira' },
   contributors: [],
@@ -112,6 +113,7 @@ export const changeExample: ChangeView = {
   names: {},
   records: [previewExample],
   openOrders: { total: 0, items: [] },
+  correctedOrders: { total: 0, items: [], isWhole: true },
   correction: null,
   resubmits: null,
 };

@@ -139,6 +139,7 @@ export const companyViewSchema = z
         reason: z.string().nullable(),
         document: z.string().nullable(),
         isErased: z.boolean(),
+        isCorrection: z.boolean(),
       }),
     ),
     pendingChanges: z.array(z.string()),
@@ -208,6 +209,10 @@ export const recordsSchema = z
   .meta({ title: 'MandateRecords' });
 
 export const proposalFields = {
+  isCorrection: z
+    .boolean()
+    .optional()
+    .describe("The change corrects typing errors in stored companies, so it holds from their papers' dates."),
   basedOn: z
     .record(z.string().max(64), z.int().min(0))
     .optional()
@@ -312,6 +317,7 @@ export const changeSummarySchema = z
     status: z.enum(['pending', 'approved', 'rejected']),
     subjects: z.array(z.string()).describe('The names of the records.'),
     reason: z.string(),
+    isCorrection: z.boolean(),
     author: actor,
     owner: actor.describe('Who follows it up: the author, until somebody takes it or is handed it.'),
     contributors: z.array(z.string()).describe('The ids of those who, like the author, cannot approve it.'),
@@ -322,18 +328,45 @@ export const changeSummarySchema = z
   })
   .meta({ title: 'MandateChangeSummary' });
 
+const previewedOrder = {
+  orderKey: z.string(),
+  areaId: z.string(),
+  contractId: z.string().nullable(),
+  requester: z.string().nullable(),
+  power: z.string(),
+  amountCents: z.int().nullable(),
+};
+
+const correctedOrderSchema = z.object({
+  ...previewedOrder,
+  effect: z
+    .enum(['signature_counts', 'completed', 'contradiction_lifted', 'signature_lost', 'contradicted'])
+    .describe(
+      'With the first three, an earlier signature starts to count. `completed`: the order becomes signed.',
+    ),
+});
+
+export type CorrectedOrder = z.output<typeof correctedOrderSchema>;
+
+const correctedOrdersSchema = z
+  .object({
+    total: z.int().describe('In all areas.'),
+    items: z
+      .array(correctedOrderSchema)
+      .describe('Those that the caller may read; first those in which a signature starts to count.'),
+    isWhole: z
+      .boolean()
+      .describe('false: older signed orders, or those that need a partner that is down, were not examined.'),
+  })
+  .describe('The orders whose signatures a pending correction would judge differently.');
+
 const openOrdersSchema = z
   .object({
     total: z.int().describe('In all areas.'),
     items: z
       .array(
         z.object({
-          orderKey: z.string(),
-          areaId: z.string(),
-          contractId: z.string().nullable(),
-          requester: z.string().nullable(),
-          power: z.string(),
-          amountCents: z.int().nullable(),
+          ...previewedOrder,
           signatures: z.int().describe('Reported signatures that count so far.'),
         }),
       )
@@ -356,6 +389,7 @@ export const changeSchema = z
     names,
     records: z.array(previewSchema),
     openOrders: openOrdersSchema,
+    correctedOrders: correctedOrdersSchema,
     resubmits: z
       .object({ id: z.string(), decidedBy: actor.nullable(), note: z.string().nullable(), differences })
       .nullable()

@@ -1,14 +1,13 @@
 import type { Pool } from 'pg';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { version } from '../../platform/version.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { addDays, earliest } from '../model/instruments.ts';
-import { hasNewReading } from '../model/papers/new-reading.ts';
 import { mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company } from '../model/schema.ts';
-import { type RecordAge, readRecordAges, requestAnalysesAfterUpgrade } from '../store/upgrade.ts';
 import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import { renewalsOf } from '../view/renewals.ts';
@@ -117,7 +116,7 @@ const withQuestions = (
   { onFailure }: AnalysisDeps,
   outlook: Outlook,
   company: Company,
-  { changedOn, notice }: RecordAge,
+  changedOn: string,
   now: Date,
 ): Outlook => {
   const item = (kind: string, day: string, ref = ''): Item => ({
@@ -133,12 +132,7 @@ const withQuestions = (
       ...outlook.items,
       ...questionsOf(company, now).map((ref) => item('clause', changedOn, ref)),
     ];
-    if (!notice || !hasNewReading(company, now)) return { ...outlook, items };
-    // Companies are analysed a day before they are due.
-    return {
-      items: [...items, item('reading', notice.from)],
-      due: earliest(outlook.due, addDays(notice.until, 2)),
-    };
+    return { ...outlook, items };
   } catch (error) {
     onFailure(company.cnpj, error);
     return outlook;
@@ -189,6 +183,20 @@ const store = (db: Pool, analysed: readonly Analysed[]): Promise<number> =>
     return keys.length;
   });
 
+/** Queues every company once per release, because a new release may read the same records differently. */
+const requestAfterUpgradeSql = `
+  WITH first_run AS (INSERT INTO analysed_releases VALUES ($1) ON CONFLICT DO NOTHING RETURNING release)
+  SELECT request_mandate_analyses(ARRAY(SELECT chave FROM mandatos WHERE tipo = 'companies')) FROM first_run`;
+
+/** Returns the day on which each company's record last changed, by CNPJ. */
+const readChangeDays = async (db: Pool, cnpjs: string[]): Promise<Map<string, string>> => {
+  const { rows } = await db.query<{ cnpj: string; changedAt: Date }>(
+    `SELECT chave AS cnpj, alterado_em AS "changedAt" FROM mandatos WHERE tipo = 'companies' AND chave = ANY ($1)`,
+    [cnpjs],
+  );
+  return new Map(rows.map(({ cnpj, changedAt }) => [cnpj, dayInBrazil(changedAt)]));
+};
+
 /**
  * Updates the work list for companies whose records changed, or whose next expiry (of a term of office, for
  * example) comes within the list's 90 days by tomorrow. Returns the number analysed. It is safe to interrupt,
@@ -199,7 +207,7 @@ export const analyseCompanies = async (
   hasTime = (): boolean => true,
 ): Promise<number> => {
   const { db, clock } = deps;
-  await requestAnalysesAfterUpgrade(db);
+  await db.query(requestAfterUpgradeSql, [version]);
 
   let total = 0;
   while (hasTime()) {
@@ -211,17 +219,19 @@ export const analyseCompanies = async (
     if (rows.length === 0) break;
     const moment = momentOf(now, undefined, 'stored');
     const records = await Promise.all(rows.map(({ cnpj }) => readRecordsAt(db, cnpj, moment)));
-    const ages = await readRecordAges(
+    const changeDays = await readChangeDays(
       db,
       rows.map(({ cnpj }) => cnpj),
-      now,
     );
     const analysed: Analysed[] = [];
     for (const [index, row] of rows.entries()) {
       const outlook = await outlookOf(deps, records[index] ?? null, now);
-      const [company, age] = [records[index]?.own.content, ages.get(row.cnpj)];
-      const isOpen = company && age && company.active !== false;
-      analysed.push({ ...row, ...(isOpen ? withQuestions(deps, outlook, company, age, now) : outlook) });
+      const [company, changedOn] = [records[index]?.own.content, changeDays.get(row.cnpj)];
+      const isOpen = company && changedOn && company.active !== false;
+      analysed.push({
+        ...row,
+        ...(isOpen ? withQuestions(deps, outlook, company, changedOn, now) : outlook),
+      });
       if (!hasTime()) break;
     }
     const stored = await store(db, analysed);

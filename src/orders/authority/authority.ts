@@ -90,7 +90,7 @@ const judge = async (
     sorted.map(({ person, at }) => {
       const earlier = readingAt(at);
       const sources = { earlier, later: earlier, current: earlier, listed: earlier };
-      return { person, signedAt: at, readings: sources, answer: undefined };
+      return { person, signedAt: at, isForParty: true, readings: sources, answer: undefined };
     }),
     {
       at: question.receivedAt,

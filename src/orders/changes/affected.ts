@@ -46,7 +46,8 @@ export const markOrder = async (db: Db, orderKey: string): Promise<void> => {
 
 type Change = { documento: string; versao: number | null };
 
-const involvesSql = `envelope_id = ANY (ARRAY(${takingPartSql}))`;
+/** SQL condition: the order involves one of the CPFs or CNPJs in `$1`. */
+export const involvesSql = `envelope_id = ANY (ARRAY(${takingPartSql}))`;
 
 /**
  * Marks the orders that were signed since the earliest instant at which a change alters a power. An order's last
@@ -107,6 +108,10 @@ export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
 
 const maxListed = 50;
 
+/** SQL for the members of an order `e` in the preview of a mandate change. */
+export const previewedOrderSql = `'orderKey', envelope_id, 'areaId', area_id, 'contractId', contrato_id, 'power', poder,
+  'amountCents', valor_centavos, 'requester', (SELECT nome FROM partes p WHERE p.envelope_id = e.envelope_id AND parte = 0)`;
+
 /**
  * Returns the open orders that would be decided again if these companies or people changed. Orders that the
  * caller may not read are counted but not listed.
@@ -122,9 +127,7 @@ export const openOrdersOf = async (
        WHERE envelope_id = ANY (ARRAY(${takingPartSql})) AND ${isOpenSql}
      )
      SELECT (SELECT count(*)::int FROM abertas) AS total, to_json(ARRAY(
-       SELECT json_build_object('orderKey', envelope_id, 'areaId', area_id, 'contractId', contrato_id, 'power', poder,
-         'amountCents', valor_centavos,
-         'requester', (SELECT nome FROM partes p WHERE p.envelope_id = e.envelope_id AND parte = 0),
+       SELECT json_build_object(${previewedOrderSql},
          'signatures', (SELECT count(*) FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND motivo_recusa IS NULL))
        FROM (SELECT * FROM abertas WHERE $2::text[] IS NULL OR area_id = ANY ($2) ORDER BY envelope_id DESC LIMIT ${maxListed}) e
        ORDER BY envelope_id DESC)) AS items`,

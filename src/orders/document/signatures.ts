@@ -33,18 +33,31 @@ const writeAcceptances = (sheet: Sheet, { timeline }: OrderView): void => {
   }
 };
 
-type Shown = Signing['signatures'][number] & { verified: VerifiedSignature | undefined };
+type Shown = Signing['signatures'][number] & {
+  verified: VerifiedSignature | undefined;
+  partyNames: string[];
+};
 
 const headingOf = ({ verified, onPaper }: Shown): string => {
   if (verified) return 'Assinaturas digitais verificadas pelo Lastro';
   return onPaper ? 'Assinaturas em papel' : 'Assinaturas informadas pela plataforma';
 };
 
-const lineOf = ({ name, document, signedAt, signedOn, onPaper, counts, verified }: Shown): string => {
+const lineOf = ({
+  name,
+  document,
+  signedAt,
+  signedOn,
+  onPaper,
+  counts,
+  verified,
+  partyNames,
+}: Shown): string => {
   const hierarchy = verified && hierarchyOf(verified.check);
   const parts = [
     name ?? words.unnamed,
     `CPF ${maskCpf(document)}`,
+    partyNames.length > 0 && `por ${partyNames.join(' e ')}`,
     onPaper && !verified && 'em papel',
     hierarchy && `com certificado ${hierarchy}`,
     `em ${signedOn ? words.day(signedAt) : words.moment(signedAt)}`,
@@ -77,6 +90,9 @@ export const writeSignatures = (
     .filter(({ counts, reason }) => counts || reason === 'unconfirmed')
     .map((one) => ({
       ...one,
+      partyNames: order.parties
+        .filter(({ document }) => one.parties?.includes(document))
+        .map(({ name }) => name ?? words.unnamed),
       // A later file repeats the earlier signatures, so the last one is the most complete.
       verified: verified.findLast(
         ({ document, signedAt }) => document === one.document && signedAt === one.signedAt,

@@ -57,8 +57,8 @@ export const withConditionalSigners = async (
 
   const rejections = [...result.rejections];
   const toReview = new Set<string>();
-  for (const [index, { person, readings }] of signatures.entries()) {
-    if (rejections[index] === 'after_deadline') continue;
+  for (const [index, { person, readings, isForParty }] of signatures.entries()) {
+    if (!isForParty || rejections[index] === 'after_deadline') continue;
 
     const people = await dependentOnReview(decide, now, person);
     if (people.length === 0 || !(await mayHavePower(decide, readings.earlier, person))) continue;

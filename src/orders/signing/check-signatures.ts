@@ -30,6 +30,8 @@ export type ReportedSignature = {
   name: string | null;
   signedAt: Date;
   rejection: RejectionReason | null;
+  /** The numbers of the parties that it is for, or null for all. */
+  parties: number[] | null;
   at: Date;
   facts: Sources<OrderFacts>;
   /**
@@ -61,11 +63,13 @@ export const readSignatures = async (
   history: SourceHistory,
 ): Promise<ReportedSignature[]> => {
   // The signing platform's clock may differ slightly from Lastro's, so `at` is clamped between the order's
-  // decision and the time at which the signature was reported.
+  // decision and the time at which the signature was reported. Lastro's own clock is only good to a second, so a
+  // signature within that of its report keeps its instant, and stays on its side of a revocation.
   const { rows } = await deps.db.query<SignatureRow>(
     `SELECT pessoa_id AS person, documento AS document, nome AS name, assinada_em AS "signedAt", motivo_recusa AS rejection,
-       greatest(least(assinada_em, informada_em), e.decidido_em) AS at, recebida_em AS "receivedAt",
-       assinada_no_dia::text AS day, e.decidido_em AS "decidedAt"
+       greatest(CASE WHEN assinada_em > informada_em + interval '1 second' THEN informada_em ELSE assinada_em END,
+         e.decidido_em) AS at, recebida_em AS "receivedAt",
+       partes AS parties, assinada_no_dia::text AS day, e.decidido_em AS "decidedAt"
      FROM assinaturas JOIN envelopes e USING (envelope_id) WHERE envelope_id = $1 ORDER BY assinada_em, pessoa_id`,
     [history.order.orderKey],
   );
@@ -328,7 +332,8 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
         signedAt: signature.at,
         onDay: past[n]?.onDay.map((one) => ofParty(one, index)),
       };
-      return { ...signature, ...paper, readings, answer: answerTo(index, signature) };
+      const isForParty = signature.parties?.includes(index) ?? true;
+      return { ...signature, ...paper, isForParty, readings, answer: answerTo(index, signature) };
     });
     const now = await readingOf(decide, party);
     const result = await checkParty(decide, judged, {

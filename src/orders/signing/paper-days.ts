@@ -25,29 +25,34 @@ export const problemOfDay = (day: string, now: Date): string | undefined => {
     : `expected a day within the last ${maxYears} years, found ${day}`;
 };
 
+/** `parties` are CPFs or CNPJs. Without them, the signature is for all. */
+export type PaperSignature = { document: string; day: string; parties: string[] | undefined };
+
 type Correction = { from: string; to: string; person: string; document: string; paper: string | null };
 
 /**
  * Removes from a locked order the signatures on paper that are now reported with another day, and audits each as a
  * correction. The day of a digital signature comes from its file, and stays.
- * @param days the new day of each signer, by CPF
+ * A signature for other parties stays too.
  * @returns the scans that the removed signatures cited, by CPF
  * @throws Problem `conflict` if there is one to correct and the order is signed
  */
 export const dropMistypedDays = async (
   tx: Tx,
   order: SigningRow,
-  days: ReadonlyMap<string, string>,
+  reported: readonly PaperSignature[],
   by: Actor & { at: Date },
 ): Promise<Map<string, string>> => {
   const { rows } = await tx.query<Correction>(
-    `DELETE FROM assinaturas a USING unnest($2::text[], $3::date[]) AS s (document, day)
+    `DELETE FROM assinaturas a USING json_to_recordset($2) AS s (document text, day date, parties text[])
      WHERE a.envelope_id = $1 AND a.documento = s.document AND a.assinada_no_dia <> s.day
+       AND (a.partes IS NULL OR s.parties IS NULL OR a.partes && ARRAY(
+         SELECT parte::int FROM partes p WHERE p.envelope_id = $1 AND p.documento = ANY (s.parties)))
        AND NOT EXISTS (SELECT FROM documentos_assinados d WHERE (d.envelope_id, d.hash_sha256) = ($1, a.papel_sha256)
          AND d.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', a.documento)))
      RETURNING a.assinada_no_dia::text AS "from", s.day::text AS "to", a.pessoa_id AS person, s.document,
        a.papel_sha256 AS paper`,
-    [order.orderKey, [...days.keys()], [...days.values()]],
+    [order.orderKey, JSON.stringify(reported)],
   );
   if (rows[0] && order.state === 'signed')
     throw conflict(

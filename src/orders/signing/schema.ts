@@ -86,6 +86,11 @@ export const signingSchema = z
           .describe('Set if only the day is known. `signedAt` is then its start in São Paulo.'),
         reportedAt: instant.optional().describe('When the order received the signature.'),
         onPaper: z.boolean().optional(),
+        parties: z
+          .array(z.string())
+          .nullable()
+          .optional()
+          .describe('The CPFs or CNPJs of the parties that it is for. null: all.'),
         reference: z.string().nullable(),
         counts: z.boolean(),
         reason: z.enum(rejectionReasons).nullable().describe('Why the signature does not count.'),

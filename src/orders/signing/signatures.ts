@@ -13,7 +13,7 @@ import { assertAwaiting, readSigning, type SigningRow } from '../lifecycle/signi
 import type { Actor } from '../model.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { dropMistypedDays, problemOfDay } from './paper-days.ts';
+import { dropMistypedDays, type PaperSignature, problemOfDay } from './paper-days.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
 import { checkWithinMs, maxSignatures, storeSignatures } from './store-signatures.ts';
@@ -38,6 +38,11 @@ export const signatureReportSchema = z.strictObject({
           ),
           reference: optional(storableText(200).min(1)).describe(
             "The signing platform's id for the signature.",
+          ),
+          parties: optional(
+            z.array(z.string().max(32).overwrite(withoutPunctuation)).min(1).max(101),
+          ).describe(
+            "The CPFs or CNPJs of the order's parties that the person signed for, such as the company but not their own aval. Default: all.",
           ),
           paper: optional(sha256Parameter).describe(
             'The `sha256` of an uploaded paper that shows the signature.',
@@ -100,6 +105,37 @@ const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Pr
   if (violations.length > 0) throw invalid(violations);
 };
 
+/**
+ * Returns the numbers of the parties that each signature is for, or undefined if it names none.
+ * @throws Problem `validation-failed` if one is not a party of the order
+ */
+const readCapacities = async (
+  db: Db,
+  orderKey: string,
+  { signatures }: Report,
+): Promise<(number[] | undefined)[]> => {
+  if (signatures.every(({ parties }) => parties === undefined)) return [];
+
+  const { rows } = await db.query<{ party: number; document: string }>(
+    'SELECT parte AS party, documento AS document FROM partes WHERE envelope_id = $1 ORDER BY parte',
+    [orderKey],
+  );
+  const message = "expected the CPF or CNPJ of the order's requester or of one of its guarantors";
+  const violations = signatures.flatMap(({ parties = [] }, index) =>
+    parties.flatMap((given, position) =>
+      rows.some(({ document }) => document === given)
+        ? []
+        : [{ pointer: `/signatures/${index}/parties/${position}`, message }],
+    ),
+  );
+  if (violations.length > 0) throw invalid(violations);
+
+  return signatures.map(
+    ({ parties }) =>
+      parties && rows.filter(({ document }) => parties.includes(document)).map(({ party }) => party),
+  );
+};
+
 /** Has a locked order checked again after a signature was removed from it. A check in progress starts again. */
 export const recheckAfterRemoval = async (tx: Tx, orderKey: string): Promise<void> => {
   // The stored result is cleared here, because the check writes nothing for an order with no signatures left.
@@ -119,9 +155,11 @@ const storeReport = async (
   const at = clock();
   checkInstants(report, order.createdAt, at);
   await checkPapers(db, order.orderKey, report);
+  const capacities = await readCapacities(db, order.orderKey, report);
 
-  const signatures = report.signatures.map(({ signedAt, recorder, ...one }) => ({
+  const signatures = report.signatures.map(({ signedAt, recorder, ...one }, index) => ({
     ...one,
+    parties: capacities[index],
     person: idOf(one.document),
     at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
     ...(one.signedOn && { receivedAt: at, author: recorder ?? options.author }),
@@ -153,18 +191,21 @@ export const recordSignatures = async (
   actor: Actor,
 ): Promise<boolean> => (await storeReport(deps, tx, order, report, { ...actor, isLocked: true })) ?? false;
 
-/** Returns the day of each signer on paper, by CPF. @throws Problem `validation-failed` if a signer has two */
-const daysOf = ({ signatures }: Report): Map<string, string> => {
-  const days = new Map<string, string>();
-  for (const [index, { document, signedOn }] of signatures.entries()) {
-    if (signedOn === undefined) continue;
-    if ((days.get(document) ?? signedOn) !== signedOn)
+/** Returns the signatures on paper. @throws Problem `validation-failed` if a signer has two days for one party */
+const onPaperIn = ({ signatures }: Report): PaperSignature[] => {
+  const onPaper: PaperSignature[] = [];
+  for (const [index, { document, signedOn: day, parties }] of signatures.entries()) {
+    if (day === undefined) continue;
+
+    const sharesParty = (other: PaperSignature): boolean =>
+      !parties || !other.parties || parties.some((party) => other.parties?.includes(party));
+    if (onPaper.some((other) => other.document === document && other.day !== day && sharesParty(other)))
       throw invalid([
         { pointer: `/signatures/${index}/signedOn`, message: 'expected one day for each signer' },
       ]);
-    days.set(document, signedOn);
+    onPaper.push({ document, day, parties });
   }
-  return days;
+  return onPaper;
 };
 
 function assertAcceptsSignatures(order: SigningRow | undefined): asserts order is SigningRow {
@@ -174,7 +215,7 @@ function assertAcceptsSignatures(order: SigningRow | undefined): asserts order i
 /**
  * Records who signed and when, and checks whether they had the signing power at that time. A signature that
  * was reported before is ignored, so a report can be repeated. A signed order still accepts further
- * signatures. Another `signedOn` for the same signer corrects the earlier one, and keeps its scan
+ * signatures. Another `signedOn` for the same signer and party corrects the earlier one, and keeps its scan
  * unless it cites another.
  * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or
  * has expired, or if a signed order's day would be corrected
@@ -190,13 +231,15 @@ export const reportSignatures = async (
   assertAcceptsSignatures(order);
 
   const actor = actorOf(reader);
-  const days = daysOf(report);
+  const onPaper = onPaperIn(report);
   const needsCheck =
-    (days.size > 0 ? null : await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
+    (onPaper.length > 0
+      ? null
+      : await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
     (await transaction(deps.db, async (tx) => {
       const locked = await readSigning(tx, orderKey, { lock: true });
       assertAcceptsSignatures(locked);
-      const scans = await dropMistypedDays(tx, locked, days, { ...actor, at: deps.clock() });
+      const scans = await dropMistypedDays(tx, locked, onPaper, { ...actor, at: deps.clock() });
       const signatures = report.signatures.map((one) =>
         one.signedOn ? { ...one, paper: one.paper ?? scans.get(one.document) } : one,
       );

@@ -1,4 +1,4 @@
-import { isOnlyFromMandates } from '../../mandates/mandates.ts';
+import { type Hindsight, isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
 import type { Call, Partners } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type EvidenceItem, gatherFacts, type OrderFacts, recordedEvidence } from '../assembly/facts.ts';
@@ -10,7 +10,10 @@ type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' |
 /** `asOf` reads stored mandates at a past instant with later corrections, and `asStoredAt` without them. */
 export type HistoryDeps = {
   db: Db;
-  partners: Source & { asOf?: (at: Date, powersAt?: Date) => Source; asStoredAt?: (at: Date) => Source };
+  partners: Source & {
+    asOf?: (at: Date | undefined, powersAt?: Date, hindsight?: Hindsight) => Source;
+    asStoredAt?: (at: Date, hindsight?: Hindsight) => Source;
+  };
 };
 
 /**
@@ -23,6 +26,8 @@ export type SourceHistory = {
   /** Every stored response, oldest first. */
   evidence: readonly EvidenceItem[];
   call: Call;
+  /** Corrections to read as if they were stored. */
+  proposed?: Hindsight['proposed'];
 };
 
 export const readEvidence = async (db: Db, orderKey: string): Promise<EvidenceItem[]> => {
@@ -75,10 +80,12 @@ export const factsAt = (
   at: Date,
   powersAt?: Date,
 ): ((signer: string) => Promise<Sources<OrderFacts>>) => {
-  const { order, current, call } = history;
-  if (!powersAt && isUnchanged(history))
+  const { order, current, evidence, call, proposed } = history;
+  if (!powersAt && !proposed && isUnchanged(history))
     return async () => ({ earlier: current, later: current, current, listed: current });
-  const source = partners.asOf?.(at, powersAt) ?? partners;
+
+  const seenVersions = versionsIn(evidence.filter(({ receivedAt }) => new Date(receivedAt) > at));
+  const source = partners.asOf?.(at, powersAt, { seenVersions, proposed }) ?? partners;
   const gathered = new Map<string, OrderFacts>();
   return async (signer) => {
     const responses = responsesAround(history, at, signer);

@@ -16,13 +16,17 @@ const storeSql = prepared(
        AND (SELECT n FROM stored) + json_array_length($2) <= ${maxSignatures}))
      FOR NO KEY UPDATE
    ), inserted AS (
-     INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa,
-       papel_sha256, recebida_em, assinada_no_dia, informada_por, nome)
+     INSERT INTO assinaturas AS a (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa,
+       papel_sha256, recebida_em, assinada_no_dia, informada_por, partes, nome)
      SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt", s."signedOn", s.author,
+       s.parties,
        (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
      FROM envelope, json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text,
-       "receivedAt" timestamptz, "signedOn" date, author text)
-     ON CONFLICT DO NOTHING RETURNING papel_sha256 AS file, assinada_no_dia AS day
+       "receivedAt" timestamptz, "signedOn" date, author text, parties int[])
+     ON CONFLICT (envelope_id, pessoa_id, assinada_em) DO UPDATE
+       SET partes = CASE WHEN excluded.partes IS NOT NULL THEN ARRAY(SELECT DISTINCT unnest(a.partes || excluded.partes)) END
+       WHERE a.partes IS NOT NULL AND (a.partes @> excluded.partes) IS NOT TRUE
+     RETURNING papel_sha256 AS file, assinada_no_dia AS day
    ), added AS (
      SELECT count(*)::int AS n, array_agg(DISTINCT file) FILTER (WHERE file IS NOT NULL) AS files,
        array_agg(DISTINCT day) FILTER (WHERE day IS NOT NULL) AS days
@@ -54,13 +58,22 @@ export type NewSignature = {
   receivedAt?: Date | undefined;
   signedOn?: string | undefined;
   author?: string;
+  /** The numbers of the parties that it is for. Without them, it is for all. */
+  parties?: number[] | undefined;
 };
+
+/** Merges the entries of one person and instant, which may name different parties. */
+const withoutRepeats = (signatures: readonly NewSignature[]): NewSignature[] =>
+  [...Map.groupBy(signatures, ({ person, at }) => `${person} ${at.getTime()}`).values()].map((same) => ({
+    ...(same[0] as NewSignature),
+    parties: same.every(({ parties }) => parties) ? same.flatMap(({ parties = [] }) => parties) : undefined,
+  }));
 
 type Counts = { added: number; total: number };
 
 /**
  * Stores the signatures that an order does not have yet, as `unconfirmed`, with the timeline entry, the audit row and
- * the scheduled check. It is one statement, so it needs no transaction.
+ * the scheduled check. A repeated one can add parties. It is one statement, so it needs no transaction.
  * @returns null, with nothing stored, if the caller has not locked the order and it has changed since it was read or
  * could exceed `maxSignatures`
  */
@@ -74,7 +87,15 @@ export const storeSignatures = async (
   const expected = [isLocked, checks, state === 'signed'];
 
   const { rows } = await db.query<Counts>(
-    storeSql([orderKey, JSON.stringify(signatures), at, author, requestId, checkAt, ...expected]),
+    storeSql([
+      orderKey,
+      JSON.stringify(withoutRepeats(signatures)),
+      at,
+      author,
+      requestId,
+      checkAt,
+      ...expected,
+    ]),
   );
   return rows[0] ?? null;
 };

@@ -31,6 +31,8 @@ export type Sources<T> = { earlier: T; later: T; current: T; listed: T };
 export type Signature = {
   person: string;
   signedAt: Date;
+  /** False if the person signed only for other parties of the order. */
+  isForParty: boolean;
   readings: Sources<Reading>;
   /** For a signature on paper: the powers at several moments of its day. `readings.later` is then at its report. */
   onDay?: readonly Sources<Reading>[] | undefined;
@@ -235,6 +237,10 @@ export const checkParty = async (
     const { person, signedAt } = signature;
     if (now.deadline !== null && signedAt >= now.deadline) {
       result.rejections.push('after_deadline');
+      continue;
+    }
+    if (!signature.isForParty) {
+      result.rejections.push('not_a_representative');
       continue;
     }
     const judging = { decide, now, accepted };

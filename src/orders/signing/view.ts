@@ -12,7 +12,9 @@ const onPaperSql = `CASE WHEN a.papel_sha256 IS NULL THEN a.assinada_no_dia IS N
 export const signingColumns = `e.prazo_assinatura, e.desfecho_em,
   to_json(ARRAY(SELECT json_build_object('person', a.pessoa_id, 'document', a.documento, 'name', a.nome,
       'signedAt', a.assinada_em, 'reference', a.referencia, 'counts', a.motivo_recusa IS NULL, 'reason', a.motivo_recusa,
-      'signedOn', a.assinada_no_dia, 'reportedAt', a.informada_em, 'onPaper', ${onPaperSql})
+      'signedOn', a.assinada_no_dia, 'reportedAt', a.informada_em, 'onPaper', ${onPaperSql},
+      'parties', CASE WHEN a.partes IS NOT NULL THEN ARRAY(SELECT p.documento FROM partes p
+        WHERE p.envelope_id = a.envelope_id AND p.parte = ANY (a.partes) ORDER BY p.parte) END)
     FROM assinaturas a WHERE a.envelope_id = e.envelope_id ORDER BY a.assinada_em, a.pessoa_id)) AS assinaturas,
   to_json(ARRAY(SELECT json_build_object('party', d.parte, 'verdict', d.veredito, 'superseded', d.substituida,
       'certificate', d.certificado, 'input', d.entrada::json)

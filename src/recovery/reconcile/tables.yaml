@@ -43,6 +43,7 @@ back:
   - alert_actions
   - alert_messages
   - alerts
+  - analysed_releases
   - archive_scans
   - archived_copies
   - areas

@@ -3,7 +3,6 @@ import { isDecided } from '../../../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../../test/services/document-numbers.ts';
 import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../../../test/services/mandates.ts';
 import { eraseFromMandates } from '../../erasure.ts';
-import { findWarnings } from '../../view/warnings.ts';
 import { analyseCompanies } from '../../worklist/analyse-companies.ts';
 import { operator, withWorkList } from '../../worklist/work-list.ts';
 
@@ -85,18 +84,6 @@ it('everyday papers draw no warning, and orders get the signers that they name',
     'Lúcia + Marcos',
   ]);
   expect((await desk.db.query("SELECT FROM partes WHERE entrada LIKE '%conta-rita%'")).rowCount).toBe(0);
-});
-
-it('after an upgrade, the work list and doctor name the companies that are read differently, for 30 days', async () => {
-  await desk.apply({ companies: [cariri, bakery, aracati] });
-  expect(await waiting()).toEqual([]);
-  await desk.db.query('UPDATE lastro_migrations SET applied_at = now() WHERE number = 56');
-
-  expect(await waiting()).toEqual(['Cariri: reading', 'Pão & Cia: reading']);
-  expect((await findWarnings(desk.db, new Date())).companies).toMatchObject(
-    [cariri, bakery].map(({ name }) => ({ name, codes: ['new_reading'] })),
-  );
-  expect(await waiting(new Date(Date.now() + 31 * 86_400_000))).toEqual([]);
 });
 
 it.each([

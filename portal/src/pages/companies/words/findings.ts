@@ -39,6 +39,8 @@ const findings: Names = {
     'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
   grant_amount_uncovered:
     'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
+  older_rule_remains:
+    'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
   grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
   grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la.',

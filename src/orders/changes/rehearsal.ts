@@ -1,0 +1,54 @@
+import type { Pool } from 'pg';
+import { type Hindsight, isOnlyFromMandates } from '../../mandates/mandates.ts';
+import { newId } from '../../shared/ids.ts';
+import { decideOrder } from '../assembly/decision.ts';
+import { gatherFacts, recordedEvidence } from '../assembly/facts.ts';
+import { readUses } from '../assembly/period-limits.ts';
+import { readSigning } from '../lifecycle/signing-state.ts';
+import {
+  type CheckDeps,
+  type Checked,
+  checkSignatures,
+  readSignatures,
+  type SignatureCheck,
+} from '../signing/check-signatures.ts';
+import { type HistoryDeps, readEvidence } from '../signing/source-history.ts';
+import { loadOrder } from '../store.ts';
+
+export type RehearsalDeps = HistoryDeps & CheckDeps & { db: Pool; clock: () => Date };
+
+export type Rehearsal = Checked & { check: SignatureCheck };
+
+/**
+ * Judges an order's signatures as a recheck would now, from the partners' last recorded responses. It stores nothing.
+ * @param proposed corrections to read as if they were stored
+ * @returns null if the order is gone, or a partner without a recorded response is down
+ */
+export const rehearseRecheck = async (
+  deps: RehearsalDeps,
+  orderKey: string,
+  proposed?: Hindsight['proposed'],
+): Promise<Rehearsal | null> => {
+  const { db, decisions, idOf } = deps;
+  const at = deps.clock();
+  const signing = await readSigning(db, orderKey);
+  const loaded = await loadOrder(db, { orderKey, now: at, freshSeconds: 0 });
+  if (!signing || !loaded) return null;
+
+  const { order, settlements } = loaded;
+  const call = { requestId: newId('req', at), account: { areaId: order.areaId, flow: 'assembly' } } as const;
+  const evidence = await readEvidence(db, orderKey);
+  const partners = deps.partners.asOf?.(undefined, undefined, { proposed }) ?? deps.partners;
+  const evidenceStore = recordedEvidence(evidence.filter((item) => !isOnlyFromMandates(item)));
+  const facts = await gatherFacts({ partners, evidenceStore, waitsForContacts: true }, order, call);
+  if (facts.missing.length > 0) return null;
+
+  const uses = await readUses(db, facts, { at, idOf, orderKey });
+  const decision = await decideOrder(
+    { decisions, client: order.areaId },
+    { ...order, facts, settlements, uses, at, idOf },
+  );
+  const signatures = await readSignatures(deps, { order, current: facts, evidence, call, proposed });
+  const checked = { signing, loaded, signatures, decision, at };
+  return { ...checked, check: await checkSignatures(deps, db, checked) };
+};
