@@ -954,6 +954,7 @@ export type QuorumInput = {
     from?: string | null;
     to?: string | null;
     band?: { minCents?: number | null; maxCents?: number | null };
+    onlyLimits?: boolean;
     unless?: string[];
     text?: string;
     alternatives?: {
@@ -2436,6 +2437,11 @@ export type MandateInstrument = {
   grantedBy?: string[];
   powers?: string[];
   upTo?: string;
+  grantorsConfirmed?: boolean;
+  withoutReserve?: boolean;
+  formerHolders?: { role: string; title?: string }[];
+  maxAttorneyMonths?: number;
+  adJudicia?: boolean;
   revokedAt?: string;
 };
 
@@ -2833,7 +2839,13 @@ export type MandateChange = {
 };
 
 export type MandateRecords = {
-  powers?: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean }[];
+  powers?: {
+    key: string;
+    name: string;
+    guarantee?: 'fianca' | 'aval';
+    hasAmount?: boolean;
+    alsoIs?: string[];
+  }[];
   platforms?: { key: string; name: string; kind?: string; requiresAccess?: boolean }[];
   signatureMethods?: { key: string; name: string }[];
   areas?: MandateArea[];
@@ -3274,6 +3286,7 @@ export type QuorumRules = {
     from?: string | null;
     to?: string | null;
     band?: { minCents?: number | null; maxCents?: number | null };
+    onlyLimits?: boolean;
     unless?: string[];
     text?: string;
     alternatives?: {
@@ -4180,10 +4193,28 @@ export type Api = {
     answer: {
       powers: {
         version: number;
-        record: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean };
-        builtIn: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean } | null;
+        record: {
+          key: string;
+          name: string;
+          guarantee?: 'fianca' | 'aval';
+          hasAmount?: boolean;
+          alsoIs?: string[];
+        };
+        builtIn: {
+          key: string;
+          name: string;
+          guarantee?: 'fianca' | 'aval';
+          hasAmount?: boolean;
+          alsoIs?: string[];
+        } | null;
       }[];
-      disabledPowers?: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean }[];
+      disabledPowers?: {
+        key: string;
+        name: string;
+        guarantee?: 'fianca' | 'aval';
+        hasAmount?: boolean;
+        alsoIs?: string[];
+      }[];
       platforms: {
         version: number;
         record: { key: string; name: string; kind?: string; requiresAccess?: boolean };

@@ -94,6 +94,24 @@ const addedAfterFourthRelease: Restriction[] = [
 
 const addedAfterFifthRelease: Restriction[] = [
   {
+    what: 'Mandates and acts with withoutReserve, formerHolders, maxAttorneyMonths or alsoIs',
+    advice: 'State the same with dates, numbers and rules; then remove the field',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_restriction_after_0_5(conteudo)`,
+  },
+  {
+    what: 'Pending changes with withoutReserve, formerHolders, maxAttorneyMonths or alsoIs',
+    advice: 'Approve or reject them',
+    sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
+      WHERE situacao = 'pending' AND has_restriction_after_0_5(registros)`,
+  },
+  {
+    what: 'Open orders that were decided with version 3 of the quorum contract',
+    advice: 'Complete, cancel or withdraw them',
+    sql: `SELECT envelope_id AS name FROM order_states e WHERE (is_open OR is_undecided)
+      AND EXISTS (SELECT FROM partes p WHERE p.envelope_id = e.envelope_id AND is_quorum_version_3(p.entrada))`,
+  },
+  {
     what: 'Mandates with an instrument that replaces another or some rules',
     advice: 'Give what it replaces an until; then remove replaces and replacesRules',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

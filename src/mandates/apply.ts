@@ -13,7 +13,7 @@ import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
 import { companyWarnings } from './model/warnings.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
-import { type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
+import { keepingFormerHolders, type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
   type Counts,
   commitStaged,
@@ -102,7 +102,7 @@ export const applyEntries = async <Preview>(
       known[entry.kind].push(entry.content);
     if (entry.kind === 'companies' && warnings.length < maxWarnings)
       warnings.push(...companyWarnings(entry.content).map(located));
-    const row = rowOf(entry);
+    const row = rowOf(options.isCorrection ? entry : await keepingFormerHolders(staging.db, entry));
     const named =
       support && !options.dryRun
         ? [...documents, { line: 0, sha256: support.sha256, file: support }]

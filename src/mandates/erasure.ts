@@ -14,8 +14,10 @@ import {
 import { type ErasedIds, hasIds, idsNaming, withoutIds } from './erased-ids.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { holdsOnVersionSql } from './held-versions.ts';
+import { entriesWithTooFewGrantors, tooFewGrantors } from './model/compile.ts';
 import { personalInstruments } from './model/instruments.ts';
-import { grantTermOf } from './model/members.ts';
+import { grantTermOf, isTransfer } from './model/members.ts';
+import { withFormerHolders } from './model/papers/holders.ts';
 import type { Company, Entry } from './model/schema.ts';
 import { activate, lockMandates, rowOf } from './store/records.ts';
 
@@ -65,13 +67,27 @@ const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
   return personal.length > 0 ? { ...company, instruments } : company;
 };
 
-const withoutGrantor = (company: Company, cpf: string): Company => ({
-  ...company,
-  instruments: company.instruments?.map((instrument) => {
-    const others = instrument.grantedBy?.filter((one) => one !== cpf);
-    return { ...instrument, grantedBy: others?.length ? others : undefined };
-  }),
-});
+/**
+ * Removes a person from those who granted a power of attorney. The others alone would seem too few, so the grantors
+ * become unknown. If they really were too few, the holders keep that doubt as a reservation.
+ */
+const withoutGrantor = (company: Company, cpf: string): Company => {
+  const granted = (company.instruments ?? []).filter(({ grantedBy }) => grantedBy?.includes(cpf));
+  if (granted.length === 0) return company;
+
+  const doubted = entriesWithTooFewGrantors(company);
+  return {
+    ...company,
+    instruments: company.instruments?.map((one) =>
+      granted.includes(one) ? { ...one, grantedBy: undefined } : one,
+    ),
+    people: company.people?.map((entry) =>
+      doubted.includes(entry) && granted.some(({ id }) => id === entry.instrument)
+        ? { ...entry, reservations: [...(entry.reservations ?? []), tooFewGrantors] }
+        : entry,
+    ),
+  };
+};
 
 /**
  * Redacts a person from a record's JSON. Their entries as a representative lose the identifying details but
@@ -136,10 +152,14 @@ const withoutPerson = (
     return !isRevoked && ((afterTerm ? afterTermUntil : until) ?? today) >= today;
   });
   if (isInOffice && company.active !== false) return 'in_office';
-  const rest = {
-    ...withoutGrantor(withoutPersonalInstruments(company, cpf), cpf),
-    people: company.people?.filter((entry) => entry.cpf !== cpf),
-  };
+  // Without this entry, the delegator would get back the grant that moved to it.
+  if (company.active !== false && own.some((entry) => isTransfer(company, entry))) return 'named_by_others';
+
+  const unnamed = withoutGrantor(withoutPersonalInstruments(company, cpf), cpf);
+  const rest = withFormerHolders(company, {
+    ...unnamed,
+    people: unnamed.people?.filter((entry) => entry.cpf !== cpf),
+  });
   const json = JSON.stringify(rest);
   // An instrument id that names the person is not replaced while another representative's entry cites it.
   const isCited = hasIds(JSON.stringify(rest.people ?? []), ids);

@@ -1,5 +1,4 @@
 import type { z } from 'zod';
-import { withPrecedenceByAmount } from '../mandates/mandates.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { gatherFacts } from './assembly/facts.ts';
 import { readUses } from './assembly/period-limits.ts';
@@ -41,14 +40,12 @@ export const companyRules = async (
   if (!found?.powers || found.powers === 'unavailable') throw new Error('expected the powers of a company');
   const { idOf } = deps;
   const uses = await readUses(deps.db, facts, { at, idOf });
-  const { precedence, ...powers } = found.powers;
-  const stated = companyInput(
+  const { context: _, ...input } = companyInput(
     { orderKey: '', request, terms, party: found.party, at, settlements: [], uses, idOf },
-    powers,
+    found.powers,
     found.operators,
     facts.contacts,
   );
-  const { context: _, ...input } = withPrecedenceByAmount(stated, precedence);
   // Drop the flag for an unspecified amount (`openAmount`): no order is being decided here, and the caller
   // supplies the amount.
   const { openAmount: _open, ...act } = input.act;

@@ -1,4 +1,4 @@
-import type { Fact, Group, Reservation, Rule, Source } from '../quorum/contract.ts';
+import type { Fact, Group, Reservation, Restriction, Rule, Source } from '../quorum/contract.ts';
 
 /**
  * Lastro's internal types for partner data: English names, integer cents of BRL, and half-open `[from, to)`
@@ -101,53 +101,6 @@ const powersWithAmount = new Set([
 export const hasAmount = (power: { key: string; hasAmount?: boolean | undefined }): boolean =>
   power.hasAmount === true || powersWithAmount.has(power.key);
 
-/**
- * Which rules of a stored mandate override others, and which rules apply to the groups that delegated their
- * power. Rules and groups are given by id.
- */
-export type Precedence = {
-  /** Ids of free-text clauses that replace the other permitting rules for the acts that they cover. */
-  clauses: string[];
-  /**
-   * For each group whose members have delegated their power to others, the rules under which the group may
-   * sign. `limitedGroup` is the id of a copy of the group that carries the rule's limits.
-   */
-  delegators: { group: string; rule: string; limitedGroup?: string }[];
-  subgroups?: Subgroup[];
-  signing?: Clause[];
-};
-
-/** The members of the group `of` who have the same title and powers of attorney. */
-export type Subgroup = {
-  id: string;
-  of: string;
-  /** The subgroup of the members' own role. It differs from `id` if `of` belongs to one rule. */
-  seat: string;
-  /** The powers of attorney that bound the members. */
-  papers: { id: string; powers?: string[]; maxCents?: number }[];
-  /**
-   * For sub-delegates in another role: the groups whose seats they fill under those papers' rules. If a rule names
-   * their own role, the inherited rules only bound them.
-   */
-  inherits?: { groups: string[]; hasOwnRules: boolean };
-};
-
-/** A clause that says who signs, with the ids of its engine rules and of its instrument (`paper`). */
-export type Clause = {
-  rules: string[];
-  paper: string;
-  /** Whether the instrument is a power of attorney. */
-  isGrant: boolean;
-  /** Set if the clause is a prohibition that binds only the holders of that power of attorney. */
-  barsHolders?: true;
-  /** Set if other attorneys cannot fill the seats of the holders' role. */
-  holdersOnly?: true;
-  /** The clause prevails for an act if one of these rules applies to it. */
-  prevailsWith: string[];
-  /** The facts that an act needs even if another clause displaces this one. */
-  binds: string[];
-};
-
 export type Representative = {
   /**
    * A CPF, or a CNPJ if `company` is set. A company that signs under two sets of rules is listed a second
@@ -207,11 +160,9 @@ export type CompanyPowers = {
    * stored mandates.
    */
   grantors?: Record<string, string>;
-  /**
-   * Which signing rules override others, and which apply to the groups that delegated their power. Set only
-   * by stored mandates.
-   */
-  precedence?: Precedence;
+  /** Set, with `restrictions`, if a stored mandate needs that version of the quorum contract. */
+  version?: 3;
+  restrictions?: Restriction[];
 };
 
 /** The scope of an approval: the orders that it covers. A null field imposes no restriction. */

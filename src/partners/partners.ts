@@ -61,7 +61,7 @@ export type {
   RegistryOperator,
   Representative,
 } from './contract.ts';
-export { defaultGuarantorPower, hasAmount, type Precedence, withoutAlias } from './contract.ts';
+export { defaultGuarantorPower, hasAmount, withoutAlias } from './contract.ts';
 export { contractVersion, withContract } from './contract-version.ts';
 export { birthdaysOf } from './people.ts';
 export type { AreaParameters, Partners, ReferenceData };

@@ -1,4 +1,4 @@
-import type { Group, Rule } from '../quorum/contract.ts';
+import type { Group, Restriction, Rule } from '../quorum/contract.ts';
 import { isDocumentNumber } from '../quorum/quorum.ts';
 
 /**
@@ -6,7 +6,7 @@ import { isDocumentNumber } from '../quorum/quorum.ts';
  * for ids of groups, rules or alternatives.
  */
 const people = new Set(['person', 'mandatory', 'notTogether', 'for']);
-const others = new Set(['id', 'group']);
+const others = new Set(['id', 'group', 'rule', 'partOf', 'groups']);
 
 /**
  * Recursively maps every string in a value. `key` is the name of the field that holds the string or its
@@ -21,6 +21,8 @@ const mapStrings = (value: unknown, change: (text: string, key: string) => strin
   );
 };
 
+type Signing = { groups: Group[]; rules: Rule[]; restrictions?: Restriction[] };
+
 /**
  * Replaces CPFs and CNPJs with opaque ids, as the quorum contract requires. This covers every reference to a
  * person (memberships, `mandatory`, `notTogether`), and any group, rule or alternative whose id happens to be
@@ -29,9 +31,13 @@ const mapStrings = (value: unknown, change: (text: string, key: string) => strin
  * later by the contract's parser.
  */
 export const withPersonIds = (
-  { groups, rules }: { groups: readonly unknown[]; rules: readonly unknown[] },
+  {
+    groups,
+    rules,
+    restrictions,
+  }: Record<'groups' | 'rules', readonly unknown[]> & { restrictions?: readonly unknown[] | undefined },
   idOf: (document: string) => string,
-): { groups: Group[]; rules: Rule[] } =>
-  mapStrings({ groups, rules }, (text, key) =>
+): Signing =>
+  mapStrings({ groups, rules, ...(restrictions && { restrictions }) }, (text, key) =>
     people.has(key) || (others.has(key) && isDocumentNumber(text)) ? idOf(text) : text,
-  ) as { groups: Group[]; rules: Rule[] };
+  ) as Signing;

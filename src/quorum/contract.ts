@@ -250,6 +250,8 @@ const newInputSchema = (version: 1 | 2 | 3) => {
       effect: z.enum(['permit', 'forbid']).optional(),
       coverage: z.enum(['complete', 'unknown']),
       ...reach,
+      /** Whether it is no permission, and only serves to meet a restriction. */
+      onlyLimits: third(z.boolean()),
       /** Facts that lift a prohibition. */
       unless: facts,
       /** The clause as written, for the reviewer of a rule that could not be read. */

@@ -12,10 +12,11 @@ export { quorumInputSchema, quorumOutputSchema } from './contract.ts';
 export { decide, decideUnhashed } from './engine/engine.ts';
 export { isInside, type Reach, ruleApplies, sourceFor } from './engine/rule-scope.ts';
 export { checkSigners, standingOf } from './engine/version-2/decide.ts';
-export { toVersion2 } from './engine/version-2/upgrade.ts';
+export { toVersion2, versionFor } from './engine/version-2/upgrade.ts';
 export {
   type CountedAlternative,
   type CountedRule,
+  factsInPlay,
   factsOfRestrictions,
   rulesInPlay,
 } from './engine/version-3/in-play.ts';

@@ -1,6 +1,6 @@
-/** The reference model of "Powers of attorney" and "Special clauses" in docs/reference/decision-rules.md. */
+/** The reference model of "How a record is read" and "Powers of attorney" in docs/reference/decision-rules.md. */
 import { powers } from './dice.ts';
-import { type Act, applies, board, covers, factOf, type Option, optionsOf, plain } from './model-rules.ts';
+import { type Act, applies, board, factOf, type Option, optionsOf, plain } from './model-rules.ts';
 import { chainOf, instrumentsFrom, type Term } from './model-terms.ts';
 import type { Company, Instrument, Rule } from './story.ts';
 
@@ -20,17 +20,22 @@ export const allowsAct = (
   { power, amount = 0 }: Act,
 ): boolean => (acts?.includes(power) ?? true) && amount <= upTo;
 
-/** For the prohibitions that bind a grant's holder: true for a fact that lifts one, false if one stands. */
+/** For the prohibitions and approvals that bind a grant's holder: true for a fact that lifts one, false if one stands. */
 export const barsOf = (record: Company, grant: Term, act: Act): (boolean | undefined)[] =>
   record.rules
-    .filter((rule) => rule.binds && applies(rule, act))
-    .filter((rule) => papersOf(record, grant).some(({ key }) => key === rule.instrument))
-    .flatMap(({ unless }) => unless?.map((fact) => factOf(record, fact, act)) ?? [false]);
+    .filter(
+      (rule) => applies(rule, act) && papersOf(record, grant).some(({ key }) => key === rule.instrument),
+    )
+    .flatMap((rule) => {
+      const facts = rule.binds ? rule.unless : bindingFactsOf(record, record.rules, rule, act);
+      return facts?.map((fact) => factOf(record, fact, act)) ?? [false];
+    });
 
-export const mayBind =
-  (record: Company) =>
-  (rule: Rule, other: Rule): boolean =>
-    rule.prevails !== false && (!isGranted(record, rule) || rule.instrument === other.instrument);
+/** The rules with signers of the same by-laws, or of the same power of attorney, as a rule. */
+export const familyOf = (record: Company, stated: Rule[], rule: Rule): Rule[] => {
+  const paperOf = (one: Rule) => (isGranted(record, one) ? one.instrument : undefined);
+  return stated.filter((other) => (other.signers ?? other.template) && paperOf(other) === paperOf(rule));
+};
 
 /** Whether an option asks for all or most directors while a president is in office who may be one of them. */
 export const awaitsTitle = (people: Term[], { roles }: Option): boolean => {
@@ -51,21 +56,48 @@ const kinds = [...powers, 'other'].flatMap((power) =>
   ),
 );
 
-/** A rule, or the part of a template that has the same signers throughout. */
-type Clause = { rule: Rule; options: Option[]; kinds: Act[]; amounts: number[] };
+/** A rule for one of its powers, or the part of a template that has the same signers throughout. */
+type Clause = { rule: Rule; options: Option[]; facts: string[]; kinds: Act[]; amounts: number[] };
+
+const knownClauses = new WeakMap<Rule, Clause[]>();
 
 const clausesOf = (rule: Rule): Clause[] => {
   const timeless = { ...rule, from: -Infinity, until: Infinity };
-  const acts = kinds
-    .flatMap((kind) => amounts.map((amount) => ({ ...kind, amount, kind })))
-    .filter((act) => applies(timeless, act));
-  return [...Map.groupBy(acts, (act) => JSON.stringify(optionsOf(rule, act))).values()].map((same) => ({
-    rule,
-    options: same.slice(0, 1).flatMap((act) => optionsOf(rule, act)),
-    kinds: [...new Set(same.map(({ kind }) => kind))],
-    amounts: [...new Set(same.map(({ amount }) => amount))],
-  }));
+  const partOf = (act: Act): string =>
+    JSON.stringify([optionsOf(rule, act), isGeneral(rule, act) || act.power]);
+  const acts = (): (Act & { amount: number; kind: Act })[] =>
+    kinds
+      .flatMap((kind) => amounts.map((amount) => ({ ...kind, amount, kind })))
+      .filter((act) => applies(timeless, act));
+
+  const clauses =
+    knownClauses.get(rule) ??
+    [...Map.groupBy(acts(), partOf).values()].map((same) => {
+      const options = same.slice(0, 1).flatMap((act) => optionsOf(rule, act));
+      const facts = (options[0]?.needs ?? []).filter((fact) =>
+        options.every(({ needs }) => needs.includes(fact)),
+      );
+      return {
+        rule,
+        facts,
+        options: options.map((one) => ({ ...one, needs: one.needs.filter((fact) => !facts.includes(fact)) })),
+        kinds: [...new Set(same.map(({ kind }) => kind))],
+        amounts: [...new Set(same.map(({ amount }) => amount))],
+      };
+    });
+  knownClauses.set(rule, clauses);
+  return clauses;
 };
+
+const isGeneral = (rule: Rule, { power }: Act): boolean =>
+  rule.power === '*' && !rule.with?.excecoes?.includes(power);
+
+const clauseFor = (rule: Rule, { power, amount = 0 }: Act): Clause | undefined =>
+  clausesOf(rule).find(
+    (one) =>
+      one.kinds.some((kind) => kind.power === (powers.includes(power) ? power : 'other')) &&
+      one.amounts.includes(amounts.find((sample) => amount <= sample + 50) ?? 350),
+  );
 
 const isPart = <T>(part: T[] = [], whole: T[] = []): boolean => part.every((one) => whole.includes(one));
 const isSmaller = <T>(part: T[], whole: T[]): boolean => isPart(part, whole) && part.length < whole.length;
@@ -83,7 +115,7 @@ const askedOf = ({ roles }: Option, role: string): Asked =>
   roles[role] ?? (role === 'diretor' ? roles[board] : undefined);
 
 const satisfies = (own: Option, other: Option): boolean =>
-  !other.notTogether &&
+  isPart(other.notTogether?.map(String), own.notTogether?.map(String)) &&
   (!other.excludesRequester || own.excludesRequester === true) &&
   isPart(other.needs, own.needs) &&
   isPart(other.mandatory, own.mandatory) &&
@@ -95,56 +127,147 @@ const asksMore = (own: Option, other: Option): boolean =>
     ([role, count]) => JSON.stringify(count) !== JSON.stringify(askedOf(own, role)),
   );
 
-const prevailsUnmarked = (rule: Rule, siblings: Rule[], act: Act): boolean => {
-  const own = clausesOf(rule).find(
-    ({ options }) => JSON.stringify(options) === JSON.stringify(optionsOf(rule, act)),
-  );
-  if (!own) return false;
+const admits = (general: Clause, own: Clause): boolean =>
+  own.options.every((one) => general.options.some((wider) => satisfies(one, wider)));
+const admitsSome = (general: Clause, own: Clause): boolean =>
+  own.options.some((one) => general.options.some((wider) => satisfies(one, wider)));
+const share = <T>(one: T[], other: T[]): boolean => one.some((item) => other.includes(item));
 
-  const general = siblings
-    .filter((other) =>
-      [rule, other].every((one) => covers(one, Math.max(rule.from ?? -Infinity, other.from ?? -Infinity))),
-    )
+const daysOf = ({ rule: { from = -Infinity, until = Infinity } }: Clause) => ({ from, until });
+
+/** The other clauses of a family that are in force on some day together with `own`, apart from mere additions. */
+const othersOf = (own: Clause, family: Rule[]): Clause[] =>
+  family
+    .filter(({ prevails }) => prevails !== false)
     .flatMap(clausesOf)
-    .filter(
-      (other) => isPart(own.kinds, other.kinds) && own.amounts.some((one) => other.amounts.includes(one)),
-    )
-    .filter((other) => own.options.every((one) => other.options.some((wider) => satisfies(one, wider))));
-  return (
+    .filter((other) => {
+      const [one, two] = [daysOf(own), daysOf(other)];
+      return other !== own && Math.max(one.from, two.from) <= Math.min(one.until, two.until);
+    });
+
+const reachToday = (clauses: Clause[]): boolean =>
+  clauses.some((one) => daysOf(one).from <= 0) && clauses.some((one) => daysOf(one).until >= 0);
+
+/**
+ * Says whether a rule that applies is a special clause: `exclusive` if only its own signers meet it, and `shared` if the
+ * other rules of the by-laws do too.
+ */
+export const specialClauseOf = (
+  record: Company,
+  stated: Rule[],
+  rule: Rule,
+  act: Act,
+): 'exclusive' | 'shared' | undefined => {
+  const own = clauseFor(rule, act);
+  if (!own || own.options.length === 0 || rule.prevails === false) return undefined;
+  if (rule.prevails) return 'exclusive';
+
+  const others = othersOf(own, familyOf(record, stated, rule));
+  const general = others.filter(
+    (other) =>
+      other.rule !== rule &&
+      isPart(own.kinds, other.kinds) &&
+      share(own.amounts, other.amounts) &&
+      admits(other, own),
+  );
+  const isStricter = general.some(
+    (other) =>
+      (isSmaller(own.kinds, other.kinds) || isSmaller(own.amounts, other.amounts)) &&
+      own.options.some((one) => other.options.some((wider) => asksMore(one, wider))),
+  );
+  if (
+    isStricter &&
     isPart(
       own.amounts,
       general.flatMap((other) => other.amounts),
-    ) &&
-    general.some((other) => applies(other.rule, act)) &&
-    general.some(
-      (other) =>
-        (isSmaller(own.kinds, other.kinds) || isSmaller(own.amounts, other.amounts)) &&
-        own.options.some((one) => other.options.some((wider) => asksMore(one, wider))),
     )
-  );
+  )
+    return reachToday(general) ? 'exclusive' : undefined;
+
+  const excepts = ({ rule: { exceptPowers, with: given }, ...other }: Clause): boolean =>
+    !isGeneral(rule, act) &&
+    [...(exceptPowers ?? []), ...(given?.excecoes ?? [])].includes(act.power) &&
+    share(own.amounts, other.amounts) &&
+    other.kinds.some(
+      (kind) =>
+        kind.power === 'other' &&
+        own.kinds.some((one) => one.channel === kind.channel && one.product === kind.product),
+    );
+  const isLower = (other: Clause): boolean =>
+    share(own.kinds, other.kinds) && Math.min(...other.amounts) < Math.min(...own.amounts);
+  const laxer = others.filter((other) => (isLower(other) || excepts(other)) && !admits(own, other));
+  return !isGranted(record, rule) && reachToday(laxer) ? 'shared' : undefined;
 };
 
-/** Returns the rules that prevail for an act. */
-export const prevailingAmong = (rules: Rule[], act: Act): Rule[] => {
-  const permitting = rules.filter((rule) => (rule.signers ?? rule.template) && rule.prevails !== false);
-  return permitting.filter((rule) => {
-    const siblings = permitting.filter((other) => other !== rule && other.instrument === rule.instrument);
-    return (
-      applies(rule, act) && (rule.prevails ?? (siblings.length > 0 && prevailsUnmarked(rule, siblings, act)))
+/** Whether a rule of a power of attorney names the act, itself or through its instrument, and so may replace a clause. */
+export const namesAct = (record: Company, rule: Rule, act: Act): boolean => {
+  const [paper, ...above] = instrumentsFrom(record, rule.instrument);
+  const isOriginal = isGranted(record, rule) && above.every(({ kind }) => kind !== 'procuracao');
+  return isOriginal && (!isGeneral(rule, act) || paper?.powers?.includes(act.power) === true);
+};
+
+const headsOf = ({ options }: Clause): number =>
+  Math.min(
+    ...options.map(({ mandatory = [], roles }) =>
+      Object.values(roles).reduce<number>(
+        (sum, count) => sum + (typeof count === 'number' ? count : 2.5),
+        mandatory.length,
+      ),
+    ),
+  );
+
+/** Whether a clause only names some of the people whom another admits, such as the president among the directors. */
+const namesSomeOf = (record: Company, own: Clause, other: Clause): boolean =>
+  own.options.some(({ mandatory = [], roles }) => {
+    const headsIn = (role: string): number =>
+      mandatory.filter((who) => record.people.some((one) => one.who === who && plain(one.role) === role))
+        .length +
+      [role, ...(role === 'diretor' ? ['presidente'] : [])]
+        .map((name) => roles[name] ?? 0)
+        .reduce<number>((sum, count) => sum + (typeof count === 'number' ? count : 1), 0);
+    return other.options.some(
+      (wanted) =>
+        isPart(wanted.mandatory, mandatory) &&
+        Object.entries(wanted.roles).every(
+          ([role, count]) => typeof count === 'number' && headsIn(role) >= count,
+        ),
     );
   });
+
+/** Returns the facts of a rule that applies, if they bind whoever signs: the whole company, or its paper's holders. */
+export const bindingFactsOf = (record: Company, stated: Rule[], rule: Rule, act: Act): string[] => {
+  const own = clauseFor(rule, act);
+  if (!own || rule.prevails === false) return [];
+
+  const others = othersOf(own, familyOf(record, stated, rule)).filter(
+    (other) => !isPart(own.facts, other.facts),
+  );
+  const [least, most] = [Math.min(...own.amounts), Math.max(...own.amounts)];
+  const isRepeated = others.some((other) => {
+    const top = Math.max(...other.amounts);
+    return isPart(own.kinds, other.kinds) && (top >= most || top < least) && admitsSome(other, own);
+  });
+  if (rule.prevails || isRepeated) return own.facts;
+
+  const isEasierBeside = (other: Clause): boolean => {
+    const isAsWide =
+      (isGeneral(other.rule, act) || !isGeneral(rule, act)) &&
+      isPart(rule.channels ?? ['any'], other.rule.channels ?? rule.channels ?? ['any']) &&
+      isPart(rule.products ?? ['any'], other.rule.products ?? rule.products ?? ['any']);
+    if (!isAsWide || admitsSome(other, own) || namesSomeOf(record, own, other)) return false;
+    const countsShare = own.options.every(({ roles }) =>
+      Object.values(roles).some((count) => typeof count !== 'number'),
+    );
+    if (least > Math.min(...other.amounts) || countsShare) return admits(own, other);
+    return isGeneral(rule, act) === isGeneral(other.rule, act) || headsOf(own) <= headsOf(other);
+  };
+  const beside = others.filter((other) => applies(other.rule, act) && clauseFor(other.rule, act) === other);
+  return beside.some(isEasierBeside) ? [] : own.facts;
 };
 
-/** Returns the options that no rule displaces. Those that prevail also need the facts of the displaced rules. */
-export const remainingOptions = (options: Option[], prevailing: Rule[]): Option[] =>
-  options.flatMap((option) => {
-    const isSibling = (rule: Rule): boolean => rule.instrument === option.rule.instrument;
-    if (!prevailing.includes(option.rule)) return prevailing.some(isSibling) ? [] : [option];
-
-    const binding = options
-      .filter(({ rule }) => isSibling(rule) && rule.prevails !== false)
-      .flatMap(({ rule, needs }) =>
-        needs.filter((fact) => options.every((one) => one.rule !== rule || one.needs.includes(fact))),
-      );
-    return [{ ...option, needs: [...option.needs, ...binding] }];
+/** Whether a grant's powers of attorney have rules, and none of them is for this act. */
+export const lacksRule = (record: Company, grant: Term, act: Act): boolean =>
+  papersOf(record, grant).some(({ key }) => {
+    const own = record.rules.filter((rule) => rule.instrument === key && isGranted(record, rule));
+    return own.length > 0 && !own.some((rule) => applies(rule, act));
   });

@@ -7,18 +7,18 @@ import {
   allowsAct,
   awaitsTitle,
   barsOf,
+  bindingFactsOf,
   isGranted,
-  mayBind,
+  lacksRule,
+  namesAct,
   papersOf,
-  prevailingAmong,
-  remainingOptions,
+  specialClauseOf,
 } from './model-papers.ts';
 import {
   type Act,
   anyLargeAct,
   applies,
   attorneyTemplate,
-  bindingFacts,
   board,
   countedRoles,
   covers,
@@ -183,6 +183,7 @@ const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
     return blocked;
   }
   if (!papersOf(scope.record, grant).every((paper) => allowsAct(paper, act))) return blocked;
+  if (lacksRule(scope.record, grant, act)) return blocked;
   const bars = barsOf(scope.record, grant, act);
   if (bars.includes(false)) return blocked;
   if (lacksAccess && act.channel === 'bankline') return blocked;
@@ -201,8 +202,19 @@ const read = (scope: Scope, stated: Rule[]) => {
     if (!facts || facts.some((id) => fact(id) === false)) return blocked;
     return facts.every(fact) ? eligible : uncertain;
   };
-  const binding = bindingFacts(options, rosterOf(scope), mayBind(scope.record));
-  const prevailing = prevailingAmong(stated, scope.act);
+  const { record, act } = scope;
+  const byLaws = rules.filter((rule) => !isGranted(record, rule));
+  const binding = byLaws.flatMap((rule) => bindingFactsOf(record, stated, rule, act));
+  // For each special clause, the rules that meet it. No grantors are on record, so an attorney's rule is uncertain.
+  const special = rules.flatMap((clause) => {
+    const kind = specialClauseOf(record, stated, clause, act);
+    const isOfCompany = byLaws.includes(clause);
+    const replacing = rules.filter(
+      (rule) => isOfCompany && !clause.for && scope.isHopeful && namesAct(record, rule, act),
+    );
+    const metBy = [...(kind === 'shared' ? byLaws : [clause]), ...replacing];
+    return kind ? [{ paper: isOfCompany ? undefined : clause.instrument, metBy }] : [];
+  });
   if (unless(binding) !== eligible)
     scope.note(unless(binding) === blocked ? 'binding refusal' : 'binding needs');
   const restrictions = rules.map((rule) => {
@@ -211,13 +223,19 @@ const read = (scope: Scope, stated: Rule[]) => {
     if (rule.forbid) scope.note(unless(rule.unless) === eligible ? 'lifted prohibition' : 'prohibition');
     return rule.forbid ? unless(rule.unless) : eligible;
   });
-  const remaining = remainingOptions(options, prevailing);
-  const doubtful = remaining.filter((one) => awaitsTitle(scope.record.people, one));
+  const ofCompany = special.filter(({ paper }) => paper === undefined);
+  const remaining = options.filter(
+    ({ rule }) =>
+      ofCompany.length === 0 ||
+      isGranted(record, rule) ||
+      ofCompany.some(({ metBy }) => metBy.includes(rule)),
+  );
+  const doubtful = remaining.filter((one) => awaitsTitle(record.people, one));
   const least = scope.isHopeful ? uncertain : eligible;
   return {
     scope,
     status: Math.min(unless(binding), ...restrictions),
-    prevailing,
+    special,
     options: remaining.filter((one) => !doubtful.includes(one) && unless(one.needs) >= least),
     isUnread: doubtful.length > 0 || rules.some(({ review, forbid }) => review && !forbid),
   };
@@ -285,7 +303,9 @@ const waysOfGrant = (scope: Scope, grant: Term, rule: Rule): Way[] => {
     signer,
     under: (one === grant ? rule : limitingRule(scope, one))?.key,
   }));
-  return [{ seats: [signer], present: [signer], apart: [], charges, grants: [grant] }];
+  return [
+    { seats: chainOf(grant).map(({ who }) => who), present: [signer], apart: [], charges, grants: [grant] },
+  ];
 };
 
 const holds = ({ record }: Scope, grant: Term, rule: Rule): boolean =>
@@ -302,10 +322,15 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
       .map((way) => (option.mandatoryCounts ? { ...way, seats: [] } : way)),
   );
   const required = Object.entries(option.roles).map(([role, count]) => {
-    const holders = pool(role, option).filter((one) => holds(scope, one, option.rule));
-    const isAmongHolders = typeof count === 'string' || option.rule.holdersOnly;
-    const members = isAmongHolders && holders.length > 0 ? holders : pool(role, option);
-    const heads = distinct(members.map(({ who }) => who)).length;
+    const isHolder = (one: Term): boolean =>
+      isGranted(scope.record, option.rule) && holds(scope, one, option.rule);
+    const named = scope.record.people.filter(
+      (one) => isHolder(one) && countedRoles(role, option).includes(plain(one.role)),
+    );
+    const isAmongHolders = (typeof count === 'string' || option.rule.holdersOnly) && named.length > 0;
+    const members = isAmongHolders ? pool(role, option).filter(isHolder) : pool(role, option);
+    // A grant counts once, and a power of attorney counts those who have left too.
+    const heads = distinct((isAmongHolders ? named : members).map((one) => chainOf(one).at(-1)?.who)).length;
     if (role !== board && members.some((one) => plain(one.role) !== role)) scope.note('role spelling');
     if (typeof count === 'object' && capital(role, option) > weightOf(members))
       scope.note('capital without a holder');
@@ -325,39 +350,49 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
   return join([[{ ...nobody, apart }], ...named, ...required], mayShare);
 };
 
-/** Returns the signers who meet a way from each list. Everybody signs under one grant. */
-const meetingAll = (lists: Way[][]): Way[] =>
-  lists.length === 1
-    ? lists.flat()
-    : join(lists, true).filter(
-        ({ grants }) => new Set(grants).size === distinct(grants.map(({ who }) => who)).length,
-      );
-
-/** Returns the signers who meet a rule, the clauses that prevail beside it, and their own powers of attorney. */
-const waysUnderPapers = ({ scope, options, prevailing }: Reading): Way[] => {
+/** Returns the signers whom a rule admits, and who also meet the special clauses and their own powers of attorney. */
+const waysUnderPapers = ({ scope, options, special }: Reading): Way[] => {
   const { record } = scope;
-  const waysOfRule = (rule: Rule): Way[] =>
-    options
-      .filter((option) => option.rule === rule)
-      .flatMap((option) => waysOfOption(scope, option))
-      .filter(({ grants }) => !isGranted(record, rule) || grants.some((one) => holds(scope, one, rule)));
-  const permitted = [...new Set(options.map(({ rule }) => rule))].flatMap((rule) => {
-    const others = prevailing.filter((other) => other !== rule && other.instrument === rule.instrument);
-    return meetingAll([rule, ...others].map(waysOfRule)).map((way) => ({ way, paper: rule.instrument }));
-  });
+  const byRule = new Map(
+    [...Map.groupBy(options, ({ rule }) => rule)].map(([rule, own]) => [
+      rule,
+      own
+        .flatMap((option) => waysOfOption(scope, option))
+        .filter(({ grants }) => !isGranted(record, rule) || grants.some((one) => holds(scope, one, rule))),
+    ]),
+  );
+  const papers = distinct(
+    record.rules.filter((rule) => isGranted(record, rule)).map(({ instrument }) => instrument),
+  );
+  const conditions = [
+    ...special,
+    ...papers.map((paper) => ({
+      paper,
+      metBy: record.rules.filter(({ instrument }) => instrument === paper),
+    })),
+  ];
 
-  const bounded = (way: Way, met: Rule['instrument'][]): Way[] => {
-    const unmet = record.rules.find(
-      (rule) =>
-        isGranted(record, rule) &&
-        !met.includes(rule.instrument) &&
-        way.grants.some((one) => holds(scope, one, rule)),
+  // Each condition is checked on its own, so its people take no seats from the others.
+  const keyOf = ({ seats, apart, grants }: Way): string =>
+    JSON.stringify([seats, apart, distinct(grants.map(({ key }) => key))]);
+  const meeting = (way: Way, open: typeof conditions): Way[] => {
+    const next = open.find(
+      ({ paper }) =>
+        paper === undefined ||
+        way.grants.some((one) => papersOf(record, one).some(({ key }) => key === paper)),
     );
-    if (!unmet) return [way];
-    const own = permitted.filter(({ paper }) => paper === unmet.instrument).map((one) => one.way);
-    return meetingAll([[way], own]).flatMap((one) => bounded(one, [...met, unmet.instrument]));
+    if (!next) return [way];
+
+    const others = next.metBy.flatMap((rule) => byRule.get(rule) ?? []).map((one) => ({ ...one, seats: [] }));
+    const joined = new Map(join([[way], others]).map((one) => [keyOf(one), one]));
+    return [...joined.values()].flatMap((one) =>
+      meeting(
+        one,
+        open.filter((other) => other !== next),
+      ),
+    );
   };
-  return permitted.flatMap(({ way, paper }) => bounded(way, [paper]));
+  return [...byRule.values()].flat().flatMap((way) => meeting(way, conditions));
 };
 
 const waysOf = (reading: Reading): Way[] => {

@@ -162,60 +162,8 @@ export const countedRoles = (role: string, { roles }: Alternative): string[] => 
 export const needed = (count: Count, total: number): number =>
   Math.max(1, count === 'all' ? total : count === 'majority' ? Math.floor(total / 2) + 1 : count);
 
-/**
- * Looks up the holders of a company's role and their total share capital, which `bindingFacts` needs to
- * compare two rules.
- */
+/** Looks up the holders of a company's role and their total share capital. */
 export type Roster<Member = Grant> = {
   pool: (role: string, alternative: Alternative) => Member[];
   capital: (role: string, option: Option) => number;
 };
-
-type Seat = { role?: string; holders: string[]; weight?: number; isAll?: boolean };
-
-const seatsOf = (option: Option, roster: Roster): Seat[] => {
-  const named: Seat[] = (option.mandatory ?? []).map((who) => ({ holders: [who] }));
-  const others = Object.entries(option.roles).flatMap(([role, count]): Seat[] => {
-    const holders = [...new Set(roster.pool(role, option).map(({ who }) => who))];
-    if (typeof count === 'object')
-      return [{ role, holders, weight: needed(count.weight, roster.capital(role, option)) }];
-    const own = named.filter((seat) => holders.includes(seat.holders[0] ?? ''));
-    const rest = holders.filter((who) => !option.mandatory?.includes(who));
-    return Array.from({ length: Math.max(0, needed(count, holders.length) - own.length) }, (_, n) =>
-      count === 'all' ? { role, holders: rest.slice(n, n + 1), isAll: true } : { role, holders },
-    );
-  });
-  return [...named, ...others];
-};
-
-const implies = (seat: Seat, other: Seat): boolean => {
-  const isSameRole = seat.role !== undefined && seat.role === other.role;
-  if (other.weight !== undefined) return isSameRole && (seat.isAll || (seat.weight ?? 0) >= other.weight);
-  return isSameRole || (seat.holders.length > 0 && seat.holders.every((who) => other.holders.includes(who)));
-};
-
-const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
-  !first || seats.some((seat, n) => implies(seat, first) && canPair(rest, seats.toSpliced(n, 1)));
-
-/**
- * Returns the facts, such as a board's approval, that the act needs whoever signs it. One rule requires them,
- * and another would otherwise let the same people sign without them (restriction 2 in
- * docs/reference/decision-rules.md).
- */
-export const bindingFacts = (
-  options: Option[],
-  roster: Roster,
-  mayBind: (rule: Rule, other: Rule) => boolean,
-): string[] =>
-  options.flatMap((option) =>
-    option.needs.filter(
-      (fact) =>
-        options.every(({ rule, needs }) => rule !== option.rule || needs.includes(fact)) &&
-        options.some(
-          (other) =>
-            mayBind(option.rule, other.rule) &&
-            !other.needs.includes(fact) &&
-            canPair(seatsOf(other, roster), seatsOf(option, roster)),
-        ),
-    ),
-  );

@@ -5,7 +5,7 @@ import { checkStoredData } from './stored-data.ts';
 const descriptions = {
   rule_without_effect: 'a rule has no effect',
   rule_bypassed: 'a general rule bypasses a stricter one',
-  attorney_bypasses: 'an attorney signs alone what a prevailing clause restricts',
+  term_limited: 'the by-laws cut a procuração short',
   holder_missing: 'nobody holds a procuração that has rules',
   attorney_unlinked: 'an attorney cites no procuração',
   title_unconfirmed: 'a title has no confirmed role',

@@ -31,9 +31,12 @@ export const openBudget = (milliseconds: number) => {
 
 export type Budget = ReturnType<typeof openBudget>;
 
-/** Returns the powers that are named explicitly in signing rules or in restrictions on signers. */
-export const namedPowers = (cases: readonly object[]): string[] =>
-  namesIn(cases, ['power', 'powers', 'exceptPowers'])
+/** Returns the powers that are named explicitly in rules, in restrictions or in the limits of signers. */
+export const namedPowers = (cases: readonly QuorumInput[]): string[] =>
+  namesIn(
+    cases.map(({ groups, rules, restrictions, people }) => [groups, rules, restrictions, people]),
+    ['power', 'powers', 'exceptPowers'],
+  )
     .filter((power) => power !== '*')
     .sort();
 
@@ -47,14 +50,15 @@ export function* actsOf(
   const all = {
     at: '',
     groups: cases.flatMap(({ groups }) => groups),
-    rules: cases.flatMap(({ rules }) => rules),
+    // A restriction divides acts as a rule does.
+    rules: cases.flatMap(({ rules, restrictions = [] }) => [
+      ...rules,
+      ...restrictions.map((restriction) => ({ ...restriction, coverage: 'complete' as const })),
+    ]),
     people: cases.flatMap(({ people }) => people),
   };
   const [channels = [], products = []] = ['channels', 'products'].map((field) => namesIn(all, [field]));
-  for (const power of [
-    ...namedPowers([all, ...cases.map(({ context }) => Object(context?.precedence))]),
-    '*',
-  ])
+  for (const power of [...namedPowers(cases), '*'])
     for (const { channel, product, range } of actClassesOf(all, power)) {
       // Skip a product that no rule names: it is decided like an act without a product, since neither matches
       // any rule's product list.

@@ -79,14 +79,7 @@ export const impactOf = (
   powers: readonly string[] = [],
 ): Impact => {
   const cases = [before, after];
-  const named = namedPowers(
-    cases.flatMap(({ groups, rules, people, context }) => [
-      groups,
-      rules,
-      people,
-      Object(context?.precedence),
-    ]),
-  );
+  const named = namedPowers(cases);
   const hasOtherPowers = powers.length === 0 || powers.some((power) => !named.includes(power));
   const instants = instantsOf(cases, after.at);
   const readings: Reading[] = [

@@ -1,4 +1,3 @@
-import type { Precedence } from '../../partners/contract.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { lintRules, namesIn } from '../../quorum/quorum.ts';
 import { isAttorneyRole } from '../model/papers/attorneys.ts';
@@ -14,15 +13,10 @@ const harmless = ['band_overlap', 'person_in_no_group'];
 const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
 
 /** Lints the rules as they are worded, with the members of each subgroup back in their role. */
-const lintWholeGroups = (
-  input: QuorumInput,
-  { subgroups = [] }: Partial<Precedence>,
-  days: number,
-): Finding[] => {
+const lintWholeGroups = ({ restrictions: _, ...input }: QuorumInput, days: number): Finding[] => {
+  const rules = input.rules.map(({ under: _under, onlyLimits: _onlyLimits, ...rule }) => rule);
   const groups = input.groups.map(({ id, members }) => {
-    const parts = subgroups
-      .filter(({ of }) => of === id)
-      .flatMap((part) => input.groups.filter((one) => one.id === part.id));
+    const parts = input.groups.filter(({ partOf }) => partOf?.includes(id));
     return { id, members: [...members, ...parts.flatMap((part) => part.members)] };
   });
   const pointers = new Map<object | undefined, string>(
@@ -31,7 +25,7 @@ const lintWholeGroups = (
     ),
   );
 
-  const findings = lintRules({ ...input, groups }, { days }).map((finding) => ({
+  const findings = lintRules({ ...input, version: 2, groups, rules }, { days }).map((finding) => ({
     ...finding,
     pointer: finding.pointer.replace(
       /^\/groups\/(\d+)\/members\/(\d+)/,
@@ -47,19 +41,19 @@ const lintWholeGroups = (
 
 /** Returns the engine's lint findings for an input built by `caseOf`, except those that ordinary papers draw. */
 export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
-  const precedence: Partial<Precedence> = input.context?.precedence ?? {};
-  const { signing = [] } = precedence;
-  const findings = lintWholeGroups(input, precedence, days);
+  const findings = lintWholeGroups(input, days);
+  const hasRestrictions =
+    input.restrictions?.some(({ metBy = [] }) => metBy.some(({ rule }) => rule)) ?? false;
 
   return findings.filter(({ code, pointer }) => {
     const [, list, index, , position, , seat] = pointer.split('/');
     const rule = list === 'rules' ? input.rules[Number(index)] : undefined;
     const alternative = rule?.alternatives?.[Number(position)];
-    const isGrant = signing.some((clause) => clause.isGrant && clause.rules.includes(rule?.id ?? ''));
+    const isGrant = rule?.under !== undefined;
 
     if (rule?.alternatives?.length === 0) return false;
     // The engine's linter knows neither that a rule can displace or bind another, nor that it can be for some holders only.
-    if (code === 'redundant_alternative') return signing.length === 0 && !alternative?.needs;
+    if (code === 'redundant_alternative') return !hasRestrictions && !alternative?.needs;
     if (code === 'band_gap' || code === 'band_open_top') return !isGrant;
     if (!vacancies.includes(code) || isGrant) return !harmless.includes(code);
 

@@ -1,5 +1,5 @@
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { decideUnhashed, namesIn, ruleApplies } from '../../quorum/quorum.ts';
+import { checkSigners, decideUnhashed, factsInPlay } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
 import { assuming, type Condition, conditionsOf } from './conditions.ts';
@@ -32,10 +32,8 @@ const verdictOf = ({
 
 /** Returns the conditions without which these people do not suffice. */
 const conditionsFor = (input: QuorumInput, open: readonly Condition[], signed: string[]): Condition[] => {
-  const suffices = (conditions: readonly Condition[]): boolean => {
-    const decided = decideUnhashed({ ...assuming(input, conditions), signed, limit: 1 });
-    return decided.verdict === 'quorum' && decided.signed?.sufficient === true;
-  };
+  const suffices = (conditions: readonly Condition[]): boolean =>
+    checkSigners(assuming(input, conditions), signed);
   if (suffices([])) return [];
 
   return open.reduce(
@@ -67,12 +65,7 @@ const subjectToReview = (input: QuorumInput, isNew: (set: string[]) => boolean):
 const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
   const decided = decideUnhashed(input);
   const combinations = valid(decided);
-  const named = input.facts?.length
-    ? namesIn(
-        input.rules.filter((rule) => ruleApplies(rule, input)),
-        ['needs', 'unless'],
-      )
-    : [];
+  const named = input.facts?.length ? factsInPlay(input) : [];
   const approved = named.length > 0 ? decideUnhashed(withAllFacts(input)) : decided;
   const isNew = (set: readonly string[]) =>
     !combinations.some((known) => known.every((id) => set.includes(id)));

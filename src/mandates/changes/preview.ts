@@ -8,9 +8,11 @@ import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { fieldOf } from '../file/read.ts';
+import { entriesInForce } from '../model/holdings.ts';
 import { termOf } from '../model/instruments.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
+import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import {
   type Area,
@@ -231,11 +233,16 @@ const companyImpact = async (
   const catalog = withBuiltIn(await readStoredCatalog(db));
   const channels = catalog.platforms.flatMap(({ key, requiresAccess }) => (requiresAccess ? [key] : []));
   const compiled = async (company: Company | null, read: typeof stored): Promise<Mandate> => {
-    const own = {
-      content: company && company.active !== false ? company : { cnpj: after.cnpj, name: after.name },
-      version: 0,
-    };
-    return withAccess(mandateOf(own, await readHoldings(own, read)), own.content, channels);
+    const given = company && { content: company, version: 0 };
+    const found =
+      given &&
+      (await readOwnOrHeadOffice(company.cnpj, async (cnpj) => (cnpj === company.cnpj ? given : read(cnpj))));
+    const own =
+      found && found.content.active !== false
+        ? found
+        : { content: { cnpj: after.cnpj, name: after.name }, version: 0 };
+    const mandate = mandateOf(own, await readHoldings(own, read), impliedActsOf(catalog.powers));
+    return withAccess(mandate, entriesInForce(own), channels);
   };
   // A branch without a record uses its head office's mandate, so compare its first record with that mandate.
   // Once the change is approved, the company's own stored record is no earlier state.
@@ -288,14 +295,7 @@ const companyImpact = async (
         ...facts.map(({ id, text = id }) => [id, text]),
       ]),
     ]),
-    namedPowers: namedPowers(
-      [earlier, input].flatMap(({ groups, rules, people, context }) => [
-        groups,
-        rules,
-        people,
-        Object(context?.precedence),
-      ]),
-    ),
+    namedPowers: namedPowers([earlier, input]),
     gains: impact?.gains.map(nameOf) ?? [],
     loses: impact?.loses.map(nameOf) ?? [],
     losesCosigner: impact?.losesCosigner.map(nameOf) ?? [],

@@ -7,7 +7,7 @@ import { checkEntry, documentsUsed, keysUsed, unknownKey } from '../model/check.
 import { withBuiltIn } from '../model/reference-data.ts';
 import { type Entry, type Kind, keyOf, kinds, type Path } from '../model/schema.ts';
 import { listDocuments } from '../store/documents.ts';
-import { hashOfContent, readRecords, readStoredCatalog } from '../store/records.ts';
+import { hashOfContent, keepingFormerHolders, readRecords, readStoredCatalog } from '../store/records.ts';
 import { maxChangeRecords } from '../view/schema.ts';
 import { mayChange } from './access.ts';
 import type { Proposed } from './preview.ts';
@@ -56,7 +56,7 @@ export const checkProposal = async (
     if (!mayChange(principal, recordName(entry)))
       throw new Problem('forbidden', `The token does not allow changes to these ${kind}.`);
     if (entries.has(recordName(entry))) refuse([], 'expected each record once');
-    entries.set(recordName(entry), entry);
+    entries.set(recordName(entry), isCorrection ? entry : await keepingFormerHolders(db, entry));
     // Powers, platforms and signature methods come first in `kinds`, so later records can use keys defined in
     // the same change.
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')

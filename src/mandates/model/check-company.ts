@@ -13,6 +13,7 @@ import {
 import { citesPowerOfAttorney, mayOverlap } from './papers/attorneys.ts';
 import { mandateOf } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
+import { isQuestion } from './reading/implied-acts.ts';
 import {
   type Company,
   documentOf,
@@ -90,6 +91,12 @@ const checkReplacements = (company: Company, instrument: Instrument, refuse: Ref
   }
 };
 
+const fieldsOfKind = [
+  ['grantorsConfirmed', 'procuracao'],
+  ['adJudicia', 'procuracao'],
+  ['withoutReserve', 'substabelecimento'],
+] as const;
+
 const checkInstruments = (company: Company, refuse: Refuse): void => {
   const { instruments = [] } = company;
   const isUnknown = (id: string | undefined): boolean =>
@@ -100,12 +107,25 @@ const checkInstruments = (company: Company, refuse: Refuse): void => {
     const refuseIt = within(refuse, 'instruments', index);
     checkTerm(instrument, refuseIt);
     checkReplacements(company, instrument, refuseIt);
-    for (const field of ['powers', 'upTo', 'grantedBy'] as const)
+    for (const field of ['powers', 'upTo', 'grantedBy', 'formerHolders'] as const)
       refuseIt(
         instrument[field] && !isPowerOfAttorney(instrument),
         [field],
         'allowed only in a procuracao or substabelecimento',
       );
+    for (const [field, kind] of fieldsOfKind)
+      refuseIt(instrument[field] && instrument.kind !== kind, [field], `allowed only in a ${kind}`);
+    refuseIt(
+      instrument.maxAttorneyMonths && isPowerOfAttorney(instrument),
+      ['maxAttorneyMonths'],
+      'allowed only in by-laws, not in a procuracao or substabelecimento',
+    );
+    refuseIt(
+      instrument.withoutReserve &&
+        company.people?.some((entry) => entry.instrument === id && !entry.delegatedBy),
+      ['withoutReserve'],
+      'expected "delegatedBy" in each of its holders, to say whose grant moves',
+    );
     refuseIt(instruments.findIndex((one) => one.id === id) < index, ['id'], 'another instrument has this id');
     refuseIt(isUnknown(delegatedFrom), ['delegatedFrom'], unknown);
     refuseIt(
@@ -266,7 +286,7 @@ const compiledIssues = (company: Company): Issue[] => {
         : mandate.groups[Number(index)]?.members[Number(member)];
     return { path: (origin && mandate.origins.get(origin)) ?? [], message };
   });
-  const facts = mandate.facts.map(({ id }) => id);
+  const facts = mandate.facts.map(({ id }) => id).filter((id) => !isQuestion(id));
   // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
   // system.
   const unused = (company.rules?.length ? (company.approvals ?? []) : []).flatMap(

@@ -85,6 +85,7 @@ const keyFields: Readonly<Record<string, keyof Catalog>> = {
   guarantorPower: 'powers',
   suspended: 'powers',
   excecoes: 'powers',
+  alsoIs: 'powers',
   channels: 'platforms',
   platforms: 'platforms',
   signatureMethods: 'signatureMethods',

@@ -1,14 +1,26 @@
-import type { Approval, Precedence } from '../../partners/contract.ts';
-import type { Alternative, Fact, Group, Membership, Requirement, Rule } from '../../quorum/contract.ts';
+import type { Approval } from '../../partners/contract.ts';
+import type { Alternative, Fact, Group, Requirement, Restriction, Rule } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
-import { roleId, roleStem } from '../../shared/wording/roles.ts';
-import { bindingNeeds } from './binding-needs.ts';
+import { headOfficeVersionOf, isOfHeadOffice } from './branches.ts';
 import { centsOf } from './fields.ts';
-import { termOf } from './instruments.ts';
-import { boundsOf, isNeverInForce, membershipOf, reservationsOf, validityOf } from './members.ts';
-import { citesPowerOfAttorney } from './papers/attorneys.ts';
-import { clausesOf, type Seated, splitGroups, wholeGroupOf } from './papers/compile-papers.ts';
+import {
+  type GroupOptions,
+  openGroups,
+  type Roles,
+  type Seated,
+  type SplitGroup,
+  sourceRulesOf,
+  splitGroups,
+} from './groups.ts';
+import { chainOf, termOf } from './instruments.ts';
+import { indexed, isTransfer, validityOf } from './members.ts';
+import { citesPowerOfAttorney, isPermitting, paperIdOf } from './papers/attorneys.ts';
+import { amongHolders, impliedGrantsOf, namedHoldersOf, onlyLimits } from './papers/holders.ts';
 import { proposedRole, type TitleDoubt, withTitleDoubts } from './papers/titles.ts';
+import { type Officers, wereTooFew } from './reading/grantors.ts';
+import { actsImplying, type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
+import { type Reading, readRules } from './reading/read-rules.ts';
+import type { Stated } from './reading/wording.ts';
 import {
   type Company,
   type MandateRule,
@@ -18,115 +30,32 @@ import {
   signersOf,
 } from './schema.ts';
 import { type TemplateTarget, templateRules } from './templates.ts';
-import { isEmpty, type Office, officesOf, spanOf, united } from './terms.ts';
-import { type OfficesOf, ofWholeCapital, weighedGroups, withRoleVariants } from './whole-pools.ts';
+import { isEmpty, type Office, spanOf } from './terms.ts';
+import { type Holders, ofWholeCapital, weighedGroups, withRoleVariants } from './whole-pools.ts';
 
-/**
- * One company's mandate in the quorum engine's input format, for every power. People are identified by CPF.
- */
-export type Compiled = {
+/** One company's mandate in the quorum engine's input format, for every power. People are identified by CPF. */
+export type Compiled = Holders & {
   groups: Group[];
   groupNames: [id: string, name: string][];
+  /** The groups that a branch takes from its head office. */
+  headOfficeGroups: string[];
+  /** The permissions, and the restrictions that facts alone lift. */
   rules: Rule[];
+  /** The other restrictions of the company, and the limits of its powers of attorney. */
+  restrictions: Restriction[];
   /** The rules as the record states them, before any is split or added. */
-  stated: Rule[];
-  /**
-   * The prohibitions among `rules` that were generated to enforce another rule's required approvals
-   * (`needs`).
-   */
-  binding: Rule[];
-  /** Shareholders in roles that no rule counts by share of the capital (`weight`). */
-  otherHolders: Office[];
+  stated: Stated[];
   /** Returns the ids of the single-role groups that a group combines. */
   rolesOf: (group: string) => string[];
-  /** Returns the terms of office in a group, including its subgroups. */
-  officesOf: OfficesOf;
-  precedence: Precedence;
   facts: Fact[];
   approvals: Approval[];
-  /** The record path that each rule and membership was compiled from. */
+  /** The record path that each rule, restriction and membership was compiled from. */
   origins: Map<object, Path>;
 };
 
-export type CompileOptions = {
-  version: number;
-  /** Prefix for every id, to keep the mandates of several companies apart. */
-  prefix: string;
-  /**
-   * Whether a representative's limits apply to the person in every role, rather than to one group membership.
-   */
-  limitsPerson: (entry: Representative) => boolean;
-};
+export type CompileOptions = GroupOptions & { version: number; implied?: readonly ImpliedAct[] };
 
-/**
- * Builds a company's groups of signers: one per role, plus any that a rule's template defines for its own
- * use.
- */
-const openGroups = (company: Company, { prefix, limitsPerson }: CompileOptions) => {
-  const { people = [] } = company;
-  const groups = new Map<string, Group>();
-  const names = new Map<string, string>();
-  /** For each group added by a rule, the ids of the role groups that it is derived from. */
-  const bases = new Map<string, string[]>();
-  const limited = new Set<string>();
-  const groupOf = (role: string): string => {
-    const id = `${prefix}${roleId(role)}`;
-    if (!groups.has(id)) {
-      groups.set(id, { id, members: [] });
-      names.set(id, role);
-      const titled = people.filter(
-        (one) => one.title && roleId(one.title) === roleId(role) && roleId(one.role) !== roleId(role),
-      );
-      groups.get(id)?.members.push(...titled.flatMap(membership));
-    }
-    return id;
-  };
-  const membership: TemplateTarget['membership'] = (entry) => {
-    if (isNeverInForce(company, entry)) return [];
-    const ceilings = boundsOf(company, entry).flatMap(({ upTo }) =>
-      upTo === undefined ? [] : [{ kind: 'value_limit' as const, maxCents: centsOf(upTo) }],
-    );
-    const reservations = [...(limitsPerson(entry) ? [] : reservationsOf(entry)), ...ceilings];
-    const member: Seated = { ...membershipOf(company, entry, { prefix, reservations }), entry };
-    return [member];
-  };
-  for (const entry of people) groups.get(groupOf(entry.role))?.members.push(...membership(entry));
-  const held = [...groups.keys()];
-  const membersOf = (id: string): Membership[] => groups.get(id)?.members ?? [];
-  const add = (id: string, roles: string[], members: Membership[]): string => {
-    groups.set(id, { id, members });
-    names.set(id, names.get(roles[0] ?? '') ?? id);
-    bases.set(id, roles);
-    return id;
-  };
-  const stemOf = (id: string): string => roleStem(id.slice(prefix.length));
-  const offices = new Map<string, ReturnType<OfficesOf>>();
-  return {
-    groups,
-    names,
-    limited,
-    held,
-    groupOf,
-    membership,
-    rolesOf: (id: string): string[] => bases.get(id) ?? [id],
-    addGroup: ((id, { roles, isLimited }, members) => {
-      if (isLimited) limited.add(id);
-      return add(id, [...new Set(roles.map(groupOf))], members);
-    }) satisfies TemplateTarget['addGroup'],
-    widened: (group: string, named: readonly string[]): string => {
-      const roles = [group, ...held.filter((id) => !named.includes(id) && stemOf(id) === stemOf(group))];
-      return roles.length === 1 ? group : add(roles.join('+'), roles, united(roles.flatMap(membersOf)));
-    },
-    officesOf: ((id) => {
-      if (!offices.has(id)) offices.set(id, officesOf(membersOf(id)));
-      return offices.get(id) ?? [];
-    }) satisfies OfficesOf,
-  };
-};
-
-type Groups = ReturnType<typeof openGroups>;
-
-const otherHoldersOf = (roles: Groups, rules: readonly Rule[]): Office[] => {
+const otherHoldersOf = (roles: Roles, rules: readonly Rule[]): Office[] => {
   const weighed = weighedGroups(rules).flatMap(roles.rolesOf);
   if (weighed.length === 0) return [];
   return roles.held
@@ -135,13 +64,13 @@ const otherHoldersOf = (roles: Groups, rules: readonly Rule[]): Office[] => {
     .filter(({ member }) => member.weight !== undefined);
 };
 
-const titleDoubtsOf = (roles: Groups, named: readonly string[], prefix: string): TitleDoubt[] => {
+const titleDoubtsOf = (roles: Roles, named: readonly string[], prefix: string): TitleDoubt[] => {
   const candidates = named.map((id) => id.slice(prefix.length));
 
   return roles.held.flatMap((group) =>
     roles.officesOf(group).flatMap(({ member, ...span }) => {
       const { entry } = member as Seated;
-      const role = entry && proposedRole(entry, candidates);
+      const role = proposedRole(entry, candidates);
       const proposed = `${prefix}${role}`;
       const isListed =
         role &&
@@ -151,114 +80,181 @@ const titleDoubtsOf = (roles: Groups, named: readonly string[], prefix: string):
   );
 };
 
-/** For each role that has sub-delegates and that a rule names: the rules under which that role may sign. */
-const delegatorsOf = (
-  { rolesOf, limited }: Groups,
-  { groups, subgroups }: ReturnType<typeof splitGroups>,
-  rules: readonly Rule[],
-): Precedence['delegators'] =>
-  [...new Set(groups.flatMap(({ members }) => members.flatMap(({ source }) => source?.group ?? [])))].flatMap(
-    (group) => {
-      const naming = rules.flatMap((rule) =>
-        namesIn(rule, ['group']).flatMap((id) => {
-          const own = subgroups.find(({ of, seat }) => of === id && seat === group)?.id;
-          if (!own && !rolesOf(id).includes(group)) return [];
-          return [{ group, rule: rule.id, ...(limited.has(id) && { limitedGroup: own ?? id }) }];
-        }),
-      );
-      const unread = rules.filter(({ coverage, effect }) => coverage === 'unknown' && effect !== 'forbid');
-      return naming.length === 0 ? [] : [...naming, ...unread.map(({ id }) => ({ group, rule: id }))];
-    },
-  );
-
-/**
- * Compiles a company's record into groups and rules for the quorum engine. The record must have passed
- * validation (`checkEntry`).
- */
-export const compile = (company: Company, options: CompileOptions): Compiled => {
-  const { version, prefix } = options;
-  const origins = new Map<object, Path>();
-  const roles = openGroups(company, options);
+/** Writes out each rule of a record for each of its powers, and each template as its rules. */
+const writeOut = (company: Company, roles: Roles, { version, prefix }: CompileOptions) => {
   const { groupOf, membership } = roles;
   const texts = new Map<string, string | undefined>();
-  const clauses: string[] = [];
-  const stated = (company.rules ?? []).flatMap((rule, index) => {
-    const id = `${prefix}${rule.id ?? `regra-${index + 1}`}`;
+
+  const rules = (company.rules ?? []).flatMap((written, index) => {
+    const id = `${prefix}${written.id ?? `regra-${index + 1}`}`;
     const addGroup: TemplateTarget['addGroup'] = (name, ...rest) => roles.addGroup(`${id}/${name}`, ...rest);
-    const powers = [...new Set([rule.power].flat())];
+    const isGranted = isPermitting(written) && citesPowerOfAttorney(company, written);
+    const powers = [...new Set([written.power].flat())];
+
     return powers.flatMap((power) => {
-      const made = rule.template
-        ? templateRules({ company, groupOf, addGroup, membership }, rule, power)
-        : { rules: [ownRule(rule, power, groupOf)], facts: [] };
-      for (const fact of made.facts) texts.set(fact.id, fact.text);
-      return made.rules.map((one) => {
-        const parts = [id, ...(powers.length > 1 ? [power] : []), ...(rule.template ? [one.id] : [])];
-        const widened = withRoleVariants(prefixFacts(one, prefix), roles.widened);
-        const whole = { ...widened, ...scopeOf(company, rule), id: parts.join('/'), version };
-        if (rule.review && !rule.forbid && !rule.addsSigners) clauses.push(whole.id);
-        origins.set(whole, ['rules', index]);
-        return whole;
+      const expanded = written.template
+        ? templateRules({ company, groupOf, addGroup, membership }, written, power)
+        : { rules: [ownRule(written, power, groupOf)], facts: [] };
+      for (const fact of expanded.facts) texts.set(fact.id, fact.text);
+
+      return expanded.rules.map((part) => {
+        const rule: Rule = {
+          ...withRoleVariants(prefixFacts(part, prefix), roles.widened),
+          ...scopeOf(company, written),
+          ...(isGranted && !part.for && { under: `${prefix}${paperIdOf(company, written.instrument)}` }),
+          id: [id, ...(powers.length > 1 ? [power] : []), ...(written.template ? [part.id] : [])].join('/'),
+          version: headOfficeVersionOf(written) ?? version,
+        };
+        return { written, path: ['rules', index], rule };
       });
     });
   });
-  const derived = (derive: (rule: Rule) => Rule[]): Rule[] =>
-    stated.flatMap((rule) => {
-      const made = derive(rule);
-      for (const one of made) origins.set(one, origins.get(rule) ?? []);
-      return made;
-    });
-  const holders = { ...roles, otherHolders: otherHoldersOf(roles, stated) };
-  const writtenOf = (rule: Rule): MandateRule =>
-    company.rules?.[Number(origins.get(rule)?.[1])] as MandateRule;
-  const binding = derived((rule) => {
-    const written = writtenOf(rule);
-    // The conditions of a power of attorney concern only its own holders.
-    const bound = citesPowerOfAttorney(company, written)
-      ? stated.filter((other) => writtenOf(other).instrument === written.instrument)
-      : stated;
-    return written.prevails === false ? [] : bindingNeeds(rule, bound, holders);
+  return { rules, texts: new Map([...texts, ...Object.entries(company.facts ?? {})]) };
+};
+
+/** Settles whom each rule's "all" and "majority" count: the whole capital, unconfirmed titles, a procuração's holders. */
+const withPools = (
+  company: Company,
+  rules: readonly Omit<Stated, 'made'>[],
+  { roles, holders, doubts }: { roles: Roles; holders: Holders; doubts: readonly TitleDoubt[] },
+): Stated[] => {
+  const named = rules.some(({ rule }) => rule.under) ? namedHoldersOf(company) : undefined;
+  const namesOf = (group: string): string[] => roles.rolesOf(group).map((id) => roles.names.get(id) ?? id);
+
+  return rules.map(({ written, path, rule }) => {
+    const made = ofWholeCapital(rule, holders).flatMap((one) => withTitleDoubts(one, doubts, roles.rolesOf));
+    if (!rule.under) return { written, path, rule, made };
+
+    const own = named?.get(written.instrument ?? '') ?? [];
+    const limit = rule.alternatives && onlyLimits(company, written, own) ? { onlyLimits: true } : {};
+    const counted = made.map((one) => ({
+      ...amongHolders(company, written, one, { holders: own, namesOf }),
+      ...limit,
+    }));
+    return { written, path, rule, made: counted };
   });
+};
 
-  const named = namesIn(stated, ['group']).flatMap(roles.rolesOf);
-  const doubts = titleDoubtsOf(roles, named, prefix);
-  const expanded = stated.map((rule) => ({
-    rule,
-    written: writtenOf(rule),
-    made: ofWholeCapital(rule, holders).flatMap((one) => withTitleDoubts(one, doubts, roles.rolesOf)),
-  }));
-  const rules = [...derived((rule) => expanded[stated.indexOf(rule)]?.made ?? []), ...binding];
-
-  const papers = { prefix, named, rolesOf: roles.rolesOf, origins };
-  const split = splitGroups(company, [...roles.groups.values()], papers);
-  const { groups, subgroups } = split;
-
-  for (const [id, text] of Object.entries(company.facts ?? {})) texts.set(id, text);
+const officersIn = (company: Company, groups: readonly SplitGroup[]): Officers => {
+  const officers = groups
+    .filter(({ under }) => !under)
+    .map(({ id, partOf, members }) => ({
+      id,
+      partOf,
+      members: members.filter(({ entry }) => !entry.delegatedBy && !citesPowerOfAttorney(company, entry)),
+    }));
+  const people = new Map(
+    officers.flatMap(({ members }) => members.map(({ person, entry }) => [person, entry])),
+  );
   return {
+    groups: officers.map((group) => ({
+      ...group,
+      members: group.members.map(({ reservations: _, ...rest }) => rest),
+    })),
+    people: [...people].map(([id, { cnpj }]) => ({ id, company: cnpj !== undefined })),
+  };
+};
+
+export const tooFewGrantors =
+  'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
+
+/** Returns whether an entry's power of attorney was granted by too few people. A sub-delegate depends on that entry. */
+const openGrantorCheck = (company: Company, reading: Reading, officers: () => Officers) => {
+  const byLaws = {
+    rules: reading.permissions.filter(({ under }) => under === undefined),
+    restrictions: reading.restrictions.filter(({ kind }) => kind === 'special_clause'),
+  };
+  const doubtful = new Set(
+    (company.instruments ?? []).filter(
+      (instrument) =>
+        instrument.kind === 'procuracao' &&
+        instrument.grantedBy &&
+        wereTooFew(officers(), instrument, byLaws),
+    ),
+  );
+  return ({ entry }: Seated): boolean =>
+    chainOf(company, entry.instrument)
+      .slice(0, entry.delegatedBy && !isTransfer(company, entry) ? 1 : undefined)
+      .some((instrument) => doubtful.has(instrument));
+};
+
+/**
+ * Compiles a company's record into groups, rules and restrictions for the quorum engine. The record must have passed
+ * validation (`checkEntry`).
+ */
+export const compile = (record: Company, options: CompileOptions): Compiled => {
+  const { version, prefix, implied = impliedActsOf() } = options;
+  const impliedGrants = impliedGrantsOf(record);
+  const company = indexed({ ...record, people: [...(record.people ?? []), ...impliedGrants.keys()] });
+  const limitsPerson: GroupOptions['limitsPerson'] = (entry) =>
+    !impliedGrants.has(entry) && options.limitsPerson(entry);
+  const roles = openGroups(company, { prefix, limitsPerson });
+
+  const { rules: worded, texts } = writeOut(company, roles, options);
+  const wordedRules = worded.map(({ rule }) => rule);
+  const named = namesIn(wordedRules, ['group']).flatMap(roles.rolesOf);
+  const holders = { officesOf: roles.officesOf, otherHolders: otherHoldersOf(roles, wordedRules) };
+  const stated = withPools(company, worded, { roles, holders, doubts: titleDoubtsOf(roles, named, prefix) });
+  const split = splitGroups(company, roles, prefix, named);
+
+  let known: Officers | undefined;
+  const officers = (): Officers => {
+    known ??= officersIn(company, split);
+    return known;
+  };
+  const { rolesOf, isOfRole } = roles;
+  const reading = readRules(company, stated, { version, prefix, rolesOf, isOfRole, implied, officers });
+  const pathOf = ({ id }: { id: string }): Path => reading.paths.get(id) ?? [];
+  const rules = [...reading.permissions, ...reading.prohibitions].sort(
+    (a, b) => Number(pathOf(a)[1]) - Number(pathOf(b)[1]),
+  );
+  const restrictions = [...reading.restrictions, ...reading.limits];
+  const origins = new Map<object, Path>([...rules, ...restrictions].map((one) => [one, pathOf(one)]));
+
+  const hadTooFewGrantors = openGrantorCheck(company, reading, officers);
+  const positions = new Map(company.people?.map((entry, index) => [entry, index]));
+  const groups = split.map(({ seat: _, name: __, members, ...group }) => ({
+    ...group,
+    members: members.map((seated) => {
+      const { entry, ...member } = seated;
+      const doubts = hadTooFewGrantors(seated) ? [{ kind: 'other' as const, text: tooFewGrantors }] : [];
+      const reservations = withImpliedActs([...(member.reservations ?? []), ...doubts], implied);
+      const sourceRules =
+        member.source && sourceRulesOf(roles, split, reading.permissions, member.source.group);
+      Object.assign(member, reservations.length > 0 && { reservations }, sourceRules && { sourceRules });
+      origins.set(member, ['people', positions.get(impliedGrants.get(entry) ?? entry) ?? 0]);
+      return member;
+    }),
+  }));
+
+  const seats = new Map(split.flatMap(({ id, seat, partOf }) => (partOf ? [[id, [seat]]] : [])));
+  return {
+    ...holders,
     groups,
-    groupNames: groups.map(({ id }) => {
-      const title = subgroups.find((one) => one.id === id && one.of !== wholeGroupOf(id))?.of;
-      return [id, roles.names.get(title ?? id) ?? roles.names.get(wholeGroupOf(id)) ?? id];
-    }),
+    groupNames: split.map(({ id, name }) => [id, name]),
+    headOfficeGroups: split.flatMap(({ id, members }) =>
+      members.some(({ entry }) => isOfHeadOffice(entry)) ? id : [],
+    ),
     rules,
+    restrictions,
     stated,
-    binding,
-    otherHolders: holders.otherHolders,
-    rolesOf: (id) =>
-      subgroups.filter((one) => one.id === id).map(({ seat }) => [seat])[0] ?? roles.rolesOf(id),
-    officesOf: roles.officesOf,
-    precedence: {
-      clauses,
-      delegators: delegatorsOf(roles, split, rules),
-      subgroups,
-      signing: clausesOf(company, expanded, papers),
-    },
-    facts: namesIn(stated, ['needs', 'unless']).map((id) => {
+    rolesOf: (id) => seats.get(id) ?? roles.rolesOf(id),
+    facts: namesIn([wordedRules, rules, restrictions], ['needs', 'unless']).map((id) => {
       const plain = id.slice(prefix.length);
-      return { id, holds: null, text: texts.get(plain) ?? plain };
+      return { id, holds: null, text: reading.questions.get(id) ?? texts.get(plain) ?? plain };
     }),
-    approvals: approvalsOf(company, { version, prefix }),
+    approvals: approvalsOf(company, { version, prefix, implied }),
     origins,
   };
+};
+
+/** Returns the holders of the powers of attorney that too few people granted. */
+export const entriesWithTooFewGrantors = (company: Company): Representative[] => {
+  const { groups, origins } = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
+  return groups
+    .flatMap(({ members }) => members)
+    .filter(({ reservations }) => namesIn(reservations, ['text']).includes(tooFewGrantors))
+    .flatMap((member) => company.people?.[Number(origins.get(member)?.[1])] ?? []);
 };
 
 /**
@@ -339,13 +335,18 @@ const alternativeOf = (
  */
 export const approvalsOf = (
   company: Company,
-  { version, prefix }: Pick<CompileOptions, 'version' | 'prefix'>,
+  { version, prefix, implied = impliedActsOf() }: Omit<CompileOptions, 'limitsPerson'>,
 ): Approval[] =>
   (company.approvals ?? []).map((approval, index) => ({
-    id: `${prefix}v${version}-aprovacao-${index + 1}`,
+    id: `${prefix}v${headOfficeVersionOf(approval) ?? version}-aprovacao-${index + 1}`,
     fact: `${prefix}${approval.fact}`,
     holds: approval.holds ?? true,
-    powers: approval.powers ?? null,
+    powers: approval.powers
+      ? [
+          ...approval.powers,
+          ...actsImplying(implied, approval.powers).flatMap((one) => (one.isConditional ? [] : one.act)),
+        ]
+      : null,
     maxCents: approval.upTo === undefined ? null : centsOf(approval.upTo),
     contractId: approval.contract ?? null,
     areaId: null,

@@ -32,9 +32,9 @@ export const withoutFormerPeople = (powers: CompanyPowers, now: Date): CompanyPo
   return {
     ...powers,
     representatives: representatives.filter(({ document }) => kept.has(document)),
-    groups: groups.map(({ id, members }) => ({
-      id,
-      members: members.filter(({ person }) => kept.has(person)),
+    groups: groups.map((group) => ({
+      ...group,
+      members: group.members.filter(({ person }) => kept.has(person)),
     })),
     rules: rules.map((rule) => ({
       ...rule,

@@ -1,8 +1,14 @@
 import type { Rule } from '../../quorum/contract.ts';
+import { withHeadOffice } from './branches.ts';
 import { compile } from './compile.ts';
 import type { Company } from './schema.ts';
 
-export type Versioned = { content: Company; version: number };
+/** A company's record. That of a branch comes with its head office's, if both are stored. */
+export type Versioned = { content: Company; version: number; headOffice?: Versioned };
+
+/** Returns the entries that decide for a company: its own and, for a branch, its head office's. */
+export const entriesInForce = ({ content, headOffice }: Versioned): Company =>
+  headOffice ? withHeadOffice(content, headOffice.content, headOffice.version) : content;
 
 /** The companies that hold a role in this one. */
 export const listedCompanies = ({ people = [] }: Company): string[] => [
@@ -59,7 +65,7 @@ export const partsOf = (
   own: Versioned,
   stored: ReadonlyMap<string, Versioned>,
 ): { parts: Part[]; unread: Map<string, string> } => {
-  const root: Part = { ...own, id: null, aliases: new Map() };
+  const root: Part = { ...own, content: entriesInForce(own), id: null, aliases: new Map() };
   const parts = [root];
   const unread = new Map<string, string>();
   const ids = new Map<string, string>();
@@ -73,10 +79,11 @@ export const partsOf = (
       return known ? [] : [{ id, cnpj, rules }];
     });
     for (const { id, cnpj, rules } of added) {
-      const holding = stored.get(cnpj);
+      const found = stored.get(cnpj);
+      const holding = found && { ...found, content: entriesInForce(found) };
       const name = content.people?.find((entry) => entry.cnpj === cnpj)?.name;
-      const add = ({ version }: Versioned, record: Company): void => {
-        const part = { content: record, version, id, aliases: new Map() };
+      const add = (versioned: Versioned, record: Company): void => {
+        const part = { ...versioned, content: record, id, aliases: new Map() };
         parts.push(part);
         visit(part, [...path, record.cnpj]);
       };

@@ -87,6 +87,40 @@ export const statedStartOf = (company: WithInstruments, entry: Dated): string | 
     .sort()
     .at(-1);
 
+const limitingByLaws = new WeakMap<readonly Instrument[], Instrument[]>();
+
+/** A term in months ends on the day of the same number (Código Civil, art. 132), or on the last of a shorter month. */
+const addMonths = (day: string, months: number): string => {
+  const [year = 0, month = 0, date = 0] = day.split('-').map(Number);
+  const end = Math.min(Date.UTC(year, month - 1 + months, date), Date.UTC(year, month + months, 0));
+  return new Date(Math.min(end, Date.UTC(9999, 0))).toISOString().slice(0, 10);
+};
+
+/**
+ * Returns the longest term that the by-laws allow a procuração, if they limit it. Its `lastDay` is undefined if the
+ * record does not say when the procuração began.
+ * @param entryFrom the holder's own first day, which stands in for a missing date of the procuração
+ */
+export const longestTermOf = (
+  { instruments = [] }: WithInstruments,
+  paper: Instrument,
+  entryFrom?: string,
+): { months: number; lastDay: string | undefined } | undefined => {
+  const byLaws = limitingByLaws.get(instruments) ?? instruments.filter((one) => one.maxAttorneyMonths);
+  limitingByLaws.set(instruments, byLaws);
+  if (byLaws.length === 0 || paper.kind !== 'procuracao' || paper.adJudicia) return undefined;
+
+  const start = startOf(paper) ?? entryFrom;
+  const limits = byLaws.flatMap(({ id, maxAttorneyMonths, ...dates }) => {
+    const { from = '', until = '9' } = daysOf(dates);
+    const lastDay = earliest(until, replacedAfter({ instruments }, { instrument: id })) ?? until;
+    const wasInForce = start === undefined ? from <= lastDay : from <= start && start <= lastDay;
+    return wasInForce ? (maxAttorneyMonths ?? []) : [];
+  });
+  const months = Math.min(...limits);
+  return limits.length > 0 ? { months, lastDay: start && addMonths(start, months) } : undefined;
+};
+
 /**
  * Returns the effective term of a representative, rule or approval: its own dates, narrowed by its instrument, by
  * those that the instrument is delegated from, and by whatever replaces them. `grantTermOf` also follows `delegatedBy`.
@@ -95,8 +129,10 @@ export const statedStartOf = (company: WithInstruments, entry: Dated): string | 
 export const termOf = (company: WithInstruments, entry: Dated): Term => {
   const { from, until, afterTerm, afterTermUntil, revokedAt } = entry;
   const chain = chainOf(company, entry.instrument);
-  const limits: Term[] = chain.map((paper) =>
-    isPowerOfAttorney(paper) ? { ...paper, from: startOf(paper) } : paper,
+  const limits = chain.flatMap((paper): Term[] =>
+    isPowerOfAttorney(paper)
+      ? [{ ...paper, from: startOf(paper) }, { until: longestTermOf(company, paper, from)?.lastDay }]
+      : [paper],
   );
   const lastDay = replacedAfter(company, entry);
   if (lastDay) limits.push({ until: lastDay });

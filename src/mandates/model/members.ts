@@ -2,11 +2,12 @@ import type { Membership, Reservation } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { roleId } from '../../shared/wording/roles.ts';
+import { isOfHeadOffice } from './branches.ts';
 import { centsOf } from './fields.ts';
-import { chainOf, daysOf, earliest, type Term, termOf } from './instruments.ts';
+import { chainOf, daysOf, earliest, longestTermOf, type Term, termOf } from './instruments.ts';
 import { isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
 import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';
-import { endingBy, isEmpty, spanOf } from './terms.ts';
+import { datesOf, endingBy, isEmpty, officesOf, spanOf } from './terms.ts';
 
 type Validity = { from: string | null; to: string | null };
 
@@ -24,6 +25,18 @@ export const validityOf = ({ from, until, revokedAt }: Term): Validity => {
 
 export const overlap = (one: Term, other: Term): boolean =>
   (one.from ?? '') <= (other.until ?? '9') && (other.from ?? '') <= (one.until ?? '9');
+
+const indexes = new WeakMap<Company, ReadonlyMap<string, Representative[]>>();
+
+/** Indexes a record's people, so that the functions here take constant time. The record must not change afterwards. */
+export const indexed = (company: Company): Company => {
+  indexes.set(company, Map.groupBy(company.people ?? [], documentOf));
+  return company;
+};
+
+const entriesOf = (company: Company, document: string): Representative[] =>
+  indexes.get(company)?.get(document) ??
+  (company.people ?? []).filter((entry) => documentOf(entry) === document);
 
 export const isSameGrant = (one: Representative, other: Representative): boolean =>
   documentOf(one) === documentOf(other) && roleId(one.role) === roleId(other.role);
@@ -57,14 +70,16 @@ export const sourceRoles = ({ people = [] }: Company, { delegatedBy }: Represent
 ];
 
 /** Returns the delegator's terms of office in the role that a sub-delegation names, earliest first. */
-export const grantsOf = (company: Company, { delegatedBy }: Representative): Representative[] => {
+export const grantsOf = (company: Company, entry: Representative): Representative[] => {
+  const { delegatedBy } = entry;
   if (!delegatedBy) return [];
   const orderOf = (grant: Representative): string => {
     const { from = '', revokedAt = '9' } = termOf(company, grant);
     return `${from} ${revokedAt}`;
   };
-  return (company.people ?? [])
-    .filter(({ cpf, role }) => cpf === delegatedBy.cpf && roleId(role) === roleId(delegatedBy.role ?? role))
+  return entriesOf(company, delegatedBy.cpf)
+    .filter((grant) => isOfHeadOffice(grant) === isOfHeadOffice(entry))
+    .filter(({ role }) => roleId(role) === roleId(delegatedBy.role ?? role))
     .sort((one, other) => (orderOf(one) < orderOf(other) ? -1 : 1));
 };
 
@@ -104,14 +119,67 @@ const delegationOf = (company: Company, entry: Representative): Representative[]
   return [...chain];
 };
 
+/** Whether an entry is a substabelecimento *sem reserva*, which moves the delegator's grant to the sub-delegate. */
+export const isTransfer = (company: Company, entry: Representative | undefined): boolean =>
+  entry?.delegatedBy !== undefined && chainOf(company, entry.instrument)[0]?.withoutReserve === true;
+
+/** Returns the grants that have moved to an entry, nearest first. */
+const movedGrantsOf = (company: Company, entry: Representative): Representative[] => {
+  const chain = delegationOf(company, entry);
+  const last = chain.findIndex((one) => !isTransfer(company, one));
+  return chain.slice(1, last + 1);
+};
+
+/** Returns the grant that a sub-delegation stands and falls with. A grant that has moved to it is its own. */
+export const sourceGrantOf = (company: Company, entry: Representative): Representative | undefined =>
+  grantOf(company, movedGrantsOf(company, entry).at(-1) ?? entry).grant;
+
+/** The start of a transfer that has no date. */
+const always = '1900-01-01T00:00:00.000Z';
+
+const startOfTransfer = (company: Company, transfer: Representative): string => {
+  const { from } = termOf(company, transfer);
+  return from === undefined ? always : new Date(startOfDay(from)).toISOString();
+};
+
+const hasTransfers = new WeakMap<readonly Instrument[], boolean>();
+
+/** Returns when a grant moved to a sub-delegate, if it did. */
+const movedAt = (company: Company, grant: Representative): string | undefined => {
+  const { instruments = [], people = [] } = company;
+  if (!hasTransfers.has(instruments))
+    hasTransfers.set(
+      instruments,
+      instruments.some((one) => one.withoutReserve),
+    );
+  if (!hasTransfers.get(instruments)) return undefined;
+
+  const transfers = people
+    .filter((entry) => entry.delegatedBy?.cpf === grant.cpf && isTransfer(company, entry))
+    .filter(
+      (entry) =>
+        grantOf(company, entry).grant === grant && !isEmpty(spanOf(validityOf(termOf(company, entry)))),
+    );
+  return earliest(...transfers.map((entry) => startOfTransfer(company, entry)));
+};
+
 /**
- * Returns a representative's effective term of office. A sub-delegation counts as revoked as soon as the
- * delegator's term is revoked.
+ * Returns a representative's effective term of office. A sub-delegation is revoked with the delegator's term. One
+ * *sem reserva* ends that term instead, keeps its last day, and outlasts a later revocation of the delegator alone.
  */
-export const grantTermOf = (company: Company, entry: Representative): Term => ({
-  ...termOf(company, entry),
-  revokedAt: earliest(...delegationOf(company, entry).map((one) => termOf(company, one).revokedAt)),
-});
+export const grantTermOf = (company: Company, entry: Representative): Term => {
+  const revocations = delegationOf(company, entry).map((grant, index, chain) => {
+    const below = chain[index - 1];
+    if (!below || !isTransfer(company, below))
+      return earliest(termOf(company, grant).revokedAt, movedAt(company, grant));
+
+    const wasRevoked = grant.revokedAt !== undefined && grant.revokedAt <= startOfTransfer(company, below);
+    return termOf(company, wasRevoked ? grant : { ...grant, revokedAt: undefined }).revokedAt;
+  });
+  const term = termOf(company, entry);
+  const ends = movedGrantsOf(company, entry).map((grant) => termOf(company, grant).until);
+  return { ...term, until: earliest(term.until, ...ends), revokedAt: earliest(...revocations) };
+};
 
 /**
  * Returns the days that a representative's term of office covers. Another term of the same person and role
@@ -126,17 +194,15 @@ export const boundsOf = (company: Company, entry: Representative): Instrument[] 
     (one) => isBounding(company, one),
   );
 
-/** Returns the grants in other roles whose power of attorney a sub-delegate inherits. */
+/** Returns the grants whose power of attorney a sub-delegate inherits. */
 export const inheritedGrantsOf = (company: Company, entry: Representative): Representative[] =>
-  delegationOf(company, entry).filter(
-    (one) => roleId(one.role) !== roleId(entry.role) && boundsOf(company, one).length > 0,
-  );
+  delegationOf(company, entry).filter((one) => one !== entry && boundsOf(company, one).length > 0);
 
 /** Returns what sets a grant apart from others of its role: the papers that bound it, or that let it overlap. */
 export const paperOf = (company: Company, entry: Representative): string => {
   if (!company.instruments) return '';
 
-  const overlaps = company.people?.some(
+  const overlaps = entriesOf(company, documentOf(entry)).some(
     (other) =>
       isSameGrant(entry, other) &&
       mayOverlap(company, entry, other) &&
@@ -161,7 +227,9 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
   // they would count twice.
   const handsOverQuotas = (other: Representative): boolean =>
     entry.weight !== undefined && other.weight !== undefined && (termOf(company, other).from ?? '') < from;
-  const handovers = (company.people ?? [])
+  const handovers = (
+    entry.weight === undefined ? entriesOf(company, documentOf(entry)) : (company.people ?? [])
+  )
     .filter((other) => other !== entry && (isSameGrant(other, entry) || handsOverQuotas(other)))
     .flatMap((other) => grantTermOf(company, other).revokedAt ?? [])
     .filter((at) => at <= (term.revokedAt ?? '9') && dayInBrazil(new Date(at)) === from);
@@ -173,6 +241,8 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
  * quorum engine would accept any current term of the delegator.
  */
 const renewalOf = (company: Company, entry: Representative): string | null => {
+  if (isTransfer(company, entry)) return null;
+
   const { grant, later } = grantOf(company, entry);
   const next = later.find((one) => grant && paperOf(company, one) === paperOf(company, grant));
   return next ? grantValidityOf(company, next).from : null;
@@ -183,8 +253,11 @@ const renewalOf = (company: Company, entry: Representative): string | null => {
  * quorum engine does not accept a group membership with an empty period.
  */
 export const isNeverInForce = (company: Company, entry: Representative): boolean =>
-  delegationOf(company, entry).some((one) => {
+  delegationOf(company, entry).some((one, index, chain) => {
+    if (isTransfer(company, chain[index - 1])) return isEmpty(spanOf(validityOf(termOf(company, one))));
+
     const { from, to } = grantValidityOf(company, one);
+    if (to === always) return true;
     return [to, renewalOf(company, one)].some((end) => isEmpty(spanOf({ from, to: end })));
   });
 
@@ -198,7 +271,7 @@ export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
  * with those that lead up to it without a gap.
  */
 export const termAsReservation = (company: Company, entry: Representative): Reservation[] => {
-  const own = (company.people ?? []).filter((other) => documentOf(other) === documentOf(entry));
+  const own = entriesOf(company, documentOf(entry));
   if (own[0] !== entry) return [];
   const validity = own
     .map((one) => grantTermOf(company, one))
@@ -221,7 +294,9 @@ export const membershipOf = (
   entry: Representative,
   { prefix, reservations }: { prefix: string; reservations: Reservation[] },
 ): Membership => {
-  const { weight, delegatedBy } = entry;
+  const { weight } = entry;
+  const source = sourceGrantOf(company, entry);
+  const moved = movedGrantsOf(company, entry).at(-1);
   const { afterTerm, afterTermUntil, revokedAt } = grantTermOf(company, entry);
   const member: Membership = {
     person: documentOf(entry),
@@ -233,9 +308,8 @@ export const membershipOf = (
       },
     }),
     ...(weight !== undefined && { weight }),
-    ...(delegatedBy && {
-      source: { group: `${prefix}${sourceRoles(company, entry)[0]}`, person: delegatedBy.cpf },
-    }),
+    ...(source && { source: { group: `${prefix}${roleId(source.role)}`, person: documentOf(source) } }),
+    ...(moved && { seat: `${prefix}outorga-${(company.people ?? []).indexOf(moved) + 1}` }),
     ...(reservations.length > 0 && { reservations }),
   };
   return [revokedAt, renewalOf(company, entry)].reduce(
@@ -243,3 +317,32 @@ export const membershipOf = (
     member,
   );
 };
+
+/** Returns the suspensions of a person's other grants in the same role, each for as long as that grant lasts. */
+const sharedSuspensionsOf = (company: Company, entry: Representative): Reservation[] =>
+  entriesOf(company, documentOf(entry))
+    .filter((other) => other.suspended && isSameGrant(entry, other) && !isNeverInForce(company, other))
+    .filter((other) => paperOf(company, other) !== paperOf(company, entry))
+    .flatMap((other) => {
+      const [office] = officesOf([membershipOf(company, other, { prefix: '', reservations: [] })]);
+      const suspensions = reservationsOf(other).filter((one) => one.kind === 'suspended');
+      return office ? suspensions.map((suspension) => ({ ...suspension, ...datesOf(office) })) : [];
+    });
+
+const undatedTerm = 'O prazo das procurações é limitado, e o cadastro não diz quando esta começou.';
+
+const mayHaveLapsed = (company: Company, { instrument, from }: Representative): boolean =>
+  chainOf(company, instrument).some((paper) => {
+    const limit = longestTermOf(company, paper, from);
+    return limit !== undefined && limit.lastDay === undefined;
+  });
+
+/** Returns what binds a grant beside its own fields: its instruments' ceilings, and what other grants pass on to it. */
+export const limitsOfGrant = (company: Company, entry: Representative): Reservation[] => [
+  ...boundsOf(company, entry).flatMap(({ upTo }) =>
+    upTo === undefined ? [] : [{ kind: 'value_limit' as const, maxCents: centsOf(upTo) }],
+  ),
+  ...movedGrantsOf(company, entry).flatMap(reservationsOf),
+  ...sharedSuspensionsOf(company, entry),
+  ...(mayHaveLapsed(company, entry) ? [{ kind: 'other' as const, text: undatedTerm }] : []),
+];

@@ -1,16 +1,18 @@
 import { type CompanyPowers, type Representative as Signer, withPersonIds } from '../../partners/partners.ts';
-import type { Rule } from '../../quorum/contract.ts';
-import { namesIn } from '../../quorum/quorum.ts';
+import type { Restriction, Rule } from '../../quorum/contract.ts';
+import { namesIn, versionFor } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
 import {
   grantTermOf,
+  indexed,
   isNeverInForce,
   mandatoryPeople,
   reservationsOf,
   termAsReservation,
 } from './members.ts';
-import { mortgageDoubt } from './papers/mortgage.ts';
+import { type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
+import { coversAct } from './reading/wording.ts';
 import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
@@ -20,7 +22,9 @@ export type CompiledPart = Versioned & { prefix: string; compiled: Compiled };
 
 /** A company's mandate for every power, together with those of the companies that represent it. */
 export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors'>> &
-  Omit<Compiled, 'stated' | 'binding' | 'otherHolders' | 'rolesOf' | 'officesOf'> & { parts: CompiledPart[] };
+  Pick<Compiled, 'groups' | 'groupNames' | 'rules' | 'restrictions' | 'facts' | 'approvals' | 'origins'> & {
+    parts: CompiledPart[];
+  };
 
 /**
  * Builds a rule that sends the order to review if the mandate of a holding company that represents this one
@@ -45,9 +49,15 @@ const revocationsOf = (
 /**
  * Compiles a company's record into quorum rules and groups, together with the `stored` records of the
  * companies that represent it.
+ * @param implied what each act of the installation also is
  */
-export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned> = new Map()): Mandate => {
-  const { parts, unread } = partsOf(own, stored);
+export const mandateOf = (
+  own: Versioned,
+  stored: ReadonlyMap<string, Versioned> = new Map(),
+  implied: readonly ImpliedAct[] = impliedActsOf(),
+): Mandate => {
+  const { parts: found, unread } = partsOf(own, stored);
+  const parts = found.map((part) => ({ ...part, content: indexed({ ...part.content }) }));
   const listed = parts.flatMap(({ content, aliases }) =>
     (content.people ?? []).map((entry) => ({
       entry,
@@ -72,12 +82,10 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
     return {
       ...part,
       prefix,
-      compiled: compile(part.content, { version: part.version, prefix, limitsPerson: isSingle }),
+      compiled: compile(part.content, { version: part.version, prefix, limitsPerson: isSingle, implied }),
     };
   });
   const compiled = records.map((part) => asPart(part, part.compiled));
-  const subgroups = compiled.flatMap(({ precedence }) => precedence.subgroups ?? []);
-  const signing = compiled.flatMap(({ precedence }) => precedence.signing ?? []);
 
   return {
     parts: records,
@@ -89,28 +97,30 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
         // stop them from signing.
         reservations: own.every(({ entry, content }) => isNeverInForce(content, entry))
           ? [{ kind: 'suspended' }]
-          : own.flatMap(({ entry, content }) => [
-              ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
-              ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
-            ]),
+          : withImpliedActs(
+              own.flatMap(({ entry, content }) => [
+                ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
+                ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
+              ]),
+              implied,
+            ),
         ...revocationsOf(own),
         ...(own[0]?.entry.cnpj !== undefined && { company: true as const }),
       }),
     ),
     grantors: Object.fromEntries(
-      compiled.flatMap(({ groups }, index) => groups.map(({ id }) => [id, parts[index]?.content.cnpj ?? ''])),
+      records.flatMap(({ content, headOffice, compiled: { groups, headOfficeGroups } }) => [
+        ...groups.map(({ id }) => [id, content.cnpj]),
+        ...headOfficeGroups.map((id) => [id, headOffice?.content.cnpj]),
+      ]),
     ),
-    precedence: {
-      clauses: compiled.flatMap(({ precedence }) => precedence.clauses),
-      delegators: compiled.flatMap(({ precedence }) => precedence.delegators),
-      ...(subgroups.length + signing.length > 0 && { subgroups, signing }),
-    },
     groups: compiled.flatMap(({ groups }) => groups),
     groupNames: compiled.flatMap(({ groupNames }) => groupNames),
     rules: [
       ...compiled.flatMap(({ rules }) => rules),
       ...[...unread].map(([cnpj, text], index) => unreadFor(cnpj, index, text)),
     ],
+    restrictions: compiled.flatMap(({ restrictions }) => restrictions),
     facts: compiled.flatMap(({ facts }) => facts),
     approvals: compiled.flatMap(({ approvals }) => approvals),
     origins: compiled[0]?.origins ?? new Map(),
@@ -123,11 +133,16 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
  */
 const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): Compiled => {
   if (id === null) return compiled;
-  const { groups, rules } = withPersonIds(compiled, (document) => aliases.get(document) ?? document);
+  const {
+    groups,
+    rules,
+    restrictions = [],
+  } = withPersonIds(compiled, (document) => aliases.get(document) ?? document);
   return {
     ...compiled,
     groups,
     groupNames: compiled.groupNames.map(([group, role]) => [group, `${role} de ${name}`]),
+    restrictions: restrictions.map((restriction) => ({ for: id, ...restriction })),
     facts: compiled.facts.map((fact) => ({ ...fact, text: `${fact.text} (${name})` })),
     rules: rules.map((rule) => ({
       for: id,
@@ -147,12 +162,20 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
 export const powersFor = (company: Company, mandate: Mandate, power: string): CompanyPowers => {
   const base = { company: company.cnpj, power, name: company.name, unavailable: [] };
   if (company.active === false) return { ...base, representatives: [], groups: [], rules: [] };
-  const stated = mandate.rules.filter(
-    (rule) => rule.power === power || (rule.power === '*' && !rule.exceptPowers?.includes(power)),
+
+  const covering = mandate.restrictions.filter((restriction) => coversAct(restriction, power));
+  const forOtherActs = new Set(
+    covering.flatMap(({ metBy = [] }) => metBy.flatMap(({ rule, as }) => (as ? rule : []))),
   );
-  const rules = stated.length > 0 ? [...stated, ...mortgageDoubt(company, power)] : [];
-  const { precedence } = mandate;
-  const needed = namesIn(rules, ['needs', 'unless']);
+  const rules = mandate.rules.filter((rule) => coversAct(rule, power) || forOtherActs.has(rule.id));
+  const listed = new Set(rules.map(({ id }) => id));
+  const restrictions = covering.map(({ metBy = [], ...restriction }): Restriction => {
+    // If no way is left, one is kept, so that the restriction does not read as a prohibition.
+    const ways = metBy.filter(({ rule }) => rule === undefined || listed.has(rule));
+    return { ...restriction, metBy: ways.length > 0 ? ways : metBy.slice(0, 1) };
+  });
+
+  const needed = namesIn([rules, restrictions], ['needs', 'unless']);
   const facts = mandate.facts.filter(({ id }) => needed.includes(id));
   const approvals = mandate.approvals.filter(
     (approval) => 'fact' in approval && needed.includes(approval.fact),
@@ -164,7 +187,10 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     groupNames: Object.fromEntries(mandate.groupNames),
     grantors: mandate.grantors,
     rules,
-    ...(Object.values(precedence).some(({ length }) => length > 0) && { precedence }),
+    ...(versionFor({ groups: mandate.groups, rules, restrictions, facts }) === 3 && {
+      version: 3,
+      restrictions,
+    }),
     ...(facts.length > 0 && { facts, approvals }),
   };
 };

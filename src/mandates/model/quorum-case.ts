@@ -1,7 +1,7 @@
-import { hasAmount, type Precedence, withPersonIds } from '../../partners/partners.ts';
+import { hasAmount, withPersonIds } from '../../partners/partners.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
+import { versionFor } from '../../quorum/quorum.ts';
 import type { Mandate } from './powers.ts';
-import { withPrecedence } from './precedence.ts';
 import { usualPowers } from './reference-data.ts';
 
 /**
@@ -33,12 +33,12 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
           ),
         }
       : holder;
-  const { groups, rules } = withPersonIds(mandate, idOf);
+  const { groups, rules, restrictions } = withPersonIds(mandate, idOf);
   return {
-    version: 2,
+    ...(versionFor(mandate) === 3 ? { version: 3, restrictions } : { version: 2 }),
     at,
     act: { power: 'any', amountCents: null, channel: 'any' },
-    context: { groupNames: Object.fromEntries(mandate.groupNames), precedence: mandate.precedence },
+    context: { groupNames: Object.fromEntries(mandate.groupNames) },
     requester: 'requester',
     requiresChannelAccess: false,
     facts: mandate.facts,
@@ -50,16 +50,10 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
   };
 };
 
-/**
- * Sets the act and instant of a quorum input built by `caseOf`, with the same adjustments as for a real order
- * (see `withPrecedence`).
- */
+/** Sets the act and instant of a quorum input built by `caseOf`. A missing amount is open, as in a real order. */
 export const caseFor = (input: QuorumInput, act: QuorumInput['act'], at: string = input.at): QuorumInput => {
   const isOpen =
     act.amountCents === null &&
     hasAmount(usualPowers.find(({ key }) => key === act.power) ?? { key: act.power });
-  return withPrecedence(
-    { ...input, at, act: isOpen ? { ...act, openAmount: true } : act },
-    input.context?.precedence as Precedence | undefined,
-  );
+  return { ...input, at, act: isOpen ? { ...act, openAmount: true } : act };
 };

@@ -60,6 +60,33 @@ const instrumentSchema = z
     upTo: amount
       .optional()
       .describe('The ceiling per act, in reais, for the holders of a power of attorney.'),
+    grantorsConfirmed: z
+      .boolean()
+      .optional()
+      .describe(
+        'Those who granted this procuração could grant its acts and amounts, so no reviewer is asked.',
+      ),
+    withoutReserve: z
+      .boolean()
+      .optional()
+      .describe("A substabelecimento sem reserva: it moves the delegator's grant to the sub-delegate."),
+    formerHolders: z
+      .array(z.strictObject({ role, title: role.optional() }))
+      .max(500)
+      .optional()
+      .describe(
+        'Holders who were removed or erased, and whom "all" and "majority" still count. Lastro keeps it.',
+      ),
+    maxAttorneyMonths: z
+      .int()
+      .min(1)
+      .max(1_200)
+      .optional()
+      .describe('In by-laws: the longest term of a procuração. A longer one counts until that limit.'),
+    adJudicia: z
+      .boolean()
+      .optional()
+      .describe("A procuração for court, which the by-laws' longest term does not limit."),
     revokedAt,
   })
   .meta({ title: 'MandateInstrument' });
@@ -274,6 +301,9 @@ export const sections = {
     name,
     guarantee: z.enum(['fianca', 'aval']).optional(),
     hasAmount: z.boolean().optional().describe('An order without an amount passes no ceiling.'),
+    alsoIs: keys
+      .optional()
+      .describe('The acts that this one also is. Its orders meet their restrictions too.'),
   }),
   platforms: z.strictObject({ key, name, kind: key.optional(), requiresAccess: z.boolean().optional() }),
   signatureMethods: z.strictObject({ key, name }),

@@ -2,6 +2,7 @@ import type { Fact, Membership, Rule } from '../../quorum/contract.ts';
 import { expandTemplate, templateParameters } from '../../quorum/quorum.ts';
 import { roleId } from '../../shared/wording/roles.ts';
 import { amount, centsOf, keys } from './fields.ts';
+import { holds } from './groups.ts';
 import { type Company, documentOf, type Issue, type MandateRule, type Representative } from './schema.ts';
 import { united } from './terms.ts';
 
@@ -27,14 +28,13 @@ const defaultRole = ({ people = [] }: Company, parameter: string): string | unde
       ? ['diretor-presidente', 'diretor presidente', 'diretora-presidente', 'diretora presidente']
       : []),
   ];
-  const held = spellings.find((one) => people.some((entry) => holds(entry, one)));
+  const held = spellings.find((one) =>
+    people.some(({ role, title = role }) => [role, title].map(roleId).includes(one)),
+  );
 
   // By-laws provide for attorneys before the company appoints any.
   return held ?? (id === 'procuradores' ? 'procurador' : undefined);
 };
-
-const holds = ({ role, title = role }: Representative, id: string): boolean =>
-  roleId(role) === id || roleId(title) === id;
 
 /**
  * Reads the template parameters in a rule's `with` field. A missing parameter is a validation error: the

@@ -12,7 +12,7 @@ export type Warning = Issue & {
     | 'capital_incomplete'
     | 'rule_without_effect'
     | 'rule_bypassed'
-    | 'attorney_bypasses'
+    | 'term_limited'
     | 'holder_missing'
     | 'attorney_unlinked'
     | 'prohibition_binds_all'

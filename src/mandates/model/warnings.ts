@@ -1,32 +1,31 @@
-import { namesIn } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { roleId, roleStem } from '../../shared/wording/roles.ts';
-import { sharedScope } from './binding-needs.ts';
 import { compile } from './compile.ts';
+import { holds } from './groups.ts';
 import { chainOf, termOf } from './instruments.ts';
 import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
-import { clauseWarnings, isPlainCondition, wordedRules } from './papers/clause-warnings.ts';
+import { clauseWarnings } from './papers/clause-warnings.ts';
 import {
   hasUnheldPaper,
   holderWarnings,
   prohibitionWarnings,
   remainingGrants,
+  termWarnings,
 } from './papers/holder-warnings.ts';
 import { proposedRole } from './papers/titles.ts';
 import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
-import { spanOf } from './terms.ts';
 import type { Warning } from './warning.ts';
 import { lacksCapital } from './whole-pools.ts';
 
 const unheldRoles = ({ people = [], rules = [] }: Company): Warning[] => {
-  const held = new Set(people.flatMap(({ role, title = role }) => [roleId(role), roleId(title)]));
-  const mayBeVacant = (role: string): boolean => isAttorneyRole(role) && ![...held].some(isAttorneyRole);
+  const mayBeVacant = (role: string): boolean =>
+    isAttorneyRole(role) && !people.some((entry) => isAttorneyRole(entry.role));
   return rules.flatMap(({ signers = [] }, rule) =>
     signers.flatMap((one, index) =>
       Object.keys(signersOf(one).roles ?? {})
-        .filter((role) => !held.has(roleId(role)) && !mayBeVacant(role))
+        .filter((role) => !people.some((entry) => holds(entry, role)) && !mayBeVacant(role))
         .map((role) => ({
           code: 'role_not_held' as const,
           path: ['rules', rule, 'signers', index],
@@ -56,7 +55,7 @@ const unconfirmedRole = (
 
   const countsWholeRole =
     /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/;
-  return !named.includes(roleId(entry.role)) || countsWholeRole.test(JSON.stringify(company.rules))
+  return !named.some((name) => holds(entry, name)) || countsWholeRole.test(JSON.stringify(company.rules))
     ? role
     : undefined;
 };
@@ -82,7 +81,7 @@ const unnamedRoles = (company: Company): Warning[] => {
       return [{ code: 'title_unconfirmed', path: ['people', index, 'role'], message }];
     }
 
-    if (reported.has(roleId(entry.role)) || named.includes(roleId(entry.title ?? entry.role))) return [];
+    if (reported.has(roleId(entry.role)) || named.some((role) => holds(entry, role))) return [];
     if (inheritedGrantsOf(company, entry).some((one) => hasPermittingRules(company, one.instrument)))
       return [];
 
@@ -116,50 +115,16 @@ const ruleWarnings = (company: Company, now: number): Warning[] => {
   const mayBeSpecial = (company.rules?.length ?? 0) > 1;
   if (!mayBeSpecial && !/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? [])))
     return [];
-  const { name } = company;
+
   const compiled = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
-  const { origins, precedence, binding } = compiled;
-  const rules = compiled.rules.filter((rule) => spanOf(rule).end > now);
-  const worded = wordedRules(company, compiled, now);
-  const sourcesOf = (rule: object) => worded.filter(({ path }) => path === origins.get(rule));
-  const warn = (code: Warning['code'], rule: object, message: string): Warning => ({
-    code,
-    path: origins.get(rule) ?? [],
-    message,
-  });
+  const message = `part of the capital of ${company.name} has no current holder in the roles that this rule counts, and still counts; enter who holds it in such a role, or remove the ended entries after a capital reduction`;
   const found = [
     ...clauseWarnings(company, compiled, now),
-    ...rules
-      .filter(
-        (rule) => binding.includes(rule) && !sourcesOf(rule).every((one) => isPlainCondition(one, worded)),
-      )
-      .map((rule) => {
-        const facts = namesIn(rule, ['unless']).join('", "');
-        const message = `another rule of ${name} admits the same signers without "${facts}", so every act that both rules cover needs it; add "prevails: false" if only this rule does, or "prevails: true" if it replaces the other`;
-        return warn('needs_binds', rule, message);
-      }),
-    ...rules
-      .filter(({ id }) => precedence.clauses.includes(id))
-      .filter((clause) => sourcesOf(clause).some(({ written }) => written.addsSigners === undefined))
-      .filter((clause) => rules.some((other) => other.alternatives && sharedScope(clause, other)))
-      .map((clause) => {
-        const message = `this clause sends orders of ${name} to review although other rules permit them; set "addsSigners: true" if it restricts nothing, or else "addsSigners: false"`;
-        return warn('clause_binds', clause, message);
-      }),
     ...compiled.stated
-      .filter((rule) => lacksCapital(rule, compiled, now))
-      .map((rule) => {
-        const message = `part of the capital of ${name} has no current holder in the roles that this rule counts, and still counts; enter who holds it in such a role, or remove the ended entries after a capital reduction`;
-        return warn('capital_incomplete', rule, message);
-      }),
+      .filter(({ rule }) => lacksCapital(rule, compiled, now))
+      .map(({ path }): Warning => ({ code: 'capital_incomplete', path, message })),
   ];
-  // One answer settles both warnings.
-  const isRepeated = ({ code, path }: Warning): boolean =>
-    code === 'rule_without_effect' &&
-    found.some((one) => one.code === 'needs_binds' && one.path[1] === path[1]);
-  return [
-    ...new Map(found.filter((one) => !isRepeated(one)).map((one) => [JSON.stringify(one), one])).values(),
-  ];
+  return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
 };
 
 /** Returns warnings about parts of a company record that are valid, but probably mistaken or surprising in effect. */
@@ -170,6 +135,7 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...unlinkedDelegations(company),
   ...holderWarnings(company, now.getTime()),
   ...prohibitionWarnings(company, now.getTime()),
+  ...termWarnings(company, now.getTime()),
   ...ruleWarnings(company, now.getTime()),
 ];
 

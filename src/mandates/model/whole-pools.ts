@@ -46,7 +46,7 @@ export const withRoleVariants = (
  * Returns the terms of office of the people who can satisfy a requirement. Mandatory signers are excluded
  * unless `mandatoryCounts` is set.
  */
-export const poolOf = (
+const poolOf = (
   officesOf: OfficesOf,
   { group }: Requirement,
   { mandatory = [], mandatoryCounts }: Alternative,
@@ -71,7 +71,7 @@ type Capital = { pool: readonly Office[]; others: readonly Office[] };
  * Returns the shareholdings that make up the capital against which a signing requirement is measured. In a
  * rule for a company that acts as a representative, only the shares held in the required role count.
  */
-export const capitalOf = (
+const capitalOf = (
   { officesOf, otherHolders }: Holders,
   rule: Rule,
   required: Requirement,
@@ -110,7 +110,7 @@ const capitalAt = (capital: Capital, time: number): number => {
  * Returns the number of shares (`weight`) that the signers must hold together to meet a requirement at an
  * instant.
  */
-export const weightNeeded = ({ min }: Requirement, capital: Capital, time: number): number => {
+const weightNeeded = ({ min }: Requirement, capital: Capital, time: number): number => {
   if (typeof min === 'number') return min;
   const whole = capitalAt(capital, time);
   return Math.max(1, min === 'all' ? whole : Math.floor(whole / 2) + 1);

@@ -1,10 +1,11 @@
 import type { CompanyPowers } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { roleId } from '../../shared/wording/roles.ts';
+import { isOfHeadOffice } from '../model/branches.ts';
 import { approvalsOf } from '../model/compile.ts';
+import { wholeGroupOf } from '../model/groups.ts';
 import { chainOf } from '../model/instruments.ts';
-import { wholeGroupOf } from '../model/papers/compile-papers.ts';
-import type { CompiledPart, Mandate } from '../model/powers.ts';
+import type { CompiledPart, Mandate, Versioned } from '../model/powers.ts';
 import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
 import { officesOf } from '../model/terms.ts';
 
@@ -39,7 +40,7 @@ export type CitedMandate = {
     start: number | null;
     end: number | null;
   })[];
-  /** The cited rules, each with the ids of the engine rules compiled from it. */
+  /** The cited rules, each with the ids of the engine rules and restrictions compiled from it. */
   rules: (Citation & { ids: string[] })[];
   approvals: (Citation & { id: string })[];
 };
@@ -74,24 +75,37 @@ const finite = (time: number): number | null => (Number.isFinite(time) ? time : 
 const citedMandate = (
   { content, version, prefix, compiled }: CompiledPart,
   powers: CompanyPowers,
+  headOffice?: Versioned,
 ): CitedMandate => {
-  const { cnpj, name, people = [], rules = [], approvals = [] } = content;
+  const { people = [], rules = [], approvals = [] } = content;
+  const { cnpj, name } = headOffice?.content ?? content;
+  const cite = (entry: Citing): Citation[] =>
+    isOfHeadOffice(entry) === Boolean(headOffice) ? citationOf(content, entry) : [];
   const indexOf = (origin: object): unknown => compiled.origins.get(origin)?.[1];
+  const idsAt = Map.groupBy([...compiled.rules, ...compiled.restrictions], (one) =>
+    compiled.origins.get(one)?.join(),
+  );
+  const groupsAt = new Map(
+    compiled.groups
+      .flatMap((group) =>
+        group.members.map((member) => [`${wholeGroupOf(group.id)} ${indexOf(member)}`, group] as const),
+      )
+      .reverse(),
+  );
   const listed = new Set(powers.representatives.map(({ document }) => document));
-  const asked = new Set([...powers.rules, ...(powers.approvals ?? [])].map(({ id }) => id));
+  const asked = new Set(
+    [...powers.rules, ...(powers.restrictions ?? []), ...(powers.approvals ?? [])].map(({ id }) => id),
+  );
   const approvalIds = approvalsOf(content, { version, prefix }).map(({ id }) => id);
   return {
     cnpj,
     name,
-    version,
+    version: headOffice?.version ?? version,
     groups: Object.fromEntries(compiled.groups.map(({ id }) => [id, compiled.rolesOf(id)])),
     grants: people.flatMap((entry, index) =>
-      (listed.has(documentOf(entry)) ? citationOf(content, entry) : []).flatMap((citation) => {
+      (listed.has(documentOf(entry)) ? cite(entry) : []).flatMap((citation) => {
         const role = `${prefix}${roleId(entry.role)}`;
-        const { id: group = role, members = [] } =
-          compiled.groups.find(
-            (one) => wholeGroupOf(one.id) === role && one.members.some((member) => indexOf(member) === index),
-          ) ?? {};
+        const { id: group = role, members = [] } = groupsAt.get(`${role} ${index}`) ?? {};
         const office = officesOf(members.filter(({ person }) => person === documentOf(entry))).find(
           ({ member }) => indexOf(member) === index,
         );
@@ -101,16 +115,14 @@ const citedMandate = (
       }),
     ),
     rules: rules.flatMap((rule, index) =>
-      citationOf(content, rule).flatMap((citation) => {
-        const ids = compiled.rules
-          .filter((one) => asked.has(one.id) && indexOf(one) === index)
-          .map(({ id }) => id);
+      cite(rule).flatMap((citation) => {
+        const ids = (idsAt.get(`rules,${index}`) ?? []).map(({ id }) => id).filter((id) => asked.has(id));
         return ids.length > 0 ? { ...citation, ids } : [];
       }),
     ),
     approvals: approvals.flatMap((approval, index) => {
       const id = approvalIds[index] ?? '';
-      return asked.has(id) ? citationOf(content, approval).map((citation) => ({ ...citation, id })) : [];
+      return asked.has(id) ? cite(approval).map((citation) => ({ ...citation, id })) : [];
     }),
   };
 };
@@ -120,7 +132,10 @@ const citedMandate = (
  * cannot change them.
  */
 export const citationsOf = ({ parts }: Mandate, powers: CompanyPowers): CitedMandate[] =>
-  parts.map((part) => citedMandate(part, powers));
+  parts.flatMap((part) => [
+    citedMandate(part, powers),
+    ...(part.headOffice ? [citedMandate(part, powers, part.headOffice)] : []),
+  ]);
 
 /** Adds to each cited company record the approver of the cited version and the names of the cited files. */
 export const readProvenance = async (

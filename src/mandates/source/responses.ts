@@ -48,3 +48,12 @@ export const versionsIn = (responses: readonly { raw: string }[]): Record<string
   }
   return lowest;
 };
+
+/**
+ * Drops a recorded response in which release 0.5.0 or earlier stated restrictions as `precedence`. Nothing reads that
+ * field now, so the company's record must be read again.
+ */
+export const withoutOutdated = ({ recorded, ...call }: Call): Call =>
+  !recorded || (isFromMandates(recorded) && recorded.raw.includes('"precedence":{'))
+    ? call
+    : { ...call, recorded };

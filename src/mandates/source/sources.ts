@@ -17,13 +17,14 @@ import {
   sendNotification,
 } from '../../platform/messaging/notifications.ts';
 import { approvalsOf } from '../model/compile.ts';
+import { entriesInForce } from '../model/holdings.ts';
 import { catalogKinds, enabledPowers, overlaid, referenceDataOf } from '../model/reference-data.ts';
 import { readStoredAnswers, readStoredAnswersAsOf } from '../store/answers.ts';
 import type { Hindsight } from '../store/history.ts';
 import { readOwnOrHeadOffice, readRecord } from '../store/records.ts';
 import { completed, completedPeople } from './completed.ts';
 import { readCivilRecords, readContacts } from './people.ts';
-import { recordedResponse, responseOf } from './responses.ts';
+import { recordedResponse, responseOf, withoutOutdated } from './responses.ts';
 import {
   readCatalog,
   type SourceDeps,
@@ -197,7 +198,7 @@ const standards = (
 
 const companies = (deps: SourcesDeps, route: Route): Pick<Partners, 'powers' | 'registry' | 'companies'> => ({
   powers: (input, call) =>
-    route('powers', call, {
+    route('powers', withoutOutdated(call), {
       theirs: (partners) => partners.powers(input, call),
       own: async (fallback) =>
         (await storedPowers(deps, input)) ??
@@ -308,7 +309,9 @@ const storedApprovals = async (
       const company = config.MANDATES_ADD_APPROVALS
         ? await readOwnOrHeadOffice(party, (cnpj) => readRecord(db, 'companies', cnpj, asOf, hindsight))
         : null;
-      const added = company ? approvalsOf(company.content, { version: company.version, prefix: '' }) : [];
+      const added = company
+        ? approvalsOf(entriesInForce(company), { version: company.version, prefix: '' })
+        : [];
       const kept = await (asOf
         ? readStoredAnswersAsOf(db, party, asOf)
         : readStoredAnswers(db, { party, at }));

@@ -11,6 +11,7 @@ import { batched } from '../../platform/postgres/coalesce.ts';
 import { withoutFormerPeople } from '../model/former.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
+import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
 import type { Hindsight } from '../store/history.ts';
@@ -104,10 +105,17 @@ export const storedPowers = async (
   const own = await readOwnOrHeadOffice(company, read);
   if (!own) return null;
   const holdings = await readHoldings(own, read);
-  const versions = Object.fromEntries(
-    [own, ...holdings.values()].map(({ content, version }) => [content.cnpj, version]),
+  const records = [own, ...holdings.values()].flatMap((record) => [record, record.headOffice ?? []].flat());
+  const versions = Object.fromEntries(records.map(({ content, version }) => [content.cnpj, version]));
+  // What an act also is matters only to a record that names acts, so most orders need not read the catalog.
+  const namesActs = /"(powers|exceptPowers|excecoes|suspended)":\[|"power":(?!"\*")/.test(
+    JSON.stringify(records),
   );
-  const mandate = mandateOf(own, holdings);
+  const mandate = mandateOf(
+    own,
+    holdings,
+    impliedActsOf(namesActs ? (await readCatalog(deps.db)).powers : []),
+  );
   const powers = withoutFormerPeople(
     { ...powersFor(own.content, mandate, power), company },
     powersAsOf ?? asOf ?? clock(),
@@ -126,10 +134,11 @@ export const storedOperators = async (
   const own = await readOwnOrHeadOffice(company, (cnpj) =>
     readRecord(db, 'companies', cnpj, asOf, hindsight),
   );
+  const people = [own, own?.headOffice].flatMap((record) => record?.content.people ?? []);
   const operators = documents.map((document) => ({
     document,
     active: true,
-    accountAccess: !own?.content.people?.some(({ cpf, access }) => cpf === document && access === false),
+    accountAccess: !people.some(({ cpf, access }) => cpf === document && access === false),
   }));
   return {
     isStored: own !== null,

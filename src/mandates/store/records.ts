@@ -5,7 +5,8 @@ import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { searchWords } from '../../shared/search-words.ts';
-import { holdingsOf, listedCompanies, type Versioned } from '../model/holdings.ts';
+import { entriesInForce, holdingsOf, listedCompanies, type Versioned } from '../model/holdings.ts';
+import { countsAnyHolders, withFormerHolders } from '../model/papers/holders.ts';
 import type { Catalog } from '../model/reference-data.ts';
 import { type Content, documentOf, type Entry, type Kind, keyOf } from '../model/schema.ts';
 import { type Hindsight, readRecordAsOf } from './history.ts';
@@ -207,15 +208,18 @@ export const readVersionAt = async (
 type ReadCompany = (cnpj: string) => Promise<Versioned | null>;
 
 /**
- * A company's record or, for a branch that has none, its head office's. They are one legal person, so closing the head
- * office also closes a branch that has a record.
+ * A company's record or, for a branch that has none, its head office's. They are one legal person, so a branch's own
+ * record comes with the head office's, and is closed with it.
  */
 export const readOwnOrHeadOffice = async (cnpj: string, read: ReadCompany): Promise<Versioned | null> => {
   const own = await read(cnpj);
   if (!isCnpj(cnpj) || headOfficeOf(cnpj) === cnpj) return own;
   const headOffice = await read(headOfficeOf(cnpj));
   if (!own) return headOffice;
-  return headOffice?.content.active === false ? { ...own, content: { ...own.content, active: false } } : own;
+  if (!headOffice) return own;
+  return headOffice.content.active === false
+    ? { ...own, content: { ...own.content, active: false } }
+    : { ...own, headOffice };
 };
 
 /**
@@ -229,7 +233,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
   const found = new Map<string, Versioned>();
   const followed = new Set([own]);
   const signByOwnMandate = new Set<string>();
-  for (const { content } of followed) {
+  for (const record of followed) {
+    const content = entriesInForce(record);
     const byOwnMandate = holdingsOf(content);
     // The record of a company that represents this one is read even if this company's own rules say who signs
     // for it: that record may show that the representing company is closed, or may forbid the act.
@@ -262,4 +267,12 @@ export const readStoredCatalog = async (db: Db): Promise<Catalog> => {
   const catalog: Catalog = { powers: [], platforms: [], signatureMethods: [] };
   for (const { tipo, conteudo } of rows) catalog[tipo].push(JSON.parse(conteudo));
   return catalog;
+};
+
+/** Returns an incoming record with the holders that it removes from a stored procuração recorded (`formerHolders`). */
+export const keepingFormerHolders = async (db: Db, entry: Entry): Promise<Entry> => {
+  if (entry.kind !== 'companies' || !countsAnyHolders(entry.content)) return entry;
+
+  const stored = await readVersionAt(db, entry.content.cnpj, null);
+  return stored ? { ...entry, content: withFormerHolders(stored.content, entry.content) } : entry;
 };

@@ -8,6 +8,7 @@ import { lookAheadDays } from '../analysis/tasks.ts';
 import { documentsUsed } from '../model/check.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
+import { isQuestion } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import type { Company } from '../model/schema.ts';
 import { contains, spanOf } from '../model/terms.ts';
@@ -205,11 +206,13 @@ export const overviewOf = async (
             },
           ],
     ),
-    facts: mandate.facts.map(({ id, text = id }) => ({
-      id,
-      text,
-      isOnRecord: isOnRecord(mandate, id, at),
-    })),
+    facts: mandate.facts
+      .filter(({ id }) => !isQuestion(id))
+      .map(({ id, text = id }) => ({
+        id,
+        text,
+        isOnRecord: isOnRecord(mandate, id, at),
+      })),
   };
 };
 

@@ -47,7 +47,8 @@ export const doubtOf = (person: Person | undefined, at: Date): string | undefine
   return isCapable ? undefined : 'O cadastro da pessoa não indica capacidade plena.';
 };
 
-const withDoubts = async (db: Pool, record: Versioned, { at, isToday }: Moment): Promise<Versioned> => {
+const withDoubts = async (db: Pool, record: Versioned, moment: Moment): Promise<Versioned> => {
+  const { at, isToday } = moment;
   const people: Company['people'] = await Promise.all(
     (record.content.people ?? []).map(async (entry) => {
       const person = entry.cpf ? await readRecord(db, 'people', entry.cpf, isToday ? undefined : at) : null;
@@ -55,7 +56,12 @@ const withDoubts = async (db: Pool, record: Versioned, { at, isToday }: Moment):
       return doubt ? { ...entry, reservations: [...(entry.reservations ?? []), doubt] } : entry;
     }),
   );
-  return { version: record.version, content: { ...record.content, people } };
+  const headOffice = record.headOffice && (await withDoubts(db, record.headOffice, moment));
+  return {
+    version: record.version,
+    content: { ...record.content, people },
+    ...(headOffice && { headOffice }),
+  };
 };
 
 /**

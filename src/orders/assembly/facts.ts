@@ -225,7 +225,7 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
           address: answer.address,
         };
         used.push(item);
-        if (!recorded) fresh.push(item);
+        if (recorded?.sha256 !== answer.sha256) fresh.push(item);
         return answer.value;
       } catch (error) {
         if (!(error instanceof PartnerUnavailable)) throw error;
@@ -397,12 +397,12 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
   Partial<
     Pick<
       CompanyPowers,
-      'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'precedence'
+      'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'restrictions'
     >
   > & {
     /**
-     * The engine contract version of signing rules that are declared in a request. Rules that are looked up
-     * are always version 2.
+     * The engine contract version of signing rules that are declared in a request, or that a stored mandate needs.
+     * Other rules that are looked up are version 2.
      */
-    version?: 2;
+    version?: 2 | 3;
   };

@@ -1,6 +1,6 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Group, QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { namesIn, ruleApplies } from '../../quorum/quorum.ts';
+import { namesIn, rulesInPlay, sourceFor } from '../../quorum/quorum.ts';
 import type { OpenOrder, OrderDecision } from '../model.ts';
 import type { OrderFacts, PartyFacts } from './facts.ts';
 import { grantorsOf, groupsOf, isLimited, withDelegators } from './period-limits.ts';
@@ -12,12 +12,13 @@ type Decided = { input: QuorumInput; output: QuorumOutput };
  * that those were delegated from.
  */
 const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map<string, Set<Group>> => {
-  const rules = input.rules.filter((rule) => ruleApplies(rule, input));
-  const [named, mandatory] = [namesIn(rules, ['group']), namesIn(rules, ['mandatory'])];
+  const rules = rulesInPlay(input);
+  const [named, mandatory] = [namesIn(rules, ['groups']), namesIn(rules, ['mandatory'])];
   const grants = new Map<string, Set<Group>>();
   const use = (person: string, group: Group): void => {
     grants.set(person, (grants.get(person) ?? new Set<Group>()).add(group));
-    for (const { source } of group.members.filter((member) => member.person === person)) {
+    for (const member of group.members.filter((one) => one.person === person)) {
+      const { source } = sourceFor(input, member);
       const from = input.groups.find(({ id }) => id === source?.group);
       if (source && from) use(source.person, from);
     }
@@ -112,10 +113,12 @@ export const insertUses = (
 const seatedIn = ({ groups, rules }: QuorumInput, signers: readonly string[]): Set<string> => {
   const seated = new Set(signers);
   for (const person of seated)
-    for (const rule of rules) {
+    for (const rule of rules.filter((one) => one.for !== undefined)) {
       const isSeated =
         namesIn(rule, ['mandatory']).includes(person) ||
-        groupsOf(person, groups).some(({ id }) => namesIn(rule, ['group']).includes(id));
+        groupsOf(person, groups).some(({ id, partOf = [] }) =>
+          namesIn(rule, ['group']).some((named) => named === id || partOf.includes(named)),
+        );
       if (rule.for !== undefined && isSeated) seated.add(rule.for);
     }
   return seated;

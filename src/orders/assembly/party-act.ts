@@ -43,8 +43,8 @@ export const withGuarantorDoubt = (input: QuorumInput, order: Order, party: Orde
   return { ...input, context: { ...input.context, unknownGuarantorPower: power }, rules: [...rules, doubt] };
 };
 
-const hasCeiling = ({ rules, people, groups }: QuorumInput): boolean =>
-  rules.some(({ band }) => band) ||
+const hasCeiling = ({ rules, restrictions = [], people, groups }: QuorumInput): boolean =>
+  [...rules, ...restrictions].some(({ band }) => band) ||
   namesIn([people, groups], ['kind']).some((kind) => kind === 'value_limit' || kind === 'period_limit');
 
 /**

@@ -1,9 +1,18 @@
-import { withPrecedence } from '../../mandates/mandates.ts';
+import { asGuarantor } from '../../mandates/mandates.ts';
 import type { Approval } from '../../partners/contract.ts';
 import type { CivilRecord, PersonContact, RegistryOperator } from '../../partners/partners.ts';
 import { withPersonIds } from '../../partners/partners.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
-import type { Fact, Group, Operator, Person, QuorumInput, Reservation, Rule } from '../../quorum/contract.ts';
+import type {
+  Fact,
+  Group,
+  Operator,
+  Person,
+  QuorumInput,
+  Reservation,
+  Restriction,
+  Rule,
+} from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
@@ -64,13 +73,14 @@ export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFa
  */
 export const companyInput = (
   order: InputFacts,
-  powers: PartyPowers,
+  given: PartyPowers,
   operators: readonly RegistryOperator[] | null,
   contacts: OrderFacts['contacts'],
 ): QuorumInput => {
   const facts = { ...order, request: { ...order.request, power: partyPower(order, order.party) } };
   const { terms, request, party, settlements, idOf } = facts;
-  const { groups, rules } = withPersonIds(powers, idOf);
+  const powers = party.role === 'guarantor' && given.grantors ? asGuarantor(given) : given;
+  const { groups, rules, restrictions } = withPersonIds(powers, idOf);
   const byDocument = new Map(operators?.map((operator) => [operator.document, operator]));
   const own = settlements.filter((settlement) => settlement.party === party.index);
   const used = (
@@ -111,6 +121,9 @@ export const companyInput = (
       ),
     })),
     rules: request.requestedBy === undefined ? rules.flatMap(splitByRequester) : rules,
+    ...(restrictions && {
+      restrictions: request.requestedBy === undefined ? withSplitWays(restrictions, rules) : restrictions,
+    }),
     people: powers.representatives.map(({ document, reservations, company }): Person => {
       const id = idOf(document);
       if (company) return { id, company, reservations: used(reservations, id, groups) };
@@ -130,7 +143,7 @@ export const companyInput = (
   const asked = withMissingAmountOpen(withGuarantorDoubt(open, order, party), order, party);
   const valid = own.filter((settlement) => namesOnlyKnown(asked, settlement));
   const reviewed = applyResolutions(withApprovedFacts(asked, approvals, facts), valid);
-  return withPrecedence(reuseAnswers(reviewed, approvals, facts), powers.precedence);
+  return reuseAnswers(reviewed, approvals, facts);
 };
 
 /**
@@ -198,4 +211,15 @@ const splitByRequester = (rule: Rule): Rule[] => {
   const { alternatives: _, ...rest } = rule;
   const unread: Rule = { ...rest, id: `${rule.id}#requester-unknown`, coverage: 'unknown' };
   return open.length === 0 ? [unread] : [{ ...rule, alternatives: open }, unread];
+};
+
+/** Lets a restriction be met through either part of a rule that `splitByRequester` splits. */
+const withSplitWays = (restrictions: readonly Restriction[], rules: readonly Rule[]): Restriction[] => {
+  const parts = new Map(rules.map((rule) => [rule.id, splitByRequester(rule)]));
+  return restrictions.map(({ metBy = [], ...restriction }) => ({
+    ...restriction,
+    metBy: metBy.flatMap(
+      (way) => parts.get(way.rule ?? '')?.map(({ id }) => ({ ...way, rule: id })) ?? [way],
+    ),
+  }));
 };

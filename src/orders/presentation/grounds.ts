@@ -1,6 +1,6 @@
 import type { Citation, MandateProvenance } from '../../mandates/mandates.ts';
 import type { Alternative, QuorumInput, QuorumOutput, Rule } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import { rulesInPlay } from '../../quorum/quorum.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { approvalsUsed } from '../review/approvals.ts';
 import { liveAlternatives, usableMembers } from '../review/relevance.ts';
@@ -26,18 +26,21 @@ type Seat = { rule: Rule; person: string; group: string | null };
  */
 const seatsOf = ({ input, output, people }: Party): Seat[] => {
   const members = usableMembers(input, output, ['eligible']);
+  const rules = rulesInPlay(input);
   const signers = new Set(people.filter(({ signer }) => signer).map(({ id }) => id));
   const isMet = (rule: Rule, { id }: Alternative): boolean =>
     output.alternatives.find((one) => one.rule === rule.id && one.alternative === id)?.satisfied !== false;
   const seats = (company: string | undefined, path: readonly string[]): Seat[] =>
-    input.rules
-      .filter((rule) => rule.for === company && ruleApplies(rule, input))
+    rules
+      .filter((rule) => rule.for === company)
       .flatMap((rule) =>
-        liveAlternatives(rule, input, output, ['eligible'])
+        liveAlternatives(rule, input, output, ['eligible'], members)
           .filter((alternative) => isMet(rule, alternative))
           .flatMap(({ mandatory = [], requires = [] }): Seat[] => [
             ...mandatory.map((person) => ({ rule, person, group: null })),
-            ...requires.flatMap(({ group }) => members(group).map((person) => ({ rule, person, group }))),
+            ...requires
+              .flatMap(({ groups }) => groups)
+              .flatMap((group) => members(group).map((person) => ({ rule, person, group }))),
           ]),
       )
       .flatMap((seat) => {

@@ -16,7 +16,8 @@ export const aboutTerm = (group: string, { person, to, extension }: Membership):
 /**
  * Hashes a rule. Its `version` is that of the whole mandate, so it is included only if the rule has no text.
  */
-export const aboutRule = (rule: Rule): string => hashOf(rule.text ? { ...rule, version: null } : rule);
+export const aboutRule = ({ under: _, ...rule }: Rule): string =>
+  hashOf(rule.text ? { ...rule, version: null } : rule);
 
 /**
  * Returns every hash by which a stored review answer may refer to a rule. Release 0.3 hashed the rule with

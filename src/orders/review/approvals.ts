@@ -86,7 +86,7 @@ export const withApprovalUsed = (input: QuorumInput, approval: Approval): Quorum
   const shown =
     'settlement' in approval ? { ...approval, settlement: withoutContact(approval.settlement) } : approval;
   const term = { id: approval.id, holds: true, to: approval.to };
-  return { ...recorded(input, shown), ...(input.version === 2 && { facts: [...(input.facts ?? []), term] }) };
+  return { ...recorded(input, shown), ...(input.version && { facts: [...(input.facts ?? []), term] }) };
 };
 
 const withoutContact = (settlement: unknown): unknown => {
@@ -146,7 +146,7 @@ export const reuseAnswers = (
   approvals: readonly Approval[],
   order: Order,
 ): QuorumInput =>
-  input.version !== 2
+  input.version === undefined
     ? input
     : storedAnswers(approvals, order).reduce((current, { approval, settlement }) => {
         const settled = applyResolutions(current, [settlement]);

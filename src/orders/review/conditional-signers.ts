@@ -1,6 +1,6 @@
 import { assuming, conditionsOf } from '../../mandates/mandates.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import { rulesInPlay } from '../../quorum/quorum.ts';
 import { maxListed } from '../assembly/signers.ts';
 import { powersOf, type Reading, statusOf } from '../signing/powers.ts';
 import type { PartySufficiency, Signature } from '../signing/sufficiency.ts';
@@ -22,9 +22,7 @@ const mayHavePower = async (decide: Decide, { input: given }: Reading, person: s
 };
 
 const hasUnreadClause = (input: QuorumInput): boolean =>
-  input.rules.some(
-    (rule) => rule.coverage === 'unknown' && rule.effect !== 'forbid' && ruleApplies(rule, input),
-  );
+  rulesInPlay(input).some(({ coverage, effect }) => coverage === 'unknown' && effect !== 'forbid');
 
 /** Returns the signer and their co-signers if only a review can put the signer in a combination, or else nobody. */
 const dependentOnReview = async (decide: Decide, now: Reading, person: string): Promise<string[]> => {

@@ -1,5 +1,5 @@
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import { rulesInPlay } from '../../quorum/quorum.ts';
 import type { OrderView } from '../view/schema.ts';
 
 type Doubt = OrderView['parties'][number]['doubts'][number];
@@ -10,7 +10,7 @@ type Doubt = OrderView['parties'][number]['doubts'][number];
  */
 export const doubtsOf = (input: QuorumInput, output: QuorumOutput): Doubt[] => {
   if (output.verdict !== 'undetermined') return [];
-  const { people, rules, groups } = input;
+  const { people, groups } = input;
   const reservations = output.people.flatMap(({ id, reasons }) =>
     reasons.flatMap((reason): Doubt[] => {
       if (reason.code !== 'other') return [];
@@ -19,7 +19,7 @@ export const doubtsOf = (input: QuorumInput, output: QuorumOutput): Doubt[] => {
       return [{ kind: 'reservation', person: id, reservation: reason.reservation, text }];
     }),
   );
-  const unread = rules.filter((rule) => rule.coverage === 'unknown' && ruleApplies(rule, input));
+  const unread = rulesInPlay(input).filter(({ coverage }) => coverage === 'unknown');
   return [
     ...reservations,
     ...unread.map(

@@ -6,7 +6,7 @@ import {
   readEarlierAnswers,
 } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { namesIn, ruleApplies } from '../../quorum/quorum.ts';
+import { factsInPlay, rulesInPlay } from '../../quorum/quorum.ts';
 import { isDeclarationFact } from '../assembly/declared-person.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { type GuarantorDetails, maritalStatuses } from '../request/request.ts';
@@ -151,8 +151,8 @@ const allQuestions = ({ decision, people, type }: Party, input: QuorumInput): Op
       ];
     }),
   );
-  const rules = input.rules.filter((rule) => ruleApplies(rule, input));
-  const needed = namesIn(rules, ['needs', 'unless']);
+  const rules = rulesInPlay(input);
+  const needed = factsInPlay(input);
   return [
     ...ofPeople,
     ...(input.facts ?? [])

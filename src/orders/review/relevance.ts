@@ -1,5 +1,10 @@
-import type { Alternative, PersonStatus, QuorumInput, QuorumOutput, Rule } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import type { PersonStatus, QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import {
+  type CountedAlternative,
+  type CountedRule,
+  factsOfRestrictions,
+  rulesInPlay,
+} from '../../quorum/quorum.ts';
 
 type Statuses = readonly PersonStatus[];
 
@@ -30,35 +35,41 @@ const isUsable = (
  * Returns a function that lists the members of a group whose personal status and membership status are both
  * in `statuses`.
  */
-export const usableMembers =
-  (input: QuorumInput, output: QuorumOutput, statuses: Statuses) =>
-  (group: string): string[] =>
-    [...new Set(input.groups.find(({ id }) => id === group)?.members.map(({ person }) => person))].filter(
-      (person) => hasStatus(output, person, statuses) && isUsable(output, group, person, statuses),
-    );
+export const usableMembers = (input: QuorumInput, output: QuorumOutput, statuses: Statuses) => {
+  const known = new Map<string, string[]>();
+  return (group: string): string[] => {
+    const usable =
+      known.get(group) ??
+      [...new Set(input.groups.find(({ id }) => id === group)?.members.map(({ person }) => person))].filter(
+        (person) => hasStatus(output, person, statuses) && isUsable(output, group, person, statuses),
+      );
+    known.set(group, usable);
+    return usable;
+  };
+};
 
 /**
  * Returns the alternatives of a rule that people with these statuses may satisfy. It over-approximates: each
  * requirement is checked separately, and only by head count.
  */
 export const liveAlternatives = (
-  { alternatives = [] }: Rule,
+  { alternatives = [] }: CountedRule,
   input: QuorumInput,
   output: QuorumOutput,
   statuses: Statuses,
-): Alternative[] => {
-  const members = usableMembers(input, output, statuses);
+  members = usableMembers(input, output, statuses),
+): CountedAlternative[] => {
   const mayHold = (fact: string): boolean =>
     (input.facts?.find(({ id }) => id === fact)?.holds ?? statuses.includes('uncertain')) === true;
   return alternatives.filter(
     ({ mandatory = [], mandatoryCounts, requires = [], needs = [] }) =>
       needs.every(mayHold) &&
       mandatory.every((person) => hasStatus(output, person, statuses)) &&
-      requires.every(({ group, min, by }) => {
+      requires.every(({ groups, min, by }) => {
         const seated = mandatoryCounts ? mandatory.length : 0;
         return (
           typeof min !== 'number' ||
-          members(group).length + seated >= (by === 'weight' ? Math.min(1, min) : min)
+          new Set(groups.flatMap(members)).size + seated >= (by === 'weight' ? Math.min(1, min) : min)
         );
       }),
   );
@@ -88,22 +99,22 @@ export type Relevance = {
 /** Finds the doubts of a decision that can change its result. When it cannot tell, a doubt is relevant. */
 export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance => {
   const members = usableMembers(input, output, possible);
-  const applicable = input.rules.filter((rule) => ruleApplies(rule, input));
+  const applicable = rulesInPlay(input);
   const people = new Set<string | undefined>([undefined]);
   const seats = new Map<string, { group: string; person: string }>();
   const counted = new Set<string>();
-  const facts = new Set<string>();
+  const facts = new Set(factsOfRestrictions(input));
   const rules = new Set<string>();
   const seat = (group: string, person: string): void => {
     people.add(person);
     seats.set(`${group} ${person}`, { group, person });
   };
   // A reviewer may interpret a free-text clause as naming anyone.
-  const anybody = (): Alternative[] => [
+  const anybody = (): CountedAlternative[] => [
     {
       id: '',
       mandatory: input.people.map(({ id }) => id).filter((id) => hasStatus(output, id, possible)),
-      requires: input.groups.map(({ id }) => ({ group: id, min: 'all' })),
+      requires: input.groups.map(({ id }) => ({ group: id, groups: [id], min: 'all' })),
     },
   ];
   // Start with the party itself (`undefined`). Each company that can sign as a representative is added during
@@ -112,14 +123,15 @@ export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance
     for (const rule of applicable.filter((one) => one.for === party)) {
       rules.add(rule.id);
       const isOpen = rule.coverage === 'unknown' && rule.effect !== 'forbid';
-      const alternatives = isOpen ? anybody() : liveAlternatives(rule, input, output, possible);
+      const alternatives = isOpen ? anybody() : liveAlternatives(rule, input, output, possible, members);
       for (const fact of [...(rule.unless ?? []), ...alternatives.flatMap(({ needs = [] }) => needs)])
         facts.add(fact);
       for (const person of alternatives.flatMap(({ mandatory = [] }) => mandatory)) people.add(person);
-      for (const { group, min } of alternatives.flatMap(({ requires = [] }) => requires)) {
-        if (typeof min !== 'number') counted.add(group);
-        for (const person of members(group)) seat(group, person);
-      }
+      for (const { groups, min } of alternatives.flatMap(({ requires = [] }) => requires))
+        for (const group of groups) {
+          if (typeof min !== 'number') counted.add(group);
+          for (const person of members(group)) seat(group, person);
+        }
     }
   const delegators = (held: Iterable<{ group: string; person: string }>): Set<string> => {
     const found = new Map([...held].map((one) => [`${one.group} ${one.person}`, one]));

@@ -1,5 +1,5 @@
 import type { FieldViolation } from '../../platform/http/problem.ts';
-import type { Fact, Membership, QuorumInput, Reservation, Rule } from '../../quorum/contract.ts';
+import type { Fact, Membership, QuorumInput, Reservation, Restriction, Rule } from '../../quorum/contract.ts';
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { OrderView } from '../view/schema.ts';
@@ -67,10 +67,22 @@ export const applyResolutions = (input: QuorumInput, settlements: readonly Bound
           ),
         })),
         rules: input.rules.flatMap((rule) => settledRule(rule, settlements)),
+        ...(input.restrictions && { restrictions: withoutDismissed(input, settlements) }),
         people: input.people.map((person) =>
           withSettledReservations(person, { person: person.id }, settlements, input.act),
         ),
       };
+
+/** A clause in words restricts nothing once a reviewer finds that it does not apply. */
+const withoutDismissed = (
+  { rules, restrictions = [] }: QuorumInput,
+  settlements: readonly BoundResolution[],
+): Restriction[] => {
+  const dismissed = rules.filter((rule) => settledRule(rule, settlements).length === 0).map(({ id }) => id);
+  return restrictions.filter(
+    ({ kind, metBy = [] }) => kind !== 'clause_in_words' || !dismissed.some((id) => id === metBy[0]?.rule),
+  );
+};
 
 const withSettledReservations = <Holder extends { reservations?: Reservation[] | undefined }>(
   holder: Holder,

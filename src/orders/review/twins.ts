@@ -1,16 +1,13 @@
 import { wholeGroupOf } from '../../mandates/mandates.ts';
-import type { Alternative, QuorumInput } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import type { QuorumInput } from '../../quorum/contract.ts';
+import { type CountedAlternative, ruleApplies, rulesInPlay } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 
 type Reserved = { person: string; group: string; about: string };
 
 /** Describes an alternative by roles, whichever powers of attorney fill them. */
-const shapeOf = ({ id: _, requires = [], ...rest }: Alternative): string =>
-  canonicalJson([
-    requires.map((one) => canonicalJson({ ...one, group: wholeGroupOf(one.group) })).sort(),
-    rest,
-  ]);
+const shapeOf = ({ id: _, requires = [], ...rest }: CountedAlternative): string =>
+  canonicalJson([requires.map(({ groups: _groups, ...required }) => canonicalJson(required)).sort(), rest]);
 
 /**
  * Returns a key that two reservations share if they are one question: the same words on two grants that let the
@@ -18,10 +15,14 @@ const shapeOf = ({ id: _, requires = [], ...rest }: Alternative): string =>
  * since one answer could then clear the wider of the two.
  */
 export const twinKey = (input: QuorumInput, { person, group, about }: Reserved): string => {
-  const ways = input.rules
-    .filter((rule) => ruleApplies(rule, input))
+  const { under: held = [] } = input.groups.find(({ id }) => id === group) ?? {};
+  const ways = rulesInPlay(input)
+    .filter(({ under }) => under === undefined || held.includes(under))
     .flatMap(({ alternatives = [] }) => alternatives)
-    .filter(({ requires = [] }) => requires.some((one) => one.group === group))
+    .filter(({ requires = [] }) => requires.some(({ groups }) => groups.includes(group)))
     .map(shapeOf);
-  return canonicalJson([person, wholeGroupOf(group), about, [...new Set(ways)].sort()]);
+  const limits = (input.restrictions ?? [])
+    .filter((limit) => held.some((id) => id === limit.under) && ruleApplies(limit, input))
+    .map(({ kind, metBy = [] }) => canonicalJson([kind, metBy.map(({ needs = [] }) => needs)]));
+  return canonicalJson([person, wholeGroupOf(group), about, [...new Set([...ways, ...limits])].sort()]);
 };

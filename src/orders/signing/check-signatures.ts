@@ -121,7 +121,7 @@ type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 
 const readingOf = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
   const given = JSON.parse(party.input) as QuorumInput;
-  if (given.version === 2) return { input: given, output: party.output };
+  if (given.version) return { input: given, output: party.output };
   const input = toVersion2(given);
   return { input, output: await decide(input) };
 };

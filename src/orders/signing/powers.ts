@@ -1,5 +1,5 @@
-import type { Alternative, QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { ruleApplies } from '../../quorum/quorum.ts';
+import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import { type CountedAlternative, type CountedRule, ruleApplies, rulesInPlay } from '../../quorum/quorum.ts';
 
 /**
  * A party's signing powers at one instant: a quorum engine input (contract version 2) and the engine's
@@ -24,20 +24,25 @@ const groupsOf = ({ input, output }: Reading, person: string): string[] => {
  * The rule of a company that acts as representative counts only while that company has signing power itself.
  * `path` holds the companies already visited in the chain of representation.
  */
-const isNamed = (reading: Reading, person: string, path: readonly string[] = []): boolean => {
+const isNamed = (
+  reading: Reading,
+  person: string,
+  rules: readonly CountedRule[] = rulesInPlay(reading.input),
+  path: readonly string[] = [],
+): boolean => {
   const { input, output } = reading;
   const groups = groupsOf(reading, person);
   const isRefused = (fact: string): boolean => input.facts?.find(({ id }) => id === fact)?.holds === false;
-  const names = ({ mandatory = [], requires = [], needs = [] }: Alternative): boolean =>
-    (mandatory.includes(person) || requires.some(({ group }) => groups.includes(group))) &&
+  const names = ({ mandatory = [], requires = [], needs = [] }: CountedAlternative): boolean =>
+    (mandatory.includes(person) ||
+      requires.some((required) => groups.some((id) => required.groups.includes(id)))) &&
     !needs.some(isRefused);
   const isForbidden = (company: string): boolean =>
-    input.rules.some(
+    rules.some(
       (rule) =>
         rule.for === company &&
         rule.effect === 'forbid' &&
         rule.coverage !== 'unknown' &&
-        ruleApplies(rule, input) &&
         (!rule.unless?.length || rule.unless.some(isRefused)),
     );
   const mayAct = (company: string): boolean =>
@@ -46,12 +51,9 @@ const isNamed = (reading: Reading, person: string, path: readonly string[] = [])
     (output.people.find(({ id }) => id === company)?.reasons ?? []).every(({ code }) =>
       code.startsWith('company_'),
     ) &&
-    isNamed(reading, company, [...path, company]);
-  const named = input.rules.filter(
-    (rule) =>
-      rule.effect !== 'forbid' &&
-      ruleApplies(rule, input) &&
-      (rule.coverage === 'unknown' || rule.alternatives?.some(names)),
+    isNamed(reading, company, rules, [...path, company]);
+  const named = rules.filter(
+    (rule) => rule.effect !== 'forbid' && (rule.coverage === 'unknown' || rule.alternatives?.some(names)),
   );
   return [...new Set(named.map((rule) => rule.for))].some(
     (company) => company === undefined || mayAct(company),
@@ -60,11 +62,9 @@ const isNamed = (reading: Reading, person: string, path: readonly string[] = [])
 
 /** Whether the person's power could come only from a free-text clause that has not been reviewed. */
 export const restsOnUnreadClause = (reading: Reading, person: string): boolean => {
-  const rules = reading.input.rules.filter(({ coverage }) => coverage !== 'unknown');
-  return (
-    rules.length < reading.input.rules.length &&
-    !isNamed({ ...reading, input: { ...reading.input, rules } }, person)
-  );
+  const rules = rulesInPlay(reading.input);
+  const read = rules.filter(({ coverage }) => coverage !== 'unknown');
+  return read.length < rules.length && !isNamed(reading, person, read);
 };
 
 export const statusOf = ({ output }: Reading, person: string): string | undefined =>

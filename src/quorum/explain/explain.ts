@@ -1,9 +1,9 @@
 import { withSingleStops } from '../../shared/written/sentence.ts';
 import type { QuorumInput, QuorumOutput, Rule, VerdictReason } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { ruleApplies } from '../engine/rule-scope.ts';
 import { membershipsOf } from '../engine/version-2/decide.ts';
 import { toVersion2 } from '../engine/version-2/upgrade.ts';
+import { rulesInPlay, withGroups } from '../engine/version-3/in-play.ts';
 import type { Facts, Section } from './facts.ts';
 import {
   amountText,
@@ -103,7 +103,7 @@ export const describeRules = (input: QuorumInput, options: ExplainOptions): stri
   const named = displayNames(input, options);
   const words = options.language === 'pt-BR' ? ptBr : english;
   const names = (ids: readonly string[]): string[] => ids.map(named.person);
-  return input.rules.map((rule) => ruleText({ ...named, input, words, names }, rule));
+  return withGroups(input, input.rules).map((rule) => ruleText({ ...named, input, words, names }, rule));
 };
 
 /**
@@ -201,8 +201,8 @@ const actLines = (facts: Facts): string[] => {
 const reasonLines = (facts: Facts): string[] => {
   const { input, output, words, fact } = facts;
   const applying = (choose: (rule: Rule) => boolean): RuleName[] =>
-    input.rules
-      .filter((rule) => choose(rule) && ruleApplies(rule, input))
+    rulesInPlay(input)
+      .filter(choose)
       .map(({ id, version }) => ({ id: printable(id), version }));
   const textOfReason = (reason: VerdictReason): string => {
     switch (reason) {

@@ -69,6 +69,8 @@ const obstacle = (scene: Scene, { people }: Parts): string => {
   const [nearest] = output.alternatives.toSorted((one, other) => distance(one) - distance(other));
   const alternative = nearest && alternativeOf(scene, nearest);
   if (!nearest || !alternative) return say.notEnough;
+  if (nearest.causes.includes('restricted')) return say.restricted;
+
   const refused = (alternative.needs ?? []).filter((id) =>
     input.facts?.some((fact) => fact.id === id && fact.holds === false),
   );

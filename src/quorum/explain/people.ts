@@ -1,6 +1,7 @@
 import { groupBy } from '../../shared/group-by.ts';
 import type { QuorumOutput } from '../contract.ts';
 import { compareTexts, ruleApplies } from '../engine/rule-scope.ts';
+import { rulesInPlay, withGroups } from '../engine/version-3/in-play.ts';
 import type { Facts, Section } from './facts.ts';
 import {
   amountText,
@@ -14,6 +15,7 @@ import {
   revokedText,
   sentence,
 } from './facts.ts';
+import { namesIn } from './named-ids.ts';
 import type { PresentedPerson } from './presentation-schema.ts';
 import { isOfAttorneys, type RowWording } from './row-wording.ts';
 
@@ -52,15 +54,7 @@ export const peopleSections = (facts: Facts, presented: readonly PresentedPerson
   ].filter((section) => section.lines.length > 0);
 };
 
-const rulesThatApply = ({ input }: Facts) =>
-  input.rules.filter((rule) => rule.effect !== 'forbid' && ruleApplies(rule, input));
-
-const groupsAsked = (facts: Facts): Set<string> =>
-  new Set(
-    rulesThatApply(facts).flatMap(({ alternatives = [] }) =>
-      alternatives.flatMap(({ requires = [] }) => requires.map(({ group }) => group)),
-    ),
-  );
+const groupsAsked = ({ input }: Facts): Set<string> => new Set(namesIn(rulesInPlay(input), ['groups']));
 
 const peopleLines = (facts: Facts, people: readonly Judged[]): string[] =>
   people.flatMap(({ id, reasons }) => [
@@ -132,12 +126,10 @@ export const lostPowers = (facts: Facts, rows: RowWording, person: string): stri
   const revoked = revocationText(facts, person, last.to);
   if (revoked) return [sentence(revoked)];
   const groups = new Set(terms.map(({ group }) => group));
-  const endedWithRule = input.rules.some(
-    (rule) =>
-      rule.to === last.to &&
-      ruleApplies({ ...rule, to: null }, input) &&
-      rule.alternatives?.some(({ requires }) => requires?.some(({ group }) => groups.has(group))),
+  const ended = input.rules.filter(
+    (rule) => rule.to === last.to && ruleApplies({ ...rule, to: null }, input),
   );
+  const endedWithRule = namesIn(withGroups(input, ended), ['groups']).some((group) => groups.has(group));
   return endedWithRule ? [rows.term.ended(facts.group(last.group), facts.words.lastDay(last.to ?? ''))] : [];
 };
 

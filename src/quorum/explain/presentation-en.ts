@@ -45,6 +45,7 @@ export const presentationEnglish: PresentationWording = {
       ),
     ofCompany: (company, alternatives) =>
       withFullStop(`For ${company} it requires ${alternatives.join('; or ')}`),
+    special: (alternatives) => withFullStop(`A special clause also requires ${alternatives.join('; or ')}`),
     requirement,
     alone: 'alone',
     jointly: 'jointly',
@@ -81,10 +82,15 @@ export const presentationEnglish: PresentationWording = {
   capitalMissing: 'The people who may sign do not hold the required capital',
   factRefused: (facts) => `The documents do not establish: ${all(facts)}`,
   overlap: 'The rule requires different people, and there are too few',
+  restricted: 'The people who may sign do not meet a restriction',
   notEnough: 'The eligible people do not form a quorum',
   chosenNotEnough: 'The signers named in the order do not form a quorum',
   chosenNeedReview: 'The signers named in the order may sign only if a reviewer confirms it',
   addSigner: (name) => `Add ${name} to the signers of the order`,
+  thenEither: (sets) =>
+    sets.every(({ length }) => length === 1)
+      ? `Then ${either(sets.flat())} signs`
+      : `Then ${sets.map(all).join('; or ')} sign`,
   thenSign: (names) => `Then ${signs(names)}`,
 
   sourceUnavailable: 'A system has not responded yet',

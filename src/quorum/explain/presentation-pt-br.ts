@@ -58,6 +58,8 @@ export const presentationPtBr = {
       ),
     ofCompany: (company: string, alternatives: readonly string[]) =>
       withFullStop(`Por ${company}, pede ${alternatives.join('; ou ')}`),
+    special: (alternatives: readonly string[]) =>
+      withFullStop(`Uma cláusula especial pede também ${alternatives.join('; ou ')}`),
     requirement,
     alone: 'isoladamente',
     jointly: 'em conjunto',
@@ -95,10 +97,15 @@ export const presentationPtBr = {
   capitalMissing: 'Quem pode assinar não reúne o capital exigido',
   factRefused: (facts: readonly string[]) => `Os documentos não comprovam: ${all(facts)}`,
   overlap: 'A regra pede pessoas diferentes, e não há o bastante',
+  restricted: 'Quem pode assinar não cumpre uma restrição',
   notEnough: 'As pessoas habilitadas não completam o quórum',
   chosenNotEnough: 'Os signatários indicados na ordem não completam o quórum',
   chosenNeedReview: 'Os signatários indicados na ordem só assinam se um revisor confirmar',
   addSigner: (name: string) => `Incluir ${name} entre os signatários da ordem`,
+  thenEither: (sets: readonly (readonly string[])[]) =>
+    sets.every(({ length }) => length === 1)
+      ? `Então assina ${either(sets.flat())}`
+      : `Então assinam ${sets.map(all).join('; ou ')}`,
   thenSign: (names: readonly string[]) => `Então ${names.length > 1 ? 'assinam' : 'assina'} ${all(names)}`,
 
   sourceUnavailable: 'Um sistema ainda não respondeu',

@@ -73,6 +73,13 @@ const validityOf = ({
  */
 const withoutPeople = new Set(['forbidden', 'no_rule', 'source_unavailable']);
 
+/** Says who signs after a remedy. If only a prohibition stood in the way, that is any of a few combinations. */
+const outcomeOf = ({ say, names, output, verdict }: Scene, { signers }: Remedy): string => {
+  const { minimal, total } = output.coalitions;
+  const isAnyOf = verdict === output.verdict && total > 1 && total <= 3;
+  return isAnyOf ? say.thenEither(minimal.map(names)) : say.thenSign(names(signers));
+};
+
 export const presentScene = (scene: Scene): Presentation => {
   const people = presentPeople(scene);
   const combinations = combinationsOf(scene);
@@ -90,7 +97,7 @@ export const presentScene = (scene: Scene): Presentation => {
     combinationsTotal: scene.coalitions.total,
     remedies: sufficientRemedies(scene).map((remedy) => ({
       ...remedy,
-      outcome: scene.say.thenSign(scene.names(remedy.signers)),
+      outcome: outcomeOf(scene, remedy),
     })),
     ...validityOf(scene),
   };

@@ -1,6 +1,7 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
+import { type CountedAlternative, type CountedRule, inPlayOf } from '../engine/version-3/in-play.ts';
 import type { Scene } from './scene.ts';
 
 /** What is needed to put a rule into words, which does not depend on a decision. */
@@ -46,31 +47,28 @@ const signerTexts = ({ say, names, group }: Naming, alternative: Alternative): s
 };
 
 /** Names who signs alone under a rule, if that is only a part of the role, such as the holders of one procuração. */
-const soleSignersText = ({ input, group, names }: Naming, rule: Rule, alternative: Alternative): string => {
+const soleSignersText = ({ input, names }: Naming, alternative: CountedAlternative): string => {
   const [required] = alternative.requires ?? [];
   if (!required || !isSingle(alternative)) return '';
 
-  const peopleOf = (groups: readonly Group[]): string[] => [
-    ...new Set(groups.flatMap(({ members }) => members.map(({ person }) => person))),
+  const peopleOf = (isCounted: (group: Group) => boolean | undefined): string[] => [
+    ...new Set(input.groups.filter(isCounted).flatMap(({ members }) => members.map(({ person }) => person))),
   ];
-  const role = input.groups.filter(({ id }) => group(id) === group(required.group));
-  const alone = rule.alternatives?.filter(isSingle).map(({ requires }) => requires?.[0]?.group);
-  const admitted = peopleOf(role.filter(({ id }) => alone?.includes(id)));
-
-  const isPart = admitted.length > 0 && admitted.length < peopleOf(role).length;
-  return isPart ? ` (${names(admitted).join(', ')})` : '';
+  const admitted = peopleOf(({ id }) => required.groups.includes(id));
+  const role = peopleOf(({ id, partOf }) => id === required.group || partOf?.includes(required.group));
+  return admitted.length > 0 && admitted.length < role.length ? ` (${names(admitted).join(', ')})` : '';
 };
 
 const alternativeText = (
   scene: Naming,
   rule: Rule,
-  alternative: Alternative,
+  alternative: CountedAlternative,
   signers = signerTexts(scene, alternative),
 ): string => {
   const { say, fact } = scene;
   const { needs = [], excludesRequester } = alternative;
   return [
-    say.all(signers) + soleSignersText(scene, rule, alternative),
+    say.all(signers) + soleSignersText(scene, alternative),
     ...(isSingle(alternative) ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
@@ -80,9 +78,9 @@ const alternativeText = (
 };
 
 /** Words each alternative once, in whatever order it names its signers. If some will be left out, sole signers come first. */
-const alternativesFor = (scene: Scene, company: string | undefined): string[] => {
+const alternativesOf = (scene: Scene, rules: readonly CountedRule[]): string[] => {
   const found = new Map<string, { text: string; isAlone: boolean }>();
-  for (const rule of scene.rules.filter((one) => one.for === company))
+  for (const rule of rules)
     for (const one of rule.alternatives ?? []) {
       const key = alternativeText(scene, rule, one, signerTexts(scene, one).toSorted());
       if (!found.has(key))
@@ -94,24 +92,50 @@ const alternativesFor = (scene: Scene, company: string | undefined): string[] =>
   return all.map(({ text }) => text);
 };
 
+/** Words what a restriction of the party asks of the signers, by the first rule that meets it. */
+export const demandsOf = (scene: Scene, restriction: string): string[] => {
+  const { ways = [] } =
+    inPlayOf(scene.input).restrictions.find((one) => one.restriction.id === restriction) ?? {};
+  return alternativesOf(
+    scene,
+    scene.rules.filter(({ id }) => id === ways[0]?.rule?.id),
+  );
+};
+
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
 export const ruleSentence = (scene: Scene): string | null => {
   const { say, input, output, person } = scene;
-  const own = alternativesFor(scene, undefined);
+  const inPlay = inPlayOf(input);
+  const permissions = scene.rules.filter(({ id }) => inPlay.rules.some((rule) => rule.id === id));
+  const alternativesFor = (company: string | undefined): string[] =>
+    alternativesOf(
+      scene,
+      permissions.filter((rule) => rule.for === company),
+    );
+
+  const own = alternativesFor(undefined);
   if (own.length === 0 || output.reasons.includes('forbidden')) return null;
   const companies = input.people
     .filter(({ company }) => company)
     .slice(0, maxAlternatives)
     .flatMap(({ id }) => {
-      const theirs = alternativesFor(scene, id).slice(0, maxAlternatives);
+      const theirs = alternativesFor(id).slice(0, maxAlternatives);
       return theirs.length > 0 ? [say.rule.ofCompany(person(id), theirs)] : [];
     });
-  return [say.rule.sentence(own.slice(0, maxAlternatives), own.length - maxAlternatives), ...companies].join(
-    ' ',
-  );
+  const special = inPlay.restrictions
+    .filter(
+      ({ restriction, isImplied }) => !isImplied && (restriction.under ?? restriction.for) === undefined,
+    )
+    .map(({ restriction }) => demandsOf(scene, restriction.id))
+    .flatMap((demands) => (demands.length > 0 ? say.rule.special(demands) : []));
+  return [
+    say.rule.sentence(own.slice(0, maxAlternatives), own.length - maxAlternatives),
+    ...special,
+    ...companies,
+  ].join(' ');
 };
 
-const demandOf = (naming: Naming, rule: Rule): string => {
+const demandOf = (naming: Naming, rule: CountedRule): string => {
   const { say, person, fact } = naming;
   if (rule.coverage === 'unknown') return say.rule.unread(rule.text);
 
@@ -128,5 +152,5 @@ const demandOf = (naming: Naming, rule: Rule): string => {
 };
 
 /** What one rule says, and whether it applies to the input's act. */
-export const ruleText = (naming: Naming, rule: Rule): string =>
+export const ruleText = (naming: Naming, rule: CountedRule): string =>
   [demandOf(naming, rule), ...(ruleApplies(rule, naming.input) ? [] : [naming.say.rule.otherAct])].join(' ');

@@ -1,7 +1,7 @@
-import type { Alternative, QuorumOutput, Rule } from '../contract.ts';
+import type { Alternative, QuorumOutput } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { ruleApplies } from '../engine/rule-scope.ts';
 import { toVersion2 } from '../engine/version-2/upgrade.ts';
+import { type CountedRule, rulesInPlay } from '../engine/version-3/in-play.ts';
 import type { Facts } from './facts.ts';
 import type { PresentationWording } from './presentation-pt-br.ts';
 import type { RowWording } from './row-wording.ts';
@@ -31,8 +31,8 @@ export type Scene = Facts & {
   verdict: QuorumOutput['verdict'];
   /** The combinations that may sign; empty without a quorum. */
   coalitions: QuorumOutput['coalitions'];
-  /** The permitting rules that apply to the act, including those of representing companies. */
-  rules: Rule[];
+  /** The rules in play that say who signs, including those of representing companies. */
+  rules: CountedRule[];
   /** Names of people in alphabetical order. */
   names: (ids: readonly string[]) => string[];
   compare: (one: string, other: string) => number;
@@ -68,7 +68,7 @@ export const sceneOf = (facts: Facts, wording: Pick<Scene, 'say' | 'rows'>, part
     party,
     verdict,
     coalitions: verdict === 'quorum' ? coalitions : none,
-    rules: toVersion2(input).rules.filter((rule) => rule.effect !== 'forbid' && ruleApplies(rule, input)),
+    rules: rulesInPlay(toVersion2(input)).filter(({ effect }) => effect !== 'forbid'),
     names: (ids) => ids.map(person).sort(compare),
     compare,
   };

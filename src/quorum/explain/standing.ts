@@ -1,7 +1,7 @@
 import { groupBy } from '../../shared/group-by.ts';
 import type { Alternative, QuorumOutput, Validity } from '../contract.ts';
+import { decideUnhashed } from '../engine/engine.ts';
 import { compareTexts, isForAct, isInside } from '../engine/rule-scope.ts';
-import { isImpeded } from './facts.ts';
 import { explainedPeople, lostPowers } from './people.ts';
 import type { PresentedPerson, Standing } from './presentation-schema.ts';
 import { barredPairs, type Scene } from './scene.ts';
@@ -37,10 +37,19 @@ const reachOf = ({ input, full, rules, verdict }: Scene): ((id: string) => Reach
   );
   for (const alternative of rules.flatMap(({ alternatives = [] }) => alternatives)) {
     for (const id of alternative.mandatory ?? []) offer(id, 'counts', alternative);
-    for (const { group } of alternative.requires ?? [])
+    for (const group of (alternative.requires ?? []).flatMap(({ groups }) => groups))
       for (const [id, reach] of members.get(group) ?? []) offer(id, reach, alternative);
   }
   return (id) => found.get(id) ?? 'outside';
+};
+
+/** Returns the people who would be in a coalition if the facts that a restriction waits for were on record. */
+const awaitingFacts = ({ input, output, verdict }: Scene): Set<string> => {
+  const isOpen = output.alternatives.some(({ causes }) => causes.includes('restricted'));
+  if (verdict !== 'quorum' || !isOpen || !input.facts?.some(({ holds }) => holds === null)) return new Set();
+
+  const facts = input.facts.map((fact) => ({ ...fact, holds: fact.holds ?? true }));
+  return new Set(decideUnhashed({ ...input, facts }).coalitions.minimal.flat());
 };
 
 /**
@@ -78,6 +87,7 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
   const pairs = verdict === 'quorum' ? [] : barredPairs(scene);
   const barredWith = groupBy([...pairs, ...pairs.map(([a, b]) => [b, a] as const)], ([id]) => id);
   const reach = reachOf(scene);
+  const awaited = awaitingFacts(scene);
   const isListed = coalitions.totalExact && coalitions.total === coalitions.minimal.length;
   const hasUnreadRule = scene.rules.some(({ coverage }) => coverage === 'unknown');
 
@@ -99,15 +109,12 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     const lost = reach(id) === 'outside' ? lostPowers(scene, scene.rows, id) : [];
     if (lost.length > 0) return ['blocked', ...lost];
     const isLeftOut = output.verdict === 'quorum' && party.chosen?.includes(id) === false;
-    if (
-      verdict === 'undetermined' &&
-      !isLeftOut &&
-      (isImpeded(scene) || hasUnreadRule || reach(id) === 'counts')
-    )
-      return ['uncertain', say.note.pending];
+    const mayCount = reach(id) === 'counts' || hasUnreadRule || output.reasons.includes('source_unavailable');
+    if (verdict === 'undetermined' && !isLeftOut && mayCount) return ['uncertain', say.note.pending];
     if (reach(id) === 'outside') return ['not_needed', say.note.outside];
     if (companies.has(id)) return ['not_needed', say.note.company];
     if (party.chosen && !party.chosen.includes(id)) return ['not_needed', say.note.notChosen];
+    if (awaited.has(id)) return ['uncertain', say.note.conditional];
     if (verdict === 'quorum')
       return isListed ? ['not_needed', say.note.notNeeded] : ['eligible', say.note.unlisted];
     const others = barredWith.get(id)?.map(([, other]) => other);

@@ -21,14 +21,14 @@ describe('a case of version 2', () => {
     expect(refused({})).toEqual([]);
   });
 
-  it('rejects version 2 fields in a version 1 case, and any version value other than 2', () => {
+  it('rejects version 2 fields in a version 1 case, and any version value other than 2 or 3', () => {
     const { version: _, ...first } = newCase({ version: 2 });
     const parsed = parseInput({ ...first, facts: [], act: { ...first.act, openAmount: false } });
     expect(parsed.ok ? [] : parsed.violations.map(({ pointer }) => pointer)).toEqual([
       '/act/openAmount',
       '/facts',
     ]);
-    expect(refused({ version: 3 })).toEqual(['/version']);
+    expect(refused({ version: 4 })).toEqual(['/version']);
     expect(refused({ version: 1 })).toEqual(['/version']);
   });
 

@@ -7,8 +7,10 @@ export const isPermitting = (rule: MandateRule): boolean =>
   rule.for === undefined && Boolean(rule.signers ?? rule.template ?? rule.addsSigners);
 
 /** Identifies an instrument by its position. Its own id may name a person, and must stay out of certificates. */
-export const paperIdOf = ({ instruments = [] }: Company, id: string | undefined): string =>
-  `instrumento-${instruments.findIndex((one) => one.id === id) + 1}`;
+export const paperIdOf = (company: Company, id: string | undefined): string => {
+  const [instrument] = chainOf(company, id);
+  return `instrumento-${instrument ? (company.instruments ?? []).indexOf(instrument) + 1 : 0}`;
+};
 
 export const hasPermittingRules = ({ rules = [] }: Company, instrument: string | undefined): boolean =>
   instrument !== undefined && rules.some((rule) => rule.instrument === instrument && isPermitting(rule));

@@ -1,107 +1,110 @@
-import type { Alternative, Rule } from '../../../quorum/contract.ts';
-import { isAdmittedBy, needsOf, sharedScope } from '../binding-needs.ts';
 import type { Compiled } from '../compile.ts';
-import { centsOf } from '../fields.ts';
-import type { Company, Path } from '../schema.ts';
+import {
+  admits,
+  isCoveredBy,
+  isNarrower,
+  minOf,
+  needsOf,
+  overlaps,
+  type Stated,
+} from '../reading/wording.ts';
+import type { Company } from '../schema.ts';
 import { spanOf } from '../terms.ts';
 import type { Warning } from '../warning.ts';
-import { citesPowerOfAttorney } from './attorneys.ts';
-import { isCoveredBy, isNarrower, overriddenBy, type Worded } from './special-clauses.ts';
 
-type Located = Worded & { path: Path; isGrant: boolean };
+/** Warns about rules that can be meant in two ways, and says which field settles it. */
+export const clauseWarnings = ({ name }: Company, compiled: Compiled, now: number): Warning[] => {
+  const { rolesOf, origins } = compiled;
+  const current = compiled.stated.filter(({ rule }) => spanOf(rule).end > now);
+  const restrictions = [
+    ...compiled.restrictions,
+    ...compiled.rules.filter(({ effect }) => effect === 'forbid'),
+  ];
+  const restrictionsOf = ({ path }: Stated) => restrictions.filter((one) => origins.get(one) === path);
 
-/** Returns the rules that have not ended, each with its entry in the record. */
-export const wordedRules = (company: Company, { stated, origins }: Compiled, now: number): Located[] =>
-  stated.flatMap((rule) => {
-    const path = origins.get(rule) ?? [];
-    const written = company.rules?.[Number(path[1])];
-    return written && spanOf(rule).end > now
-      ? [{ rule, written, path, isGrant: citesPowerOfAttorney(company, written) }]
-      : [];
-  });
-
-/** Returns the other rules that say who signs some of a rule's acts. A power of attorney is compared only with itself. */
-const rivalsOf = (one: Located, rules: readonly Located[]): Located[] =>
-  rules.filter(
-    (other) =>
-      other.written !== one.written &&
-      other.rule.alternatives &&
-      (other.written.instrument === one.written.instrument || !(one.isGrant || other.isGrant)) &&
-      sharedScope(one.rule, other.rule),
-  );
-
-/** Whether a rule's `needs` can only be meant to bind the other rules, as in "above R$ 1 million, with the board's approval". */
-export const isPlainCondition = (one: Located, rules: readonly Located[]): boolean =>
-  one.written.prevails !== undefined ||
-  Boolean(one.rule.band?.minCents) ||
-  rivalsOf(one, rules).every((other) => isNarrower(one, other) && isCoveredBy(one.rule, [other.rule]));
-
-const isAlone = ({ requires = [], mandatory = [] }: Alternative): boolean =>
-  requires.length + mandatory.length === 1 && requires.every(({ min }) => min === 1);
-
-/** Warns about special rules that do not restrict what they seem to. */
-export const clauseWarnings = (company: Company, compiled: Compiled, now: number): Warning[] => {
-  const { name } = company;
-  const rules = wordedRules(company, compiled, now).filter(({ rule }) => rule.alternatives);
-  const prevailing = rules.filter(
-    (one) => one.written.prevails || overriddenBy(one, rules, compiled.rolesOf).length > 0,
-  );
-  const admits = (general: Rule, special: Rule): boolean => isAdmittedBy(special, general, compiled, now);
-  const withoutNeeds = (rule: Rule): Rule => ({
-    ...rule,
-    alternatives: (rule.alternatives ?? []).map(({ needs: _, ...one }) => one),
-  });
-  const isStricter = (special: Rule, general: Rule): boolean => !admits(withoutNeeds(special), general);
-
-  const ofSpecial = (one: Located): Warning[] => {
-    const { rule, written, path } = one;
-    if (written.prevails === false) return [];
-
-    const isSibling = (other: Located): boolean => other.written.instrument === written.instrument;
-    const rivals = rivalsOf(one, rules).filter(
-      (other) => !isSibling(other) || !(prevailing.includes(one) || prevailing.includes(other)),
+  const meets = (one: Stated, clause: Stated): boolean =>
+    restrictionsOf(clause).every(
+      (restriction) =>
+        !('kind' in restriction) ||
+        restriction.kind !== 'special_clause' ||
+        restriction.metBy?.some(({ rule }) => one.made.some(({ id }) => id === rule)),
     );
-    const adviceFor = (others: Located[]): string =>
-      `${others.every(isSibling) ? 'add' : 'give both the same "instrument" and add'} "prevails: true" if only these signers may sign, or "prevails: false" if they are one more option`;
+  const rivalsOf = (one: Stated): Stated[] =>
+    current.filter(
+      ({ written, rule }) =>
+        written !== one.written &&
+        rule.alternatives &&
+        rule.for === one.rule.for &&
+        rule.under === one.rule.under &&
+        overlaps(one.rule, rule),
+    );
+
+  const ofSigners = (one: Stated): Warning[] => {
+    const { rule, path } = one;
+    const rivals = rivalsOf(one).filter((other) => meets(other, one) && meets(one, other));
+    const isStricter = (other: Stated): boolean => !admits(rule, other.rule, rolesOf);
+    const advice =
+      'add "prevails: true" if only these signers may sign, or "prevails: false" if they are one more option';
 
     const admitting = rivals.filter(
-      (other) => admits(other.rule, rule) && (needsOf(rule).length === 0 || isStricter(rule, other.rule)),
+      (other) => admits(other.rule, rule, rolesOf) && (needsOf(rule).length === 0 || isStricter(other)),
     );
     if (
       isCoveredBy(
         rule,
-        admitting.map((other) => other.rule),
+        admitting.filter((other) => needsOf(other.rule).every((fact) => needsOf(rule).includes(fact))),
       )
     ) {
-      const message = `the signers of this rule have no effect, because another rule of ${name} already admits them; ${adviceFor(admitting)}`;
+      const message = `the signers of this rule have no effect, because another rule of ${name} already admits them; ${advice}`;
       return [{ code: 'rule_without_effect', path, message }];
     }
 
-    const bypassing = rivals.filter(
+    const isBypassed = rivals.some(
       (other) =>
         isNarrower(one, other) &&
-        isStricter(rule, other.rule) &&
-        rule.alternatives?.some((own) => admits(other.rule, { ...rule, alternatives: [own] })),
+        isStricter(other) &&
+        (minOf(rule) > minOf(other.rule) ||
+          rule.alternatives?.some((own) => admits(other.rule, { ...rule, alternatives: [own] }, rolesOf))),
     );
-    const message = `a more general rule of ${name} lets fewer people sign some of this rule's acts; ${adviceFor(bypassing)}`;
-    return bypassing.length > 0 ? [{ code: 'rule_bypassed', path, message }] : [];
+    const message = `a more general rule of ${name} lets other signers bypass this rule; ${advice}`;
+    return isBypassed ? [{ code: 'rule_bypassed', path, message }] : [];
   };
 
-  const ofGrant = ({ rule, written, path, isGrant }: Located): Warning[] => {
-    if (!isGrant || !rule.alternatives?.some(isAlone)) return [];
-    const { powers: granted, upTo } = company.instruments?.find(({ id }) => id === written.instrument) ?? {};
+  // "Above R$ 1 million, with the board's approval" can only be meant to bind the other rules.
+  const ofNeeds = (one: Stated): Warning[] => {
+    const isPlain =
+      minOf(one.rule) > 0 ||
+      rivalsOf(one).every(
+        (other) =>
+          needsOf(one.rule).every((fact) => needsOf(other.rule).includes(fact)) ||
+          (isNarrower(one, other) && isCoveredBy(one.rule, [other])),
+      );
+    const binds = restrictionsOf(one).some(
+      (other) => other.id.includes('/condicao-') && rivalsOf(one).some(({ rule }) => overlaps(other, rule)),
+    );
+    if (isPlain || !binds) return [];
 
-    return prevailing
-      .filter((clause) => !clause.isGrant && !clause.rule.alternatives?.some(isAlone))
-      .filter((clause) => upTo === undefined || (clause.rule.band?.minCents ?? 0) <= centsOf(upTo))
-      .flatMap((clause) => sharedScope(rule, clause.rule)?.power ?? [])
-      .filter((power) => power === '*' || (granted?.includes(power) ?? true))
-      .map((power) => ({
-        code: 'attorney_bypasses',
-        path,
-        message: `under this procuração one attorney signs ${power === '*' ? 'acts' : `"${power}"`} alone, for which a prevailing clause of ${name} asks for several people; check that it grants this`,
-      }));
+    const facts = needsOf(one.rule).join('", "');
+    const message = `another rule of ${name} admits the same signers without "${facts}", so every act that both rules cover needs it; add "prevails: false" if only this rule does, or "prevails: true" if it replaces the other`;
+    return [{ code: 'needs_binds', path: one.path, message }];
   };
 
-  return [...rules.flatMap(ofSpecial), ...rules.flatMap(ofGrant)];
+  const ofWords = ({ written, rule, path }: Stated): Warning[] => {
+    const isBeside = current.some(
+      (other) => other.rule.alternatives && other.rule.for === rule.for && overlaps(rule, other.rule),
+    );
+    if (written.forbid || written.addsSigners !== undefined || !isBeside) return [];
+
+    const message = `this clause sends orders of ${name} to review although other rules permit them; set "addsSigners: true" if it restricts nothing, or else "addsSigners: false"`;
+    return [{ code: 'clause_binds', path, message }];
+  };
+
+  return current.flatMap((one) => {
+    if (one.written.review) return ofWords(one);
+    if (!one.rule.alternatives || one.written.prevails !== undefined) return [];
+
+    // One answer settles both warnings.
+    const aboutNeeds = ofNeeds(one);
+    return aboutNeeds.length > 0 ? aboutNeeds : ofSigners(one);
+  });
 };

@@ -1,9 +1,11 @@
-import { type Term, termOf } from '../instruments.ts';
+import { counted } from '../../../shared/wording/counted.ts';
+import { longestTermOf, type Term, termOf } from '../instruments.ts';
 import { boundsOf, grantTermOf, isSameGrant, validityOf } from '../members.ts';
 import { type Company, documentOf, type Representative } from '../schema.ts';
 import { spanOf } from '../terms.ts';
 import type { Warning } from '../warning.ts';
 import { citesPowerOfAttorney, isAttorneyRole, isBounding, isPermitting, mayOverlap } from './attorneys.ts';
+import { presumedInstrumentOf } from './holders.ts';
 
 const endOf = (term: Term): number => spanOf(validityOf(term)).end;
 
@@ -31,13 +33,30 @@ export const holderWarnings = (company: Company, now: number): Warning[] => {
 
   const unlinked = people.flatMap((entry, index): Warning[] => {
     if (!isAttorneyRole(entry.role) || entry.delegatedBy || citesPowerOfAttorney(company, entry)) return [];
-    const message = `this attorney of ${name} cites no procuração, so none empowers or bounds them; add its id as "instrument"`;
+    const presumed = presumedInstrumentOf(company, entry);
+    const message = presumed
+      ? `this attorney of ${name} cites no procuração, so a reviewer decides whether they hold its only one; if they do, add "instrument: ${presumed.id}"`
+      : `this attorney of ${name} cites no procuração, so none empowers or bounds them; add its id as "instrument"`;
     return endOf(termOf(company, entry)) > now
       ? [{ code: 'attorney_unlinked', path: ['people', index], message }]
       : [];
   });
   return [...unheld, ...unlinked];
 };
+
+/** Warns about each procuração that the by-laws' longest term cuts short. */
+export const termWarnings = (company: Company, now: number): Warning[] =>
+  (company.instruments ?? []).flatMap((paper, index): Warning[] => {
+    const limit = longestTermOf(company, paper);
+    const isShortened = limit && (paper.until ?? '9') > (limit.lastDay ?? '');
+    if (!isShortened || endOf(paper) <= now) return [];
+
+    const effect = limit.lastDay
+      ? `counts only until ${limit.lastDay}`
+      : 'needs a review while it has no date; add "issued"';
+    const message = `the by-laws of ${company.name} allow a procuração ${counted(limit.months, 'month')}, so "${paper.id}" ${effect}; if it is for court only, add "adJudicia: true"`;
+    return [{ code: 'term_limited', path: ['instruments', index], message }];
+  });
 
 /** Warns about each prohibition in a power of attorney that does not say whom it binds. */
 export const prohibitionWarnings = (company: Company, now: number): Warning[] =>

@@ -169,7 +169,7 @@ it("shows a reviewer the condition of an attorney's grant, also while its renewa
   expect([...new Set(await questions(company, 'operate_account'))]).toEqual(reservations);
 });
 
-it('sends a mortgage to review if guarantees are forbidden, until a rule names the act', async () => {
+it('sends a mortgage to review if guarantees are forbidden, even if a rule names the act', async () => {
   const rules = [anyAdministrator, { power: 'sign_guarantee', forbid: true }];
   const company = {
     cnpj: cnpjNumber(21),
@@ -178,12 +178,14 @@ it('sends a mortgage to review if guarantees are forbidden, until a rule names t
     rules,
   };
   await desk.apply({ companies: [company] });
-  expect(await questions(company, 'encumber_real_estate')).toEqual([expect.stringContaining('hipoteca')]);
+  expect(await questions(company, 'encumber_real_estate')).toEqual([
+    expect.stringContaining('dívida da própria empresa'),
+  ]);
   expect(await signers(company, 'sell_real_estate')).toHaveLength(1);
 
   const mortgage = { ...anyAdministrator, power: 'encumber_real_estate', prevails: false };
   await desk.apply({ companies: [{ ...company, rules: [...rules, mortgage] }] });
-  expect(await signers(company, 'encumber_real_estate')).toHaveLength(1);
+  expect(await questions(company, 'encumber_real_estate')).toHaveLength(1);
 });
 
 it('an order that names conditional attorneys is reviewed, with each question once while a renewal overlaps', async () => {

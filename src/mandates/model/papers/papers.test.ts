@@ -1,46 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../../test/services/document-numbers.ts';
+import { attorney, company, cpfOf, director, now, paper, rule } from '../../../../test/mandates/records.ts';
 import { decideUnhashed, parseInput } from '../../../quorum/quorum.ts';
 import { lintMandate } from '../../analysis/lint.ts';
 import { companyAsKnown } from '../../store/known-at.ts';
 import { checkEntry } from '../check.ts';
+import { isSameOffice } from '../groups.ts';
 import { mandateOf } from '../powers.ts';
 import { caseFor, caseOf } from '../quorum-case.ts';
-import type { Company, Instrument, MandateRule, Representative } from '../schema.ts';
+import type { Company, MandateRule, Representative } from '../schema.ts';
 import { changeWarnings, companyWarnings } from '../warnings.ts';
-import { withPrecedenceByAmount } from './by-amount.ts';
-import { isSameOffice } from './compile-papers.ts';
 
-const now = '2026-06-15T15:00:00.000Z';
 const [account, loan, guarantee] = ['open_account', 'sign_credit_contract', 'sign_guarantee'] as const;
-const cpfOf = (name: string): string => cpfNumber(name.charCodeAt(0));
-const director = (name: string, more: Partial<Representative> = {}): Representative => ({
-  cpf: cpfOf(name),
-  name,
-  role: 'diretor',
-  ...more,
-});
-const attorney = (name: string, instrument: string, more: Partial<Representative> = {}) =>
-  director(name, { role: 'procurador', instrument, ...more });
-const paper = (id: string, more: Partial<Instrument> = {}): Instrument => ({
-  id,
-  kind: 'procuracao',
-  ...more,
-});
-const rule = (
-  power: string,
-  signers: NonNullable<MandateRule['signers']>[number],
-  more: Partial<MandateRule> = {},
-): MandateRule => ({ power, signers: [signers], ...more });
 const alone = (power: string, instrument: string, more: Partial<MandateRule> = {}) =>
   rule(power, { procurador: 1 }, { instrument, ...more });
-const company = (people: Representative[], rules: MandateRule[], ...instruments: Instrument[]): Company => ({
-  cnpj: cnpjNumber(1),
-  name: 'Aurora',
-  people,
-  rules,
-  instruments,
-});
 
 const [A, B, C] = [director('A'), director('B'), director('C')];
 const anyDirector = rule('*', { diretor: 1 });
@@ -141,9 +113,9 @@ describe('a procuração', () => {
     expect(signers(under({ binds: 'company' }), guarantee)).toBe('no_quorum');
   });
 
-  it('without a holder empowers nobody, and says what to link', () => {
+  it('without a holder makes an attorney who cites none uncertain, and says what to link', () => {
     const record = company([director('R', { role: 'procurador' })], [alone('*', 'p')], paper('p'));
-    expect(signers(record, loan)).toBe('no_quorum');
+    expect(signers(record, loan)).toBe('undetermined');
     expect(warnings(record)).toEqual(['holder_missing', 'attorney_unlinked']);
   });
 
@@ -298,43 +270,13 @@ describe('a special clause', () => {
 
   it.each([
     ['rule_without_effect', company([A, partner], [anyDirector, rule(guarantee, { diretor: 1, sócio: 1 })])],
-    [
-      'rule_without_effect',
-      company(
-        [A, B],
-        [anyDirector, { ...all, instrument: 'a', prevails: true }],
-        paper('a', { kind: 'ata' }),
-      ),
-    ],
     ['rule_bypassed', company([A, B], [small, all])],
-    [
-      'attorney_bypasses',
-      company([A, B, attorney('R', 'p')], [anyDirector, all, alone('*', 'p')], paper('p')),
-    ],
   ])('draws %s, only in the change that introduces it', (code, record) => {
     expect(changeWarnings(null, record, new Date(now))).toMatchObject([{ code }]);
     expect(changeWarnings(record, { ...record, rules: record.rules?.toReversed() }, new Date(now))).toEqual(
       [],
     );
   });
-});
-
-it('rules resolved for every amount give the signers of each amount', () => {
-  const content = company(
-    [A, B, attorney('R', 'p')],
-    [anyDirector, rule('*', { diretor: 2 }, { above: '100.00' }), alone(loan, 'p', { upTo: '50.00' })],
-    paper('p'),
-  );
-  const act = { power: loan, amountCents: null, channel: 'any' };
-  const input = withPrecedenceByAmount(
-    { ...inputOf(content), act },
-    mandateOf({ content, version: 1 }).precedence,
-  );
-  const at = (amountCents: number) =>
-    decideUnhashed({ ...input, act: { ...act, amountCents } }).coalitions.minimal.join(' ');
-
-  expect(parseInput(input)).toMatchObject({ ok: true });
-  expect([5_000, 5_001, 10_000, 10_001].map(at)).toEqual(['A B R', 'A B', 'A B', 'A,B']);
 });
 
 describe('a title', () => {

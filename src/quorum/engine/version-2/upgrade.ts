@@ -20,3 +20,16 @@ export const toVersion2 = (input: QuorumInput): QuorumInput =>
               : rule,
           ),
       };
+
+/** Returns the earliest contract version after the first that has the fields and the room for these parts of a case. */
+export const versionFor = (
+  parts: Pick<QuorumInput, 'groups' | 'rules' | 'restrictions' | 'facts'>,
+): 2 | 3 => {
+  const { groups, rules, restrictions = [], facts = [] } = parts;
+  const needsThird =
+    restrictions.length > 0 ||
+    Math.max(groups.length, rules.length, facts.length) > 200 ||
+    rules.some(({ under }) => under) ||
+    groups.some(({ partOf, members }) => partOf ?? members.some(({ source, seat }) => source ?? seat));
+  return needsThird ? 3 : 2;
+};

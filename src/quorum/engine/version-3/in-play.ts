@@ -56,9 +56,10 @@ const activeRestrictions = (input: QuorumInput): ActiveRestriction[] => {
 /**
  * Selects the rules and restrictions for a case's act. If every way to meet a restriction is itself a permission,
  * whoever meets the restriction is admitted, so the other permissions add nobody and are left out.
- * @param applicable the rules that apply to the act
+ * @param rules the rules that apply to the act
  */
-export const selectInPlay = (input: QuorumInput, applicable: readonly Rule[]): InPlay => {
+export const selectInPlay = (input: QuorumInput, rules: readonly Rule[]): InPlay => {
+  const applicable = rules.filter(({ onlyLimits }) => !onlyLimits);
   if (!input.restrictions) return { rules: applicable, restrictions: [] };
 
   const restrictions = activeRestrictions(input);
@@ -90,6 +91,13 @@ export const selectInPlay = (input: QuorumInput, applicable: readonly Rule[]): I
     })),
   };
 };
+
+/** Like `selectInPlay`, for a reader that has not selected the applicable rules. */
+export const inPlayOf = (input: QuorumInput): InPlay =>
+  selectInPlay(
+    input,
+    input.rules.filter((rule) => ruleApplies(rule, input)),
+  );
 
 export type GroupIndex = {
   /** A group and the groups that are part of it. */
@@ -186,8 +194,7 @@ const countRule = (index: GroupIndex, rule: Rule, isLimit: boolean): CountedRule
  */
 export const rulesInPlay = (input: QuorumInput): CountedRule[] => {
   const index = indexGroups(input);
-  const applicable = input.rules.filter((rule) => ruleApplies(rule, input));
-  const { rules, restrictions } = selectInPlay(input, applicable);
+  const { rules, restrictions } = inPlayOf(input);
   const found = new Map(rules.map((rule) => [rule.id, countRule(index, rule, false)]));
 
   const add = ({ restriction, ways }: ActiveRestriction): void => {
@@ -210,8 +217,17 @@ export const rulesInPlay = (input: QuorumInput): CountedRule[] => {
   return [...found.values()];
 };
 
-/** Returns the facts that a restriction on the act can depend on, beside those that the rules in play name. */
+/** Returns the facts that the decision for a case's act can depend on, through a rule in play or a restriction. */
+export const factsInPlay = (input: QuorumInput): string[] => [
+  ...new Set([
+    ...rulesInPlay(input).flatMap(({ unless = [], alternatives = [] }) => [
+      ...unless,
+      ...alternatives.flatMap(({ needs = [] }) => needs),
+    ]),
+    ...factsOfRestrictions(input),
+  ]),
+];
+
+/** Returns the facts through which a restriction on the act can be met. */
 export const factsOfRestrictions = (input: QuorumInput): string[] =>
-  input.restrictions
-    ? activeRestrictions(input).flatMap(({ ways }) => ways.flatMap(({ needs }) => needs))
-    : [];
+  inPlayOf(input).restrictions.flatMap(({ ways }) => ways.flatMap(({ needs }) => needs));

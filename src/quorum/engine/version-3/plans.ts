@@ -1,4 +1,4 @@
-import type { Alternative, Requirement, Rule } from '../../contract.ts';
+import type { Alternative, Group, Requirement, Rule } from '../../contract.ts';
 import { factHolds, isUsable, prohibitionOf, type Reading } from '../version-2/slots.ts';
 import {
   findMembership,
@@ -88,17 +88,22 @@ const openSeats = (standing: Standing, reading: Reading) => {
   const instruments = new Map(input.groups.map(({ id, under = [] }) => [id, under.map(instrumentKey)]));
   const statusIn = (member: MembershipStanding) => instrumentStatus(standing, member, reading.repaired);
 
-  // Before version 3, a delegator and a sub-delegate count as two.
-  const occupiedBy = ({ person, source, seat }: MembershipStanding): string[] => {
-    const above = input.version === 3 && source && findMembership(standing, source.group, source.person);
+  // Before version 3, a delegator and a sub-delegate count as two. So they do in a limit of the sub-delegation itself
+  // (`within`), such as that two sub-delegates use their one grant together.
+  const occupiedBy = ({ group, person, source, seat }: MembershipStanding, within?: string): string[] => {
+    const isHeld = (id: string | undefined): boolean =>
+      instruments.get(id ?? '')?.includes(within ?? '') === true;
+    if (input.version !== 3 || (isHeld(group) && !isHeld(source?.group))) return [personKey(person)];
+
+    const above = source && findMembership(standing, source.group, source.person);
     return [
       personKey(person),
       ...(seat === undefined ? [] : [`seat ${seat}`]),
-      ...(above ? occupiedBy(above) : []),
+      ...(above ? occupiedBy(above, within) : []),
     ];
   };
 
-  const seatOf = (person: string, member?: MembershipStanding): Seat[] => {
+  const seatOf = (person: string, member?: MembershipStanding, within?: string): Seat[] => {
     const own = people.get(person);
     const isCounted =
       isUsable(statusOf(own?.hindrances ?? [], reading.repaired), reading) &&
@@ -108,7 +113,7 @@ const openSeats = (standing: Standing, reading: Reading) => {
     const isCompany = own?.person.company === true;
     const under = member ? (instruments.get(member.group) ?? []) : [];
     const owners = isCompany ? [...under, companyKey(person)] : under;
-    const occupies = member ? occupiedBy(member) : [personKey(person)];
+    const occupies = member ? occupiedBy(member, within) : [personKey(person)];
     return [{ person, occupies, owners, weight: member?.weight ?? 0, isCompany }];
   };
 
@@ -117,8 +122,8 @@ const openSeats = (standing: Standing, reading: Reading) => {
 
   return {
     registeredIn,
-    poolOf: (members: readonly MembershipStanding[]): Pool =>
-      poolOf(members.flatMap((member) => seatOf(member.person, member))),
+    poolOf: (members: readonly MembershipStanding[], within?: string): Pool =>
+      poolOf(members.flatMap((member) => seatOf(member.person, member, within))),
     /** From version 3 on, somebody whom a rule names signs under one of their memberships, if they have any. */
     mandatory: memoized((person: string): Pool => {
       const held =
@@ -181,6 +186,11 @@ export const openPlans = (standing: Standing, reading: Reading): Plans => {
     } = alternative;
     if (!hold(needs)) return [];
 
+    const isDelegated = ({ members }: Group): boolean => members.some(({ source, seat }) => source ?? seat);
+    const within =
+      isLimit && rule.under && index.holders(rule.under).some(isDelegated)
+        ? instrumentKey(rule.under)
+        : undefined;
     const isShared = alternative.counting === 'cumulative';
     const named = mandatory.map(
       (person): Slot => ({
@@ -193,7 +203,8 @@ export const openPlans = (standing: Standing, reading: Reading): Plans => {
     const required = requires.map((requirement): Slot => {
       const members = membersOf(rule, alternative, requirement, isLimit);
       const byWeight = requirement.by === 'weight';
-      return { pool: pooled(members), need: needOf(requirement, members), byWeight, isShared };
+      const pool = within === undefined ? pooled(members) : seats.poolOf(members, within);
+      return { pool, need: needOf(requirement, members), byWeight, isShared };
     });
 
     const excluded =

@@ -23,13 +23,14 @@ const findings: Names = {
   needs_binds:
     'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
   rule_without_effect:
-    'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece; para isso, as duas devem citar o mesmo instrumento.',
+    'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece.',
   rule_bypassed:
-    'Uma regra mais geral deixa menos pessoas assinarem parte destes atos. Diga se esta prevalece.',
-  attorney_bypasses:
-    'Por esta procuração, uma só pessoa assina um ato para o qual uma cláusula especial exige várias. Confira se ela dá esse poder.',
+    'Uma regra mais geral deixa outras pessoas assinarem parte destes atos. Diga se esta prevalece.',
+  term_limited:
+    'O contrato social ou o estatuto limita o prazo das procurações, e esta só vale até esse limite. Sem data, ela depende de revisão.',
   holder_missing: 'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém.',
-  attorney_unlinked: 'Esta pessoa não cita uma procuração. Nenhuma lhe dá poderes nem a limita.',
+  attorney_unlinked:
+    'Esta pessoa não cita uma procuração. Indique qual é: até lá, não assina por ela sem revisão.',
   prohibition_binds_all:
     'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
@@ -43,7 +44,8 @@ const findings: Names = {
     'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
   grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
-  grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la.',
+  grantors_insufficient:
+    'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la. Os outorgados só assinam com revisão.',
   grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',

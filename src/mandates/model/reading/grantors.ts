@@ -1,0 +1,128 @@
+import { hash } from 'node:crypto';
+import type { Group, QuorumInput, Restriction, Rule } from '../../../quorum/contract.ts';
+import { checkSigners, isInside, namesIn, ruleApplies } from '../../../quorum/quorum.ts';
+import { endOfDay } from '../../../shared/local-days.ts';
+import type { Instrument } from '../schema.ts';
+import { contains, officesOf } from '../terms.ts';
+import { questionPrefix } from './implied-acts.ts';
+import { minOf, type Stated, signersOfRule } from './wording.ts';
+
+/** Nobody grants more than they have: judges who granted a power of attorney by the company's own rules. */
+
+/** The groups of those who hold an office, without attorneys and without anybody's limits. */
+export type Officers = { groups: Group[]; people: QuorumInput['people'] };
+
+const act = { power: 'grant_power_of_attorney', amountCents: null, channel: 'any' };
+
+const lastMomentOf = (day: string): string => new Date(Date.parse(endOfDay(day)) - 1_000).toISOString();
+
+/** A record seldom has the terms of former officers, so it says nothing about a grantor whom it has not in office. */
+const areKnown = ({ groups, people }: Officers, grantors: readonly string[], at: string): boolean => {
+  const offices = groups.flatMap(({ members }) =>
+    officesOf(members.filter(({ person }) => grantors.includes(person))),
+  );
+  return grantors.every(
+    (grantor) =>
+      people.some(({ id, company }) => id === grantor && !company) &&
+      offices.some((office) => office.member.person === grantor && contains(office, Date.parse(at))),
+  );
+};
+
+const suffice = (
+  officers: Officers,
+  grantors: readonly string[],
+  {
+    at,
+    rules,
+    restrictions = [],
+    holds,
+  }: Pick<QuorumInput, 'at' | 'rules' | 'restrictions'> & { holds: boolean },
+): boolean => {
+  const facts = namesIn([rules, restrictions], ['needs']).map((id) => ({ id, holds }));
+  const input = {
+    ...officers,
+    version: 3 as const,
+    at,
+    act,
+    requiresChannelAccess: false,
+    rules,
+    restrictions,
+    facts,
+  };
+  return checkSigners(input, grantors);
+};
+
+/**
+ * Whether the record shows that those who granted a power of attorney could not grant any.
+ * @param byLaws the permissions and special clauses of the by-laws
+ */
+export const wereTooFew = (
+  officers: Officers,
+  { issued, from, grantedBy, grantorsConfirmed }: Instrument,
+  byLaws: { rules: Rule[]; restrictions: Restriction[] },
+): boolean => {
+  if (!grantedBy || grantorsConfirmed) return false;
+
+  // Without a date, only those whose term has no end can be judged.
+  const at = lastMomentOf(issued ?? from ?? '9000-01-01');
+  const isRuled = byLaws.rules.some(
+    (rule) => rule.for === undefined && rule.alternatives && ruleApplies(rule, { at, act }),
+  );
+  return (
+    isRuled &&
+    areKnown(officers, grantedBy, at) &&
+    !suffice(officers, grantedBy, { at, ...byLaws, holds: true })
+  );
+};
+
+/** Whether the grantors of a power of attorney met a special clause on its date; undefined if the record does not say. */
+export const metClause = (
+  officers: Officers,
+  { issued, grantedBy }: Instrument,
+  { made }: Stated,
+): boolean | undefined => {
+  const at = issued && lastMomentOf(issued);
+  if (!at || !grantedBy || !areKnown(officers, grantedBy, at)) return undefined;
+
+  // A clause that began later is judged as it first stood.
+  const current = made.filter((rule) => isInside(rule, at));
+  const parts = current.length > 0 ? current : made.filter(({ from }) => from === made[0]?.from);
+  const rules = parts.map(
+    (rule): Rule => ({
+      id: rule.id,
+      version: 0,
+      coverage: 'complete',
+      power: '*',
+      alternatives: signersOfRule(rule),
+    }),
+  );
+  if (suffice(officers, grantedBy, { at, rules, holds: false })) return true;
+
+  const mayHaveMet =
+    parts.some(({ coverage }) => coverage === 'unknown') ||
+    suffice(officers, grantedBy, { at, rules, holds: true });
+  return mayHaveMet ? undefined : false;
+};
+
+/** Whether a power of attorney's rule states no amount, although the clause that it would replace is by amount. */
+export const lacksAmount = ({ upTo }: Instrument, { written, rule }: Stated, clause: Stated): boolean =>
+  minOf(clause.rule) > 0 && (upTo ?? rule.band?.maxCents ?? written.with?.['porAto']) === undefined;
+
+/**
+ * Returns the question whether a power of attorney takes a special clause's place. Its id changes with the wording of
+ * either, so that a reviewer's answer is kept only for these two.
+ */
+export const grantQuestion = (
+  instrument: Instrument,
+  own: Stated,
+  clause: Stated,
+): { id: string; text: string } => {
+  const { id, issued, grantedBy, powers, upTo } = instrument;
+  const wording = JSON.stringify([id, issued, grantedBy, powers, upTo, own.written, clause.written]);
+  const dated = issued ? ` de ${issued.split('-').toReversed().join('/')}` : '';
+  const numbered = clause.written.clause ? ` (${clause.written.clause})` : '';
+  return {
+    id: `${questionPrefix}outorga-${hash('sha256', wording).slice(0, 10)}`,
+    text: `confirmação de que a procuração${dated} foi outorgada, para este ato e valor, por quem a cláusula especial${numbered} exige`,
+  };
+};

@@ -1,0 +1,100 @@
+import type { CompanyPowers } from '../../../partners/contract.ts';
+import type { Membership, Reservation } from '../../../quorum/contract.ts';
+import type { Content } from '../schema.ts';
+
+/** An order for `act` is also one for `also`. If `isConditional`, only when it secures somebody else's debt. */
+export type ImpliedAct = { act: string; also: string; isConditional: boolean };
+
+const [guarantee, encumbrance] = ['sign_guarantee', 'encumber_real_estate'];
+
+const builtIn: ImpliedAct[] = [
+  { act: 'issue_credit_note', also: 'sign_credit_contract', isConditional: false },
+  { act: encumbrance, also: guarantee, isConditional: true },
+];
+
+/** Returns what each act also is, directly or through another act, by law and by the installation's `alsoIs`. */
+export const impliedActsOf = (powers: readonly Content<'powers'>[] = []): ImpliedAct[] => {
+  const direct = [
+    ...powers.flatMap(({ key, alsoIs = [] }) =>
+      alsoIs.map((also) => ({ act: key, also, isConditional: false })),
+    ),
+    ...builtIn,
+  ];
+  const all = new Map(direct.toReversed().map((one) => [`${one.act} ${one.also}`, one]));
+  for (const { act, also, isConditional } of all.values())
+    for (const next of direct)
+      if (next.act === also && !all.has(`${act} ${next.also}`))
+        all.set(`${act} ${next.also}`, {
+          act,
+          also: next.also,
+          isConditional: isConditional || next.isConditional,
+        });
+  return [...all.values()].filter(({ act, also }) => act !== also);
+};
+
+/** Facts with this prefix are questions for a reviewer, which no rule of the record states. */
+export const questionPrefix = 'revisao:';
+
+export const isQuestion = (fact: string): boolean => fact.includes(questionPrefix);
+
+export const ownDebt = {
+  id: `${questionPrefix}divida-propria`,
+  text: 'confirmação de que o imóvel garante dívida da própria empresa, e não de terceiro',
+};
+
+const suspendedForOthers = 'Não pode prestar garantia por dívida de terceiro.';
+
+/** Returns the acts that are also one of these powers, and are not among them. */
+export const actsImplying = (implied: readonly ImpliedAct[], powers: readonly string[] = []): ImpliedAct[] =>
+  implied.filter(({ act, also }) => powers.includes(also) && !powers.includes(act));
+
+/** Extends a grant's suspensions and limits to the acts that imply theirs. Earlier entries keep their positions. */
+export const withImpliedActs = (
+  reservations: readonly Reservation[],
+  implied: readonly ImpliedAct[],
+): Reservation[] => {
+  const doubts: Reservation[] = [];
+  const extended = reservations.map((reservation) => {
+    const { kind, powers } = reservation;
+    const acts = actsImplying(implied, powers);
+    const doubtful = acts.filter(({ isConditional }) => isConditional && kind === 'suspended');
+    if (doubtful.length > 0)
+      doubts.push({ kind: 'other', text: suspendedForOthers, powers: doubtful.map(({ act }) => act) });
+
+    const added = acts.filter((one) => !doubtful.includes(one)).map(({ act }) => act);
+    return added.length > 0
+      ? { ...reservation, powers: [...new Set([...(powers ?? []), ...added])] }
+      : reservation;
+  });
+  return [...extended, ...doubts];
+};
+
+/** A guarantor always secures somebody else's debt, so its mortgage is a guarantee without any question. */
+export const asGuarantor = <
+  Powers extends Pick<CompanyPowers, 'groups' | 'representatives' | 'facts' | 'approvals'>,
+>(
+  powers: Powers,
+): Powers => {
+  const certain = <Holder extends Pick<Membership, 'reservations'>>(holder: Holder): Holder => ({
+    ...holder,
+    ...(holder.reservations && {
+      reservations: holder.reservations.map((one) =>
+        one.kind === 'other' && one.text === suspendedForOthers
+          ? { kind: 'suspended', powers: one.powers }
+          : one,
+      ),
+    }),
+  });
+
+  return {
+    ...powers,
+    representatives: powers.representatives.map(certain),
+    groups: powers.groups.map((group) => ({ ...group, members: group.members.map(certain) })),
+    facts: powers.facts?.map((fact) => (fact.id.endsWith(ownDebt.id) ? { ...fact, holds: false } : fact)),
+    approvals: powers.approvals?.map((approval) =>
+      approval.powers?.includes(guarantee)
+        ? { ...approval, powers: [...approval.powers, encumbrance] }
+        : approval,
+    ),
+  };
+};

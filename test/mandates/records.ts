@@ -1,0 +1,123 @@
+/** Builders of small company records, and who may sign under them, for the tests of the mandate model. */
+import { checkEntry } from '../../src/mandates/model/check.ts';
+import type { Versioned } from '../../src/mandates/model/holdings.ts';
+import { mandateOf, powersFor } from '../../src/mandates/model/powers.ts';
+import type { ImpliedAct } from '../../src/mandates/model/reading/implied-acts.ts';
+import type { Company, Instrument, MandateRule, Representative } from '../../src/mandates/model/schema.ts';
+import { companyInput } from '../../src/orders/assembly/quorum-input.ts';
+import type { OrderTerms } from '../../src/orders/model.ts';
+import type { QuorumInput } from '../../src/quorum/contract.ts';
+import { decideUnhashed, parseInput } from '../../src/quorum/quorum.ts';
+import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+
+export const now = '2026-06-15T15:00:00.000Z';
+
+const cpfs = new Map([...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'].map((name) => [name, cpfNumber(name.charCodeAt(0))]));
+const names = new Map([...cpfs].map(([name, cpf]) => [cpf, name]));
+
+/** People are named by one capital letter. */
+export const cpfOf = (name: string): string => cpfs.get(name) ?? '';
+
+export const director = (name: string, more: Partial<Representative> = {}): Representative => ({
+  cpf: cpfOf(name),
+  name,
+  role: 'diretor',
+  ...more,
+});
+
+export const attorney = (
+  name: string,
+  instrument: string,
+  more: Partial<Representative> = {},
+): Representative => director(name, { role: 'procurador', instrument, ...more });
+
+export const paper = (id: string, more: Partial<Instrument> = {}): Instrument => ({
+  id,
+  kind: 'procuracao',
+  ...more,
+});
+
+export type Asked = NonNullable<MandateRule['signers']>[number];
+
+export const rule = (
+  power: MandateRule['power'],
+  signers: Asked | Asked[],
+  more: Partial<MandateRule> = {},
+): MandateRule => ({
+  power,
+  signers: [signers].flat(),
+  ...more,
+});
+
+export const company = (
+  people: Representative[],
+  rules: MandateRule[],
+  ...instruments: Instrument[]
+): Company => ({
+  cnpj: cnpjNumber(1),
+  name: 'Aurora',
+  people,
+  rules,
+  instruments,
+});
+
+export type Order = {
+  power: string;
+  reais?: number;
+  at?: string;
+  headOffice?: Company | undefined;
+  isGuarantor?: boolean;
+  implied?: ImpliedAct[];
+};
+
+/** Compiles a record once, and returns the engine input of any order for it, built as the desk builds it. */
+export const ordersOf = (
+  content: Company,
+  { headOffice, implied }: Pick<Order, 'headOffice' | 'implied'> = {},
+) => {
+  const own: Versioned = {
+    content,
+    version: 1,
+    ...(headOffice && { headOffice: { content: headOffice, version: 1 } }),
+  };
+  const mandate = mandateOf(own, new Map(), implied);
+
+  return ({ power, reais = 10, at = now, isGuarantor = false }: Order): QuorumInput => {
+    const party = { type: 'company', document: content.cnpj } as const;
+    const facts = {
+      orderKey: '',
+      request: { platform: 'any', power, amountCents: reais * 100, requester: party, guarantors: [] },
+      terms: {
+        consultsPowers: true,
+        requiresRegistry: false,
+        product: null,
+        guarantorPower: power,
+      } as OrderTerms,
+      party: {
+        ...party,
+        index: Number(isGuarantor),
+        role: isGuarantor ? ('guarantor' as const) : ('requester' as const),
+      },
+      at: new Date(at),
+      settlements: [],
+      uses: [],
+      idOf: (document: string) => names.get(document) ?? 'company',
+    };
+    return companyInput(facts, powersFor(content, mandate, power), null, new Map());
+  };
+};
+
+/** Returns the engine input of an order. @throws Error if the record or the input is invalid */
+export const inputFor = (content: Company, order: Order): QuorumInput => {
+  const input = ordersOf(content, order)(order);
+  const parsed = parseInput(input);
+  const faults = [...checkEntry('companies', content).issues, ...(parsed.ok ? [] : parsed.violations)];
+  if (faults.length > 0) throw new Error(JSON.stringify(faults));
+  return input;
+};
+
+/** Returns who may sign, formatted like "A B+C", or the verdict if nobody may. */
+export const signersIn = (input: QuorumInput): string => {
+  const { verdict, coalitions } = decideUnhashed(input);
+  return verdict === 'quorum' ? coalitions.minimal.map((set) => set.join('+')).join(' ') : verdict;
+};
