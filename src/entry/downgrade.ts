@@ -151,6 +151,11 @@ const addedAfterFifthRelease: Restriction[] = [
     advice: 'Set the earlier period again; see `lastro retention`',
     sql: `${lengthenedOrdersSql} GROUP BY 1`,
   },
+  {
+    what: 'Pipelines with rows that `backfill --remove-missing` removed',
+    advice: 'Undo those runs with `lastro pipeline rollback`',
+    sql: `SELECT DISTINCT pipeline AS name FROM pipeline_sets WHERE state <> 'left' AND progress ? 'removes'`,
+  },
 ];
 
 /** The restrictions that each release is the last to ignore. */

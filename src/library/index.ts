@@ -8,6 +8,7 @@ export { defineModel, type ModelKit } from '../models/definition/define.ts';
 export { defineFeatures, type Features } from '../models/features/declaration.ts';
 export { pgCursorSource } from '../pipelines/cdc/pg-cursor.ts';
 export { pgLogicalSource } from '../pipelines/cdc/pg-logical.ts';
+export { databaseSource } from '../pipelines/database/database-source.ts';
 export { csvFile } from '../pipelines/definition/csv-file.ts';
 export type {
   Check,

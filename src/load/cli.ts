@@ -23,24 +23,24 @@ const assignment = (text: string, before: Record<string, string> = {}): Record<s
 
 const list = (text: string): string[] => text.split(',').map((name) => name.trim());
 
-/** `lastro load`: loads files or PostgreSQL data into a lake table. */
+/** `lastro load`: loads files or a database's rows into a lake table. */
 export const register: RegisterCommands = (program, context) => {
   const load = program
     .command('load')
     .description(
-      'load CSV, Excel, Parquet, JSON, OFX, CNAB or fixed-width files, or a PostgreSQL table, into a lake table',
+      'load CSV, Excel, Parquet, JSON, OFX, CNAB or fixed-width files, or a PostgreSQL or MySQL table, into a lake table',
     )
     .usage('<source...> --table <namespace.name> [options]')
     .argument(
       '[source...]',
-      'files (also gzip and zip), folders, patterns, s3://…, postgres://… or - for standard input',
+      'files (also gzip and zip), folders, patterns, s3://…, postgres://…, mysql://… or - for standard input',
     )
     .option('--table <namespace.name>', 'the table to load into; created if it does not exist')
     .option('--replace', "replace the table's rows instead of appending")
     .option('--key <columns>', 'upsert: replace the rows that have the same values in these columns', list)
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
-    .option('--source-table <name>', 'the table to read from postgres://…')
-    .option('--query <sql>', 'the query to read from postgres://…')
+    .option('--source-table <name>', 'the table to read from postgres://… or mysql://…')
+    .option('--query <sql>', 'the query to read from postgres://… or mysql://…')
     .addOption(
       new Option(
         '--list',
@@ -88,6 +88,7 @@ Examples:
   lastro load pessoas.csv --table credito.pessoas --personal cpf:delete,nome:hidden
   lastro load german.data --table credito.german --separator space --no-header
   lastro load postgres://reader@db/erp --source-table public.contratos --table erp.contratos --replace
+  lastro load mysql://reader@db/loja --source-table pedidos --table loja.pedidos --replace
   lastro load rollback run_01K…`,
     )
     .action(async (sources: string[], flags: LoadFlags) =>

@@ -30,7 +30,7 @@ import {
 import { recipeProperties, recipeProperty } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
-import { postgresName } from './sources/postgres.ts';
+import { databaseName } from './sources/database.ts';
 import { checkTypedFile } from './sources/typed-files.ts';
 import { type FileSummary, fileSummary, type LoadSummary, modeOf } from './summary.ts';
 import type { Work } from './work.ts';
@@ -268,7 +268,7 @@ const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Pr
 };
 
 /**
- * Loads files, or a PostgreSQL table or query, into a lake table, which is created if it does not exist. The
+ * Loads files, or a database's table or query, into a lake table, which is created if it does not exist. The
  * rows, the quarantined rows, the list of loaded files, the ledger and the end of the run are one commit: a
  * load that fails or is killed changes no rows, grants no read access and can be run again.
  * @throws ExpectedError if an input cannot be read or is ambiguous, or if too many rows are rejected
@@ -279,7 +279,7 @@ export const load = async (deps: LoadDeps, request: LoadRequest): Promise<LoadSu
   parseTableName(table);
   requireTransactions(deps.lake, 'a load');
   const source =
-    'url' in from ? postgresName(from) : `${from[0]}${from.length > 1 ? ` and ${from.length - 1} more` : ''}`;
+    'url' in from ? databaseName(from) : `${from[0]}${from.length > 1 ? ` and ${from.length - 1} more` : ''}`;
   const input = retryArguments && { table, arguments: retryArguments };
   return runUnderLease(
     { pool: deps.pool, clock: deps.lake.clock, signal },

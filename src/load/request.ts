@@ -4,7 +4,7 @@ import type { FileCache, Lake, PersonalColumn, Policies, TableDefinition } from 
 import type { Progress } from '../platform/jobs/runs.ts';
 import type { S3Options } from '../platform/store/s3.ts';
 import type { Recipe } from './recipe/recipe.ts';
-import type { PostgresSource } from './sources/postgres.ts';
+import type { DatabaseSource } from './sources/database.ts';
 
 export type LoadDeps = {
   readonly pool: Pool;
@@ -20,8 +20,8 @@ export type LoadDeps = {
 };
 
 export type LoadRequest = {
-  /** Files, folders, patterns, `s3://` addresses or `-`; or a PostgreSQL table or query. */
-  readonly from: readonly string[] | PostgresSource;
+  /** Files, folders, patterns, `s3://` addresses or `-`; or a database's table or query. */
+  readonly from: readonly string[] | DatabaseSource;
   readonly table: string;
   /** Replace the table's rows instead of appending. */
   readonly replace?: boolean;

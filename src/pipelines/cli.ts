@@ -45,6 +45,7 @@ Exit codes: 0 success, 1 a run or a check failed, 2 invalid usage.`,
   addRun(pipeline, context);
   addBackfill(pipeline, context);
   addStatus(pipeline, context);
+  addCompare(pipeline, context);
   addDiff(pipeline, context);
   addRollback(pipeline, context);
   addQuarantine(pipeline, context);
@@ -68,7 +69,10 @@ const addRun = (pipeline: Command, context: CliContext): void => {
     .argument('[names...]', 'pipeline names, unless --all is given')
     .option('--all', 'run all pipelines')
     .option('--cadence <name>', 'only minutely, hourly, daily or full windows')
-    .option('--refill', 'also load windows that were skipped or rolled back, or fetch a full list again')
+    .option(
+      '--refill',
+      'also load windows that were skipped or rolled back, or read a full list or a database again',
+    )
     .option('--rebuild', 'rebuild silver from bronze, and the gold tables from silver')
     .option('--layer <name>', 'silver: only bronze and silver; gold: only stale gold tables')
     .option('--limit <count>', 'max number of windows per pipeline', integerOption())
@@ -121,10 +125,11 @@ const addPlan = (pipeline: Command, context: CliContext): void => {
 const addBackfill = (pipeline: Command, context: CliContext): void => {
   pipeline
     .command('backfill')
-    .description('load a date range: fill its holes and reload completed windows')
+    .description('load a date range or a database table again, and report the rows that it has lost')
     .argument('<name>', 'pipeline name')
-    .requiredOption('--from <date>', 'start of the range')
-    .requiredOption('--to <date>', 'end of the range, exclusive')
+    .option('--from <date>', 'start of the range; a database table needs none')
+    .option('--to <date>', 'end of the range, exclusive')
+    .option('--remove-missing', 'remove the rows that the source no longer returns; the history keeps them')
     .option('--cadence <name>', 'minutely, hourly or daily, if the pipeline has several')
     .option('--dry-run', 'list the windows without loading them')
     .option(...jsonOption)
@@ -135,10 +140,26 @@ Existing rows are replaced only when the new responses are merged, so a failed b
 
 Examples:
   lastro pipeline backfill bcb_sgs --from 2024-01-01 --to 2024-02-01 --dry-run
-  lastro pipeline backfill bcb_sgs --from 2024-01-01 --to 2024-02-01`,
+  lastro pipeline backfill bcb_sgs --from 2024-01-01 --to 2024-02-01
+  lastro pipeline backfill contratos --remove-missing`,
     )
     .action(async (name: string, options: BackfillOptions) =>
       (await loadChanges()).backfillCommand(context, name, options),
+    );
+};
+
+const addCompare = (pipeline: Command, context: CliContext): void => {
+  pipeline
+    .command('compare')
+    .description('compare a silver table with its database table now: counts, sums and the rows that differ')
+    .argument('<name>', 'pipeline name')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      '\nExits with 1 if any row differs.\n\nExample:\n  lastro pipeline compare contratos',
+    )
+    .action(async (name: string, options: { json?: boolean }) =>
+      (await import('./commands/compare.ts')).compareCommand(context, name, options),
     );
 };
 
@@ -249,13 +270,16 @@ Examples:
 const addNew = (pipeline: Command, context: CliContext): void => {
   pipeline
     .command('new')
-    .description('create a pipeline file from an API, a saved response or a commented template')
+    .description(
+      'create a pipeline file from an API, a database table, a saved response or a commented template',
+    )
     .argument('<name>', 'pipeline name: lower-case letters, digits and _')
     .option('--folder <path>', 'target folder (default: LASTRO_PIPELINES, or ./pipelines)')
     .option(
       '--from <url-or-file>',
-      'propose pagination, key and column types from the first pages of this API, or from a saved JSON response',
+      'propose pagination, key and column types from this API, database (postgres://… or mysql://…) or saved JSON response',
     )
+    .option('--source-table <name>', 'the table to read from the database in --from')
     .option(
       '--header <header>',
       "header for --from URL, such as 'authorization: Bearer $API_TOKEN'; repeatable",

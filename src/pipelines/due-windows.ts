@@ -25,7 +25,12 @@ const holeRetryMs = 6 * hourMs;
  */
 export type DueReason = 'due' | 'gap' | 'planned' | 'retry' | 'hole' | 'again';
 
-export type DueWindow = Window & { readonly cadence: CadenceName; readonly reason: DueReason };
+export type DueWindow = Window & {
+  readonly cadence: CadenceName;
+  readonly reason: DueReason;
+  /** Reads every row of a database table, not only those that changed. */
+  readonly readsAll?: boolean;
+};
 
 export type DueOptions = {
   readonly now: Date;

@@ -6,15 +6,17 @@ import { frontier, listIntervals } from '../platform/ledger/queries.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { abandonOutdatedSets, dueOrChanged } from './changed-source.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import type { CadenceName } from './definition/windows.ts';
+import { type CadenceName, returnsChanges } from './definition/windows.ts';
 import type { DueWindow } from './due-windows.ts';
 import { PipelineError } from './errors.ts';
-import { capturesOf, waitingSets } from './extract/capture-sets.ts';
-import { captureWindow } from './extract/capture-window.ts';
+import { capturesOf, latestWatermarked, waitingSets } from './extract/capture-sets.ts';
+import { type CaptureRequest, captureWindow } from './extract/capture-window.ts';
 import { type GoldOutcome, goldModel } from './gold/gold.ts';
 import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
+import { findLostKeys, type LostKeys } from './lost-keys.ts';
 import { measureFreshness } from './monitoring/freshness.ts';
 import { runDueChecks } from './quality/due-checks.ts';
+import { forgetSourceChecks } from './quality/outcomes.ts';
 import { isModelChanged, newRun, pipelineKind, type RunReport, runDetails } from './runs.ts';
 import { captureEvents } from './streams/captured-events.ts';
 import { type Body, bodiesOf } from './transform/bodies.ts';
@@ -33,6 +35,8 @@ export type RunOptions = {
   readonly limit?: number | undefined;
   /** Loads exactly these windows instead of the due ones. */
   readonly windows?: readonly DueWindow[] | undefined;
+  /** After loading `windows`, looks for the keys that their range has lost, and reports or removes them. */
+  readonly lostKeys?: 'report' | 'remove' | undefined;
   /** `silver` stops after silver; `gold` only refreshes stale gold tables. Default: all layers. */
   readonly layer?: 'silver' | 'gold' | undefined;
   /** Rebuilds silver and the pipeline's gold tables even if nothing changed. */
@@ -63,6 +67,8 @@ export type PipelineRun = {
   readonly goldFailures?: readonly GoldFailure[];
   /** Failures of the checks that ran after gold. Absent if there are none. */
   readonly checkFailures?: readonly string[];
+  /** After a backfill: the rows of silver that the source no longer returns. Absent if that cannot be told. */
+  readonly lost?: LostKeys;
 };
 
 /**
@@ -80,10 +86,10 @@ export const runPipeline = (
     const { layer, signal } = options;
     const run = { deps, pipeline, session };
     await claimTables(deps, pipeline);
-    const windows =
+    const { windows, lost }: Loaded =
       layer === 'gold' || !(await hasWork(run, options))
-        ? []
-        : await underLease(deps, pipeline, signal, (held) => loadWindows({ ...run, ...held }, options));
+        ? { windows: [] }
+        : await underLease(deps, pipeline, signal, (held) => loadSilver({ ...run, ...held }, options));
     await deps.failpoint?.('between-layers');
     const refreshed =
       layer === 'silver' ? undefined : await refreshDependentGold(deps, session, pipeline, options);
@@ -93,7 +99,7 @@ export const runPipeline = (
 
     const checkFailures: string[] = [];
     for (const each of refreshed ? [pipeline, ...otherOwners(deps, pipeline, gold)] : [])
-      checkFailures.push(...(await runDueChecks(deps, session, each)));
+      checkFailures.push(...(await runDueChecks(deps, session, each, signal)));
 
     return {
       pipeline: pipeline.name,
@@ -101,6 +107,7 @@ export const runPipeline = (
       gold,
       ...(refreshed?.failures.length ? { goldFailures: refreshed.failures } : {}),
       ...(checkFailures.length > 0 ? { checkFailures } : {}),
+      ...(lost && { lost }),
     };
   });
 
@@ -191,6 +198,22 @@ export type LeasedPipeline = {
 };
 
 type Unheld = Pick<LeasedPipeline, 'deps' | 'pipeline'>;
+
+type Loaded = { readonly windows: WindowOutcome[]; readonly lost?: LostKeys | undefined };
+
+const loadSilver = async (run: LeasedPipeline, options: RunOptions): Promise<Loaded> => {
+  const windows = await loadWindows(run, options);
+  if (!options.lostKeys || windows.some(({ state }) => state === 'failed')) return { windows };
+
+  const { deps, pipeline, fence } = run;
+  const removes = options.lostKeys === 'remove';
+  const tools = { ...deps, session: await run.session() };
+  const lost = await findLostKeys(tools, pipeline, options.windows ?? [], removes ? fence : undefined);
+  if (removes && lost?.count) windows.push(await rebuildSilver(run, false));
+
+  await forgetSourceChecks(deps.pool, pipeline);
+  return { windows, lost };
+};
 
 const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<WindowOutcome[]> => {
   const { deps, pipeline, signal } = run;
@@ -292,8 +315,10 @@ const loadWindow = async (
       },
       async (run) => {
         const begun = performance.now();
-        const hasCursor = source.kind === 'custom' || (source.kind === 'http' && source.incremental);
-        const watermark = hasCursor ? await watermarkOf(deps, name, cadence) : null;
+        const position = {
+          ...(await positionOf(deps, pipeline, cadence)),
+          ...(due.readsAll && { knownColumns: [] }),
+        };
         const { calls, bytes, resumed } =
           source.kind === 'stream'
             ? await captureEvents(
@@ -302,7 +327,14 @@ const loadWindow = async (
               )
             : await captureWindow(
                 { ...deps, onPage: pageProgress(held, cadence, run), storedPages: storedPages(held) },
-                { ...run, pipeline, cadence, window, watermark, isBackfill: due.reason !== 'due' },
+                {
+                  ...run,
+                  pipeline,
+                  cadence,
+                  window,
+                  ...position,
+                  isBackfill: due.reason !== 'due',
+                },
               );
         await deps.failpoint?.('between-layers');
         const seconds = Math.round(performance.now() - begun) / 1000;
@@ -360,17 +392,31 @@ const pageProgress = (
   };
 };
 
-/** Returns the source's watermark at the end of the contiguous completed windows. */
-const watermarkOf = async ({ pool }: PipelineDeps, pipeline: string, source: CadenceName) =>
-  (await frontier(pool, { pipeline, source }))?.watermark ?? null;
+/**
+ * Returns where the next read starts: the watermark at the end of the contiguous completed windows. A source of changes
+ * has one position for all windows and cadences, that of its latest merged read.
+ */
+const positionOf = async (
+  { pool }: PipelineDeps,
+  pipeline: Pipeline,
+  cadence: CadenceName,
+): Promise<Pick<CaptureRequest, 'watermark' | 'knownColumns'>> => {
+  const { name, source, windows } = pipeline;
+  if (source.kind !== 'custom' && !(source.kind === 'http' && source.incremental)) return { watermark: null };
+  if (!returnsChanges(pipeline))
+    return { watermark: (await frontier(pool, { pipeline: name, source: cadence }))?.watermark ?? null };
+
+  // Release 0.5.0 recorded no columns. With full windows, it also removed unchanged rows, which a whole read restores.
+  const set = await latestWatermarked(pool, name);
+  const knownColumns = set?.progress.columns ?? ('full' in windows ? [] : undefined);
+  return { watermark: set?.watermark ?? null, knownColumns };
+};
 
 /** Acknowledges the committed watermark to the source. If this fails, the next run acknowledges it. */
-const acknowledge = async (
-  { deps, pipeline: { name, source } }: LeasedPipeline,
-  cadence: CadenceName,
-): Promise<void> => {
+const acknowledge = async ({ deps, pipeline }: LeasedPipeline, cadence: CadenceName): Promise<void> => {
+  const { name, source } = pipeline;
   if (source.kind !== 'custom' || !source.acknowledge) return;
-  const watermark = await watermarkOf(deps, name, cadence);
+  const { watermark } = await positionOf(deps, pipeline, cadence);
   if (watermark === null) return;
   // Use try/await, because a custom source may throw synchronously or return no promise.
   try {

@@ -6,10 +6,10 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { isInline } from '../../platform/yaml-file.ts';
+import { databaseKind } from '../../shared/database-url.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
 import { type PersonalFlags, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
-import { isPostgresUrl } from '../sources/postgres.ts';
 import { listCommand } from './list.ts';
 import { progressText, summaryText } from './summary-text.ts';
 
@@ -69,24 +69,25 @@ const sourceOf = (
 ): LoadRequest['from'] => {
   const [url] = sources;
   if (url === undefined) throw new ExpectedError('expected a file to load; see lastro load --help');
-  if (!sources.some(isPostgresUrl)) {
+  const kind = sources.map(databaseKind).find(Boolean);
+  if (!kind) {
     if (table !== undefined || query !== undefined)
-      throw new ExpectedError('--source-table and --query need a postgres:// source');
+      throw new ExpectedError('--source-table and --query need a postgres:// source, or a mysql:// one');
     return sources;
   }
   if (sources.length > 1)
-    throw new ExpectedError('a postgres:// source cannot be combined with other sources');
+    throw new ExpectedError(`a ${kind}:// source cannot be combined with other sources`);
   if (table !== undefined && query === undefined) return { url, table };
   if (query !== undefined && table === undefined) return { url, query };
-  throw new ExpectedError('a postgres:// source needs either --source-table or --query');
+  throw new ExpectedError(`a ${kind}:// source needs either --source-table or --query`);
 };
 
 /**
  * Rebuilds the command line with absolute paths, so that a worker can retry it. Returns undefined for
- * standard input, which cannot be replayed, and for PostgreSQL, whose password must not be stored.
+ * standard input, which cannot be replayed, and for a database, whose password must not be stored.
  */
 const retryArguments = (sources: readonly string[], flags: LoadFlags): string[] | undefined => {
-  if (sources.some((source) => /^(-$|\/dev\/(fd|stdin))/.test(source) || isPostgresUrl(source)))
+  if (sources.some((source) => /^(-$|\/dev\/(fd|stdin))/.test(source) || databaseKind(source)))
     return undefined;
   const options = Object.entries(flags).flatMap(([name, value]): string[] => {
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);

@@ -96,7 +96,7 @@ const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
 export const filesOf = async (deps: SourceDeps, source: string): Promise<DataFile[]> => {
   if (/^(?!s3:)[a-z][\w+.-]+:\/\//i.test(source))
     throw new ExpectedError(
-      `expected a file, s3:// or postgres://, found ${source.split('//')[0]}//; download the file first`,
+      `expected a file, s3://, mysql:// or postgres://, found ${source.split('//')[0]}//; download the file first`,
     );
 
   const [path, choice] = source.startsWith('s3://') ? [source, {}] : await splitMemberPath(source);

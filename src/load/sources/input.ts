@@ -3,11 +3,11 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
-import type { PostgresFile } from './postgres.ts';
+import type { DatabaseFile } from './database.ts';
 import { type FileColumn, typedColumns } from './typed-columns.ts';
-import { openPostgresFile, openTypedFile, type TypedFile } from './typed-files.ts';
+import { openDatabaseFile, openTypedFile, type TypedFile } from './typed-files.ts';
 
-export type SourceFile = (DataFile | PostgresFile) & {
+export type SourceFile = (DataFile | DatabaseFile) & {
   /** Identifies the content: files that produce the same rows have the same fingerprint. */
   readonly fingerprint: string;
   readonly origin: readonly OriginColumn[];
@@ -57,7 +57,7 @@ export const describeInput = async (
     const { typed, columns } = await typedColumns(session, file, opened, options);
     return { file, typed, columns: withOriginColumns(file, columns, options) };
   };
-  if ('fields' in file) return declared(await openPostgresFile(session, file));
+  if ('fields' in file) return declared(await openDatabaseFile(session, file));
   if (file.format.relation)
     return declared(await openTypedFile(session, file, file.format.relation(file.path)));
   const text = await inspect(file, options);

@@ -1,9 +1,11 @@
 import { type Column, type DataFile, tableLimits } from '../../files/files.ts';
 import { duckType, icebergType, type PrimitiveType } from '../../lake/lake.ts';
+import { fittingDecimal } from '../../platform/columns/database-type.ts';
 import { allRows, type DuckSession, literalPath, quoteName } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/io/file-error.ts';
+import { zeroDate } from '../../platform/mysql/columns.ts';
 import { messageOf } from '../../shared/errors.ts';
-import type { PostgresFile } from './postgres.ts';
+import type { DatabaseFile } from './database.ts';
 
 /** A file that declares its own column types, such as a Parquet file. */
 export type TypedFile = {
@@ -88,31 +90,37 @@ export const openTypedFile = async (
 };
 
 /**
- * Describes the CSV copy of a PostgreSQL result. Values stay text, so that those the lake cannot store, such
+ * Describes the CSV copy of a database's result. Values stay text, so that those the lake cannot store, such
  * as a `NaN` amount, are quarantined.
  */
-export const openPostgresFile = async (
+export const openDatabaseFile = async (
   { connection }: DuckSession,
-  { path, fields }: PostgresFile,
+  { path, fields, mayHaveZeroDates }: DatabaseFile,
 ): Promise<TypedFile> => {
   const declared = fields.map((_, at) => `c${at}: 'VARCHAR'`);
   const rows = `read_csv(${literalPath(path)}, auto_detect = false, header = false, delim = ',', quote = '"', escape = '"',
     new_line = '\\n', allow_quoted_nulls = false, hive_partitioning = false, max_line_size = ${2 * tableLimits.rowLength},
     buffer_size = ${4 * tableLimits.rowLength}, columns = {line: 'BIGINT', ${declared.join(', ')}})`;
+  const figures = async (select: string): Promise<number[]> =>
+    Object.values((await allRows(connection, `SELECT ${select} FROM ${rows}`))[0] ?? {}).map(Number);
+
   const columns: TypedFile['columns'][number][] = [];
+  const values = fields.map(({ type }, at) => (type === 'binary' ? `unhex(c${at}) AS c${at}` : `c${at}`));
   for (const [at, { title, type }] of fields.entries()) {
-    if (type !== 'numeric') {
-      columns.push({ title, type });
+    if (type === 'numeric') {
+      const [whole = 0, scale = 0] = await figures(
+        `max(strlen(split_part(c${at}, '.', 1))) AS whole, max(strlen(rtrim(split_part(c${at}, '.', 2), '0'))) AS scale`,
+      );
+      columns.push({ title, type: fittingDecimal(whole, scale) });
       continue;
     }
-    const [{ whole, scale } = {}] = await allRows(
-      connection,
-      `SELECT max(strlen(split_part(c${at}, '.', 1)))::INTEGER AS whole, max(strlen(rtrim(split_part(c${at}, '.', 2), '0')))::INTEGER AS scale FROM ${rows}`,
-    );
-    const places = Math.max(Number(scale), 9);
-    columns.push({ title, type: Number(whole) + places <= 38 ? `decimal(38,${places})` : 'string' });
+
+    const isZero = `regexp_matches(c${at}, '${zeroDate.source}')`;
+    const [zeros = 0] =
+      mayHaveZeroDates && /^(date|timestamp)/.test(type) ? await figures(`count_if(${isZero})`) : [];
+    if (zeros > 0) values[at] = `CASE WHEN NOT ${isZero} THEN c${at} END AS c${at}`;
+    columns.push({ title, type, ...(zeros > 0 && { note: `0000-00-00 is null, in ${zeros} of the rows` }) });
   }
-  const values = fields.map(({ type }, at) => (type === 'binary' ? `unhex(c${at}) AS c${at}` : `c${at}`));
   return {
     columns,
     relation: `(SELECT line, ${values.join(', ')} FROM ${rows})`,

@@ -2,7 +2,7 @@ import { declareDescriptions, type Lake, loadTable } from '../../lake/lake.ts';
 import type { Reading } from '../reading.ts';
 import { matchColumns } from './schema.ts';
 
-/** Stores a PostgreSQL source's comments as the descriptions of the table and its columns. */
+/** Stores a database's comments as the descriptions of the table and its columns. */
 export const keepComments = async (lake: Lake, table: string, { inputs, schema }: Reading): Promise<void> => {
   for (const { input } of inputs) {
     if (!('comments' in input.file)) continue;

@@ -71,6 +71,21 @@ it.each([
   expect(await count()).toBe(100);
 });
 
+it('the first run after an upgrade restores the rows that release 0.5.0 removed', async () => {
+  const { run, count } = await loadedTable('antiga', { full: true, every: 'day' });
+  await database.pool.query('UPDATE antiga SET valor = valor + 1, atualizado = now() WHERE id <= 60');
+  await run();
+  // That release took every read for a full list, and recorded no columns.
+  await database.pool.query(
+    `UPDATE pipeline_sets SET progress = progress - 'columns' || '{"isEveryRow": true}' WHERE pipeline = 'antiga'`,
+  );
+  await run({ rebuild: true });
+  expect(await count()).toBe(60);
+
+  expect(await run()).toMatchObject({ added: 40, removed: 0 });
+  expect(await run()).toMatchObject({ records: 60 });
+});
+
 it('a cursor source whose overlap covers the whole table is still a full list', async () => {
   const { run, count } = await loadedTable('inteira', { full: true, every: 'day' }, '100 years');
   await database.pool.query('DELETE FROM inteira WHERE id > 97');

@@ -1,9 +1,12 @@
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
+import { withTable } from '../database/database-source.ts';
+import { postgresTable } from '../database/postgres-table.ts';
+import { columnChanges, readRows, type TableReader } from '../database/table-reader.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
 import { type LogLimits, readLogPage } from './log-reading.ts';
-import { lookUp, readRows, rowRecord } from './pg-rows.ts';
+import { lookUp } from './pg-rows.ts';
 import { type SourceDatabase, sourceUrl, withClient } from './pg-source.ts';
-import { keyColumns, parseTable, readTable, type SourceTable, sourceAddress } from './pg-table.ts';
+import { parseTable, readTable, type SourceTable, sourceAddress } from './pg-table.ts';
 import {
   checkPublication,
   confirmSlot,
@@ -35,10 +38,13 @@ export type LogicalSourceOptions = SourceDatabase & {
 /**
  * Cursor of the next page. After the slot is created, the table is read in key order, and then the WAL from
  * the slot's start. Changes made during the table read appear in both; the WAL record is newer and wins.
+ *
+ * To read the table again later, the WAL comes first too (`thenTable`): its records from before a new column would
+ * otherwise replace the rows that have it.
  */
 type Next =
   | { phase: 'table'; after: string[] | null; from: string }
-  | { phase: 'log'; lsn: string; skip: number; upTo: string; system: string };
+  | { phase: 'log'; lsn: string; skip: number; upTo: string; system: string; thenTable?: boolean };
 
 type Reading = {
   readonly url: string;
@@ -62,6 +68,22 @@ const slotOf = ({ slot, table }: LogicalSourceOptions): string => {
 
 const toBody = (records: readonly unknown[]): Uint8Array => Buffer.from(JSON.stringify(records));
 
+/** Reads a page of the table's rows, as the records of a snapshot at the WAL position `lsn`. */
+const snapshotPage = async (
+  table: TableReader,
+  { after, lsn, limits }: { after: string[] | null; lsn: bigint; limits: LogLimits },
+): Promise<{ body: Uint8Array; next: string[] | null }> => {
+  const { records, next } = await readRows(table, {
+    order: table.key,
+    after,
+    limit: Math.min(limits.changes, 20_000),
+  });
+  const body = toBody(
+    records.map((record, n) => ({ ...record, _op: 'snapshot', _lsn: lsn.toString(), _seq: n })),
+  );
+  return { body, next };
+};
+
 const tablePage = (
   { url, limits }: Reading,
   next: Extract<Next, { phase: 'table' }>,
@@ -69,22 +91,16 @@ const tablePage = (
 ): Promise<SourcePage> =>
   withClient(url, async (db) => {
     const start = parsePosition(next.from);
-    const page = await readRows(db, table, {
-      order: keyColumns(table),
+    const page = await snapshotPage(await postgresTable(db, url, table), {
       after: next.after,
-      limit: Math.min(limits.changes, 20_000),
+      lsn: start.lsn,
+      limits,
     });
-    const records = page.rows.map((row, n) => ({
-      ...rowRecord(table, row),
-      _op: 'snapshot',
-      _lsn: start.lsn.toString(),
-      _seq: n,
-    }));
     const following: Next = page.next
       ? { ...next, after: page.next }
       : logFrom(start, await currentPosition(db));
     return {
-      body: toBody(records),
+      body: page.body,
       address: sourceAddress(url, table),
       next: JSON.stringify(following),
     };
@@ -94,7 +110,7 @@ const tablePage = (
  * Returns a cursor for the WAL up to its current position. The end is fixed, so that the read ends despite
  * new writes.
  */
-const logFrom = (from: LogPosition, now: LogPosition): Next => ({
+const logFrom = (from: LogPosition, now: LogPosition): Extract<Next, { phase: 'log' }> => ({
   phase: 'log',
   lsn: formatLsn(from.lsn),
   skip: 0,
@@ -115,13 +131,15 @@ const logPage = async (
     { upTo: parseLsn(next.upTo), limits, signal },
   );
   if (page.missing.length > 0) await withClient(url, (db) => lookUp(db, table, page.missing));
+
+  const watermark = formatPosition({ system: next.system, lsn: page.complete });
+  let following: Next | null = next.thenTable ? { phase: 'table', after: null, from: watermark } : null;
+  if (page.next) following = { ...next, lsn: formatLsn(page.next.lsn), skip: page.next.skip };
   return {
     body: toBody(page.records),
     address: `${sourceAddress(url, table)} slot ${slot} from ${next.lsn}`,
-    next:
-      page.next &&
-      JSON.stringify({ ...next, lsn: formatLsn(page.next.lsn), skip: page.next.skip } satisfies Next),
-    watermark: formatPosition({ system: next.system, lsn: page.complete }),
+    next: following && JSON.stringify(following),
+    watermark,
   };
 };
 
@@ -144,24 +162,35 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     // WAL positions restart if the source is restored or moved, so they cannot order records across windows.
     inOrder: true,
     changesOnly: true,
+    optionalFields: ['_xid', '_commit'],
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
-    read: async ({ next, watermark, env, signal }) => {
+    read: async ({ next, watermark, knownColumns, env, signal }) => {
       const reading: Reading = { url: sourceUrl(options, env), slot, options, limits };
       const before = watermark === null ? null : parsePosition(watermark);
-      const { table, place } = await withClient(reading.url, async (db) => {
+      const { table, place, changes } = await withClient(reading.url, async (db) => {
         await checkPublication(db, options.publication, options.table);
         const start = await openSlot(db, slot, before);
         const table = await readTable(db, options.table);
         if (next !== null) return { table, place: JSON.parse(next) as Next };
+
+        const changes = columnChanges(await postgresTable(db, reading.url, table), knownColumns);
         const first: Next = before
-          ? logFrom(start, await currentPosition(db))
+          ? { ...logFrom(start, await currentPosition(db)), thenTable: changes.readsAll }
           : { phase: 'table', after: null, from: formatPosition(start) };
-        return { table, place: first };
+        return { table, place: first, changes };
       });
-      return place.phase === 'table'
+
+      const page = await (place.phase === 'table'
         ? tablePage(reading, place, table)
-        : logPage(reading, place, table, signal);
+        : logPage(reading, place, table, signal));
+      return { ...page, columns: changes?.columns, notice: changes?.notice };
     },
+    readTable: (request) =>
+      withTable({ url: sourceUrl(options, request.env), table: options.table }, request, async (table) => {
+        const after = request.next === null ? null : (JSON.parse(request.next) as string[]);
+        const { body, next } = await snapshotPage(table, { after, lsn: 0n, limits });
+        return { body, address: table.address, next: next && JSON.stringify(next) };
+      }),
     acknowledge: (watermark, env) =>
       withClient(sourceUrl(options, env), (db) => confirmSlot(db, slot, parsePosition(watermark))),
     hold: async (env) => {

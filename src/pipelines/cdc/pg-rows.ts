@@ -4,9 +4,9 @@ import { keyColumns, pgName, pgTable, type SourceTable, type TableColumn, textCo
 import { recordValue } from './pg-value.ts';
 
 /** A row with each value as PostgreSQL's text. */
-export type TextRow = Record<string, string | null>;
+type TextRow = Record<string, string | null>;
 
-export const rowRecord = ({ columns }: SourceTable, row: TextRow): ChangeRecord =>
+const rowRecord = ({ columns }: SourceTable, row: TextRow): ChangeRecord =>
   Object.fromEntries(columns.map(({ name, typeOid }) => [name, recordValue(typeOid, row[name] ?? null)]));
 
 const names = (columns: readonly TableColumn[]): string =>
@@ -14,34 +14,6 @@ const names = (columns: readonly TableColumn[]): string =>
 
 const parameters = (columns: readonly TableColumn[], first = 1): string =>
   columns.map(({ type }, n) => `$${first + n}::${type}`).join(', ');
-
-export type RowsRequest = {
-  /** The sort columns. Together they must be unique. */
-  readonly order: readonly TableColumn[];
-  /** The sort columns' values, as text, in the last row read. */
-  readonly after: readonly string[] | null;
-  readonly limit: number;
-  readonly where?: string;
-};
-
-/** Reads one page of rows in order. `next` is the cursor of the next page, or null after the last. */
-export const readRows = async (
-  db: Db,
-  table: SourceTable,
-  { order, after, limit, where }: RowsRequest,
-): Promise<{ rows: TextRow[]; next: string[] | null }> => {
-  const conditions = [
-    ...(where === undefined ? [] : [where]),
-    ...(after === null ? [] : [`(${names(order)}) > (${parameters(order)})`]),
-  ];
-  const { rows } = await db.query<TextRow>(
-    `SELECT ${textColumns(table.columns)} FROM ${pgTable(table)} AS t
-     ${conditions.length > 0 ? `WHERE ${conditions.join(' AND ')}` : ''} ORDER BY ${names(order)} LIMIT ${limit}`,
-    [...(after ?? [])],
-  );
-  const last = rows.length < limit ? undefined : rows.at(-1);
-  return { rows, next: last ? order.map(({ name }) => last[name] ?? '') : null };
-};
 
 const lookupsAtOnce = 500;
 

@@ -1,6 +1,5 @@
 import pg from 'pg';
 import { watchConnections } from '../../platform/postgres/lost-connections.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import { valueSettings } from './pg-value.ts';
 
 /** `urlFrom` names the environment variable that holds the source database's URL. */
@@ -13,7 +12,9 @@ export type SourceDatabase = { readonly urlFrom: string };
 export const sourceUrl = ({ urlFrom }: SourceDatabase, env: NodeJS.ProcessEnv): string => {
   const url = env[urlFrom];
   if (url === undefined || url === '' || !URL.canParse(url))
-    throw new Error(`${urlFrom} is not set; set it to the URL of the source database (postgres://…)`);
+    throw new Error(
+      `${urlFrom} is not set; set it to the URL of the source database (postgres://… or mysql://…)`,
+    );
   return url;
 };
 
@@ -40,7 +41,7 @@ export const connectSource = async (url: string, config: pg.ClientConfig = {}): 
 /** Runs `work` on a connection of its own. */
 export const withClient = async <T>(
   url: string,
-  work: (db: Db) => Promise<T>,
+  work: (db: pg.Client) => Promise<T>,
   config?: pg.ClientConfig,
 ): Promise<T> => {
   const client = await connectSource(url, config);

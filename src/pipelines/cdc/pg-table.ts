@@ -3,15 +3,17 @@ import type { Db } from '../../platform/postgres/pool.ts';
 export type TableColumn = {
   readonly name: string;
   readonly typeOid: number;
-  /** SQL name of the type: `bigint`, `numeric`, `public.estado`. */
+  /** SQL name of the type: `bigint`, `character(14)`, `public.estado`. */
   readonly type: string;
   readonly isKey: boolean;
+  readonly comment: string | null;
 };
 
 /** The name and columns of a PostgreSQL table that a pipeline reads. */
 export type SourceTable = {
   readonly schema: string;
   readonly table: string;
+  readonly comment: string | null;
   readonly columns: readonly TableColumn[];
 };
 
@@ -37,8 +39,9 @@ export const parseTable = (text: string): { schema: string; table: string } => {
  */
 export const readTable = async (db: Db, name: string): Promise<SourceTable> => {
   const { schema, table } = parseTable(name);
-  const { rows: columns } = await db.query<TableColumn>(
-    `SELECT a.attname AS name, a.atttypid::int8::int AS "typeOid", format_type(a.atttypid, NULL) AS type,
+  const { rows: columns } = await db.query<TableColumn & { about: string | null }>(
+    `SELECT a.attname AS name, a.atttypid::int8::int AS "typeOid", format_type(a.atttypid, a.atttypmod) AS type,
+            col_description(c.oid, a.attnum) AS comment, obj_description(c.oid, 'pg_class') AS about,
             coalesce(a.attnum = ANY (i.indkey::int2[]), false) AS "isKey"
      FROM pg_class c
      JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -53,7 +56,7 @@ export const readTable = async (db: Db, name: string): Promise<SourceTable> => {
     );
   if (!columns.some(({ isKey }) => isKey))
     throw new Error(`${schema}.${table} has no primary key, which is needed to identify its rows`);
-  return { schema, table, columns };
+  return { schema, table, comment: columns[0]?.about ?? null, columns };
 };
 
 /** The columns of the primary key, in the table's order. */

@@ -2,19 +2,23 @@ import { ancestry, loadTable } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import { typedDate, typedInstant } from '../../shared/written/date.ts';
 import { startOf } from '../../shared/zones.ts';
+import type { Pipeline } from '../definition/declaration.ts';
 import { pipelineNamed } from '../definition/registry.ts';
-import { cadencesOf } from '../definition/windows.ts';
-import { backfillWindows } from '../due-windows.ts';
+import { type CadenceName, cadencesOf, readsFullLists } from '../definition/windows.ts';
+import { backfillWindows, type DueWindow, dueWindows } from '../due-windows.ts';
 import { goldTable, isGoldStale } from '../gold/gold.ts';
+import { canLoseKeys, type LostKeys } from '../lost-keys.ts';
 import { type PipelinePlan, snapshotDifference } from '../plan.ts';
 import { rollbackPipeline } from '../rollback.ts';
-import { runPipeline } from '../run.ts';
+import { type PipelineRun, runPipeline } from '../run.ts';
 import { doneRuns } from '../runs.ts';
 import type { Difference } from '../transform/difference.ts';
 import { silverTable } from '../transform/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
+import { showKeys } from './compare.ts';
 import { previewRun } from './dry-run.ts';
 import {
   cadenceOption,
@@ -119,11 +123,57 @@ const dateOption = (name: string, text: string, zone: string | undefined): Date 
 };
 
 export type BackfillOptions = {
-  from: string;
-  to: string;
+  from?: string;
+  to?: string;
+  removeMissing?: boolean;
   cadence?: string;
   dryRun?: boolean;
   json?: boolean;
+};
+
+const windowsToBackfill = async (
+  { pool, clock }: PipelineDeps,
+  pipeline: Pipeline,
+  cadence: CadenceName,
+  { from, to }: BackfillOptions,
+): Promise<DueWindow[]> => {
+  const { source, zone } = pipeline;
+  const isTable = source.kind === 'custom' && source.readTable !== undefined;
+  // One read of a table has all its rows, whatever the window.
+  const withWholeRead = (windows: DueWindow[]): DueWindow[] =>
+    windows.map((window) => (isTable && window === windows.at(-1) ? { ...window, readsAll: true } : window));
+  if (isTable && from === undefined && to === undefined)
+    return withWholeRead(await dueWindows(pool, pipeline, { now: clock(), cadence, refill: true }));
+
+  if (from === undefined || to === undefined)
+    throw new ExpectedError('expected a range, as in --from 2024-01-01 --to 2024-02-01');
+  const range = { cadence, from: dateOption('--from', from, zone), to: dateOption('--to', to, zone) };
+  if (range.from >= range.to) throw new ExpectedError('--from must be before --to (which is exclusive)');
+  return withWholeRead(await backfillWindows(pool, pipeline, range));
+};
+
+const showLost = (lost: LostKeys): string[] => {
+  const { count, keys, isRemoved, unchecked, unknownBecause } = lost;
+  if (unknownBecause) return [`  cannot tell which rows the source has lost: ${unknownBecause}`];
+
+  const lines: string[] = [];
+  if (count > 0) {
+    lines.push(
+      `  ${counted(count, 'row')} no longer at the source${isRemoved ? ', now removed' : ''}: ${showKeys(keys, count)}`,
+    );
+    if (!isRemoved) lines.push('  to remove them, repeat the backfill with --remove-missing');
+  }
+  if (unchecked)
+    lines.push(
+      `  not checked for deletions: ${counted(unchecked.count, 'row')} loaded by wider requests, from ${unchecked.from} to ${unchecked.to}`,
+    );
+  return lines;
+};
+
+const showBackfill = ({ lost, ...run }: PipelineRun): string => {
+  // The merge that removed the rows is the last one, and `showLost` reports it.
+  const windows = lost?.isRemoved ? run.windows.slice(0, -1) : run.windows;
+  return [showRun({ ...run, windows }), ...(lost ? showLost(lost) : [])].join('\n');
 };
 
 /** `lastro pipeline backfill` */
@@ -134,16 +184,18 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
     const cadence = cadenceOption(options.cadence) ?? first?.name ?? 'daily';
     if (!cadencesOf(pipeline).some((each) => each.name === cadence))
       throw new ExpectedError(`${name} has no ${cadence} windows to backfill`);
-    const { windows: declared, source, zone } = pipeline;
+    const { windows: declared, source } = pipeline;
     if ('full' in declared && !declared.asOf && source.kind === 'http') {
       throw new ExpectedError(
         `${name}: cannot backfill a source that returns only current data; set windows.asOf if its API supports historical queries. To fetch the current list again: ${reloadCommand(pipeline)}`,
       );
     }
-    const from = dateOption('--from', options.from, zone);
-    const range = { cadence, from, to: dateOption('--to', options.to, zone) };
-    if (range.from >= range.to) throw new ExpectedError('--from must be before --to (which is exclusive)');
-    const windows = await backfillWindows(deps.pool, pipeline, range);
+    if (options.removeMissing && !canLoseKeys(pipeline) && !readsFullLists(pipeline))
+      throw new ExpectedError(
+        `--remove-missing needs a database table, or requests for a date range; ${name} has neither`,
+      );
+
+    const windows = await windowsToBackfill(deps, pipeline, cadence, options);
     if (options.dryRun) {
       const shown = windows.map(({ from, to, reason }) => ({ cadence, from, to, reason }));
       const lines = windows.map(
@@ -151,8 +203,12 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
       );
       return writeOutput(context, options.json, shown, [name, ...lines].join('\n'));
     }
-    const result = await runPipeline(deps, pipeline, { windows, signal: context.signal });
-    await writeOutput(context, options.json, result, showRun(result));
+    const result = await runPipeline(deps, pipeline, {
+      windows,
+      lostKeys: options.removeMissing ? 'remove' : 'report',
+      signal: context.signal,
+    });
+    await writeOutput(context, options.json, result, showBackfill(result));
     requireDone([result]);
   });
 

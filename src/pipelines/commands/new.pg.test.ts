@@ -142,3 +142,80 @@ it('pipeline run tries again at once after five failed trials', async () => {
   await api.fixture.run(pipeline, { retryNow: true }, { send: api.transport.send });
   expect(await api.states(pipeline)).toEqual(['done']);
 });
+
+const entries = Array.from({ length: 250 }, (_, at) => ({ id: at + 1, nome: `Cliente ${at + 1}` }));
+
+const byQuery =
+  (body: (parameter: (name: string, otherwise: number) => number) => object): Handler =>
+  (request, response) => {
+    const { searchParams } = new URL(request.url ?? '', api.url);
+    json(
+      response,
+      body((name, otherwise) => Number(searchParams.get(name) ?? otherwise)),
+    );
+  };
+
+const bancoDoBrasil = byQuery((parameter) => {
+  const page = parameter('numeroPaginaSolicitacao', 1);
+  const listaLancamento = entries.slice((page - 1) * 200, page * 200);
+  return {
+    numeroPaginaAtual: page,
+    quantidadeRegistroPaginaAtual: listaLancamento.length,
+    numeroPaginaProximo: page < 2 ? page + 1 : 0,
+    quantidadeTotalPagina: 2,
+    quantidadeTotalRegistro: 250,
+    listaLancamento,
+  };
+});
+
+const arcgis = byQuery((parameter) => {
+  const from = parameter('resultOffset', 0);
+  return {
+    fields: [{ name: 'id' }],
+    features: entries.slice(from, from + 100),
+    ...(from < 150 && { exceededTransferLimit: true }),
+  };
+});
+
+const pix = byQuery((parameter) => {
+  const paginaAtual = parameter('paginacao.paginaAtual', 0);
+  const paginacao = { paginaAtual, itensPorPagina: 100, quantidadeDePaginas: 3, quantidadeTotalDeItens: 250 };
+  return { parametros: { paginacao }, pix: entries.slice(paginaAtual * 100, (paginaAtual + 1) * 100) };
+});
+
+it.each([
+  ['bb', '/extrato?numeroPaginaSolicitacao=1', bancoDoBrasil],
+  ['bb_plain', '/extrato', bancoDoBrasil],
+  ['arcgis', '/query', arcgis],
+  ['pix', '/pix', pix],
+])('the proposal for %s loads all 250 records', async (name, path, handler) => {
+  api.handler = handler;
+  await create(name, `${api.url}${path}`);
+  expect(await load(name)).toBe(250);
+});
+
+it.each([
+  ['counted', { totalCount: 100 }],
+  ['uncounted', {}],
+])(
+  'the types for a %s list also come from its older pages, and names are split at each word',
+  async (name, total) => {
+    const records = entries.slice(0, 100).map(({ id }) => ({
+      id,
+      dataDePagamento: id > 90 ? '2026-01-01' : null,
+      daysToPay: id > 90 ? 12 : null,
+      valorIOFTotal: 1.5,
+      taxa: 0,
+    }));
+    api.handler = byQuery((parameter) => ({
+      ...total,
+      data: records.slice(20 * parameter('page', 1) - 20).slice(0, 20),
+    }));
+
+    const { stdout } = await create(name, `${api.url}/payments`, '--print');
+    expect(stdout).toContain("data_de_pagamento: { type: 'date'");
+    expect(stdout).toContain("days_to_pay: { type: 'long'");
+    expect(stdout).toContain("valor_iof_total: { type: 'decimal(18,2)'");
+    expect(stdout).toContain("taxa: { type: 'decimal(18,6)' }");
+  },
+);

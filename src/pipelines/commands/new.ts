@@ -5,6 +5,8 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
+import { databaseKind } from '../../shared/database-url.ts';
+import { proposeForTable } from '../database/propose.ts';
 import { openTransport } from '../extract/http.ts';
 import { probeApi } from '../sample/probe.ts';
 import { definitionFor, literal, type Proposal, propose, readSample } from '../sample/propose.ts';
@@ -90,6 +92,7 @@ FROM silver.${name} GROUP BY moeda, CAST(date_trunc('month', dia) AS DATE)\`,
 export type NewOptions = {
   folder?: string;
   from?: string;
+  sourceTable?: string;
   header?: string[];
   print?: boolean;
   json?: boolean;
@@ -100,7 +103,11 @@ const proposeFrom = async (
   name: string,
   options: { from: string; header: readonly string[] },
 ): Promise<Proposal> => {
-  if (!/^https?:\/\//i.test(options.from)) return readSample(options.from);
+  const scheme = /^([a-z][\w+:]+):\/\//i.exec(options.from)?.[1];
+  if (scheme === undefined) return readSample(options.from);
+  // The rest of an unknown URL is not shown, because it may have a password.
+  if (!/^https?$/i.test(scheme))
+    throw new ExpectedError(`--from: expected a file, https://, postgres:// or mysql://, found ${scheme}://`);
 
   const request = parseRequest(name, options, context.env);
   const transport = openTransport(Object.values(connectionsOf(context.config()).sources));
@@ -133,12 +140,27 @@ const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.Process
   ];
 };
 
-/** `lastro pipeline new` */
-export const newCommand = async (
+/** Returns the text of the pipeline's file, and what to tell its user. */
+const draft = async (
   context: CliContext,
   name: string,
-  { folder, from, header = [], print, json }: NewOptions,
-): Promise<void> => {
+  { from, sourceTable: table, header = [] }: NewOptions,
+): Promise<{ text: string; notes: string[] }> => {
+  const isDatabase = from !== undefined && databaseKind(from) !== undefined;
+  if (isDatabase !== (table !== undefined))
+    throw new ExpectedError(
+      'a database needs both options, as in --from postgres://reader@db/erp --source-table public.contratos',
+    );
+  if (from === undefined) return { text: example(name, context.config().LASTRO_SANDBOX_PORT), notes: [] };
+  if (table !== undefined) return proposeForTable(name, { url: from, table }, context);
+
+  const proposal = await proposeFrom(context, name, { from, header });
+  return { text: definitionFor(name, proposal), notes: describe(proposal, context.env) };
+};
+
+/** `lastro pipeline new` */
+export const newCommand = async (context: CliContext, name: string, options: NewOptions): Promise<void> => {
+  const { folder, print, json } = options;
   if (!/^[a-z][a-z0-9_]{0,60}$/.test(name)) {
     throw new ExpectedError(
       `expected a name of lower-case letters, digits and _, found ${JSON.stringify(name)}`,
@@ -146,8 +168,7 @@ export const newCommand = async (
   }
 
   const target = resolve(folder ?? context.config().LASTRO_PIPELINES ?? 'pipelines');
-  const proposal = from === undefined ? undefined : await proposeFrom(context, name, { from, header });
-  const text = proposal ? definitionFor(name, proposal) : example(name, context.config().LASTRO_SANDBOX_PORT);
+  const { text, notes } = await draft(context, name, options);
   if (print) return writeOutput(context, json, { pipeline: name, content: text }, text.trimEnd());
 
   const file = join(target, `${name.replaceAll('_', '-')}.ts`);
@@ -159,10 +180,6 @@ export const newCommand = async (
   });
   await registerFile(context, 'pipelines', file);
 
-  const lines = [
-    `wrote ${file}`,
-    ...(proposal ? describe(proposal, context.env) : []),
-    `next: lastro pipeline run ${name}`,
-  ];
+  const lines = [`wrote ${file}`, ...notes, `next: lastro pipeline run ${name}`];
   await writeOutput(context, json, { pipeline: name, file }, lines.join('\n'));
 };

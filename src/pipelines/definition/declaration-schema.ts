@@ -34,7 +34,11 @@ const secret = z.strictObject({ secret: z.string(), prefix: z.string().optional(
 const base = z.strictObject({ env: z.string(), default: z.url('expected a URL') });
 const size = z.int().min(1);
 
-const end = { total: z.string().optional(), hasMore: z.string().optional() };
+const end = {
+  total: z.string().optional(),
+  hasMore: z.string().optional(),
+  ignoreCounts: z.literal(true).optional(),
+};
 const counted = { ...end, size, ordered: z.literal(false).optional() };
 const linked = { ...end, size: size.optional() };
 
@@ -248,6 +252,7 @@ const declarationSchema = z.strictObject({
         check('reference', { column: text, table: text, to: text }),
         check('row_count', { min: whole(0), max: whole(0) }),
         check('freshness', { column: text, hours: z.number().positive() }),
+        check('source', { hours: z.number().positive().optional() }),
         check('sql', { sql: text, show: names.optional() }),
       ]),
     )

@@ -95,6 +95,10 @@ export type SourcePage = {
    * then counts as a full list.
    */
   readonly isEveryRow?: boolean;
+  /** For the first page: the source's columns. The next read gets them back as `knownColumns`. */
+  readonly columns?: readonly string[];
+  /** A line for the run's report. */
+  readonly notice?: string;
 };
 
 /**
@@ -116,6 +120,11 @@ export type CustomSource = {
     readonly slice: Slice;
     readonly next: string | null;
     readonly watermark: string | null;
+    /**
+     * For a source with `readTable`: the `columns` of the read that gave the watermark. If it has any other now, it
+     * returns every row. Empty in a backfill.
+     */
+    readonly knownColumns?: readonly string[];
     readonly env: NodeJS.ProcessEnv;
     readonly signal: AbortSignal;
   }) => Promise<SourcePage>;
@@ -124,6 +133,14 @@ export type CustomSource = {
    * `windows` only says when to read.
    */
   readonly changesOnly?: boolean;
+  /** For a database table: returns a page of all its current rows, to compare silver with. */
+  readonly readTable?: (request: {
+    readonly next: string | null;
+    readonly env: NodeJS.ProcessEnv;
+    readonly signal: AbortSignal;
+  }) => Promise<SourcePage>;
+  /** Fields that describe a record rather than its row. They get a column in silver only if it is declared. */
+  readonly optionalFields?: readonly string[];
   /** Called once the window that ends at `watermark` is committed; earlier data may then be discarded. */
   readonly acknowledge?: (watermark: string, env: NodeJS.ProcessEnv) => Promise<void>;
   /** Reports the unread data that the source retains (null if none yet), for status and alerts. */
@@ -406,6 +423,8 @@ export type Check = {
   | { readonly kind: 'reference'; readonly column: string; readonly table: string; readonly to: string }
   | { readonly kind: 'row_count'; readonly min?: number; readonly max?: number }
   | { readonly kind: 'freshness'; readonly column: string; readonly hours: number }
+  /** Compares silver with its database table, every `hours` (default 24). */
+  | { readonly kind: 'source'; readonly hours?: number }
   /** A SELECT that returns the violating rows. */
   | {
       readonly kind: 'sql';

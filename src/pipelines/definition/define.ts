@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { pgCursorSource } from '../cdc/pg-cursor.ts';
 import { pgLogicalSource } from '../cdc/pg-logical.ts';
+import { databaseSource } from '../database/database-source.ts';
 import { csvFile } from './csv-file.ts';
 import {
   type Gold,
@@ -12,7 +13,7 @@ import {
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './http-faults.ts';
-import { readsFullLists } from './windows.ts';
+import { readsFullLists, returnsChanges } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
@@ -80,7 +81,16 @@ const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
     'source: a stream needs time windows (not full) and cannot have slices',
   );
   if (source.kind === 'http') errors.push(...httpSourceErrors(source, declaration));
+  const isTable = source.kind === 'custom' && source.readTable !== undefined;
+  expect(
+    !isTable || returnsChanges(declaration) || 'full' in windows,
+    "windows: a table without a cursor is read whole, so it needs { full: true, every: 'day' }",
+  );
   for (const { kind, onFail } of declaration.checks ?? []) {
+    expect(
+      kind !== 'source' || (isTable && (onFail ?? 'warn') === 'warn'),
+      'checks: source needs a database table as the source, and can only warn',
+    );
     expect(
       onFail !== 'quarantine' || ['not_null', 'accepted_values', 'range', 'reference'].includes(kind),
       `checks: ${kind} is not a row-level check and cannot quarantine; use warn or stop`,
@@ -147,6 +157,7 @@ export const pipelineKit = {
   definePipeline,
   secret,
   csvFile,
+  databaseSource,
   pgCursorSource,
   pgLogicalSource,
   z,

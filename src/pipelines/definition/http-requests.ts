@@ -7,6 +7,8 @@ type ListEnd = {
   readonly total?: string;
   /** Path of the response's boolean field that is true if another page follows. */
   readonly hasMore?: string;
+  /** Set if the counts and flags that the responses state are wrong, so that the end of the list is trusted instead. */
+  readonly ignoreCounts?: true;
 };
 
 type Counted = ListEnd & {

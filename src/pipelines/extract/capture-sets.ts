@@ -30,6 +30,12 @@ export type Progress = PageState & {
   readonly notice?: string | undefined;
   /** For a source that returns only changes: true if this extraction has every row anyway. */
   readonly isEveryRow?: boolean | undefined;
+  /** Set if the source stated more records or pages than arrived. Rows that the list lacks are then not deleted. */
+  readonly shortfall?: string | undefined;
+  /** The columns that a database table had. */
+  readonly columns?: readonly string[] | undefined;
+  /** True if the set is no extraction, but the keys that a backfill removed (see `removals.ts`). */
+  readonly removes?: boolean | undefined;
 };
 
 export const initialProgress = (plan: string): Progress => ({ ...firstPage, request: 0, plan });
@@ -47,6 +53,10 @@ export type CaptureSet = Window & {
 /** Whether an extraction was meant to be the source's whole list, whose size is then guarded. */
 export const isFullList = (pipeline: Pipeline, { progress }: CaptureSet): boolean =>
   'full' in pipeline.windows && (!returnsChanges(pipeline) || progress.isEveryRow === true);
+
+/** The reason why an extraction may lack rows that its source has, if there is one. */
+export const whyIncomplete = ({ progress }: CaptureSet): string | undefined =>
+  progress.partial ?? progress.shortfall;
 
 const selectSets = `SELECT set_id AS "setId", source, window_from AS "from", window_to AS "to", progress, watermark,
     opened_at AS "openedAt", completed_at AS "completedAt" FROM pipeline_sets`;
@@ -129,6 +139,36 @@ export const waitingSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
  */
 export const allSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete', 'merged'`);
+
+/** Returns the latest merged extraction that has a watermark. */
+export const latestWatermarked = async (db: Db, pipeline: string): Promise<CaptureSet | undefined> => {
+  const { rows } = await db.query<CaptureSet>(
+    `${selectSets} WHERE pipeline = $1 AND state = 'merged' AND watermark IS NOT NULL
+     ORDER BY completed_at DESC, window_to DESC LIMIT 1`,
+    [pipeline],
+  );
+  return rows[0];
+};
+
+/** Returns the latest merged extraction of each window, in the windows' order. */
+export const latestSetsOf = async (
+  db: Db,
+  pipeline: string,
+  windows: readonly (Window & { readonly cadence: CadenceName })[],
+): Promise<CaptureSet[]> => {
+  const { rows } = await db.query<CaptureSet>(
+    `SELECT s.* FROM unnest($2::text[], $3::timestamptz[], $4::timestamptz[]) AS w (cadence, starts, ends), LATERAL (
+       ${selectSets} WHERE pipeline = $1 AND state = 'merged' AND (source, window_from, window_to) = (cadence, starts, ends)
+       ORDER BY completed_at DESC LIMIT 1) s ORDER BY starts`,
+    [
+      pipeline,
+      windows.map(({ cadence }) => cadence),
+      windows.map(({ from }) => from),
+      windows.map(({ to }) => to),
+    ],
+  );
+  return rows;
+};
 
 export const mergeSets = async (tx: Tx, sets: readonly CaptureSet[], runId: string): Promise<void> => {
   await tx.query(

@@ -67,6 +67,8 @@ export type CaptureRequest = {
   readonly runId: string;
   /** Watermark of the last completed window, for incremental sources. */
   readonly watermark: string | null;
+  /** The columns that the source had at the watermark; see `CustomSource.read`. */
+  readonly knownColumns?: readonly string[] | undefined;
   /** The window is not the next one in order: it is repeated, retried, or fills a gap. */
   readonly isBackfill?: boolean;
   readonly signal: AbortSignal;
@@ -85,10 +87,14 @@ export type Captured = { readonly calls: number; readonly bytes: number; readonl
 const planHash = (
   source: HttpSource | CustomSource,
   requests: readonly RangeRequest[],
-  { env, since }: { env: NodeJS.ProcessEnv; since: Date | undefined },
+  {
+    env,
+    since,
+    knownColumns,
+  }: { env: NodeJS.ProcessEnv; since: Date | undefined } & Pick<CaptureRequest, 'knownColumns'>,
 ): string => {
   const plan = canonicalJson(requests.map((request) => ({ slice: request.slice, ...isoWindow(request) })));
-  if (source.kind !== 'http') return sha256(plan).slice(0, 16);
+  if (source.kind !== 'http') return sha256(plan + (JSON.stringify(knownColumns) ?? '')).slice(0, 16);
   const lists = [source, source.parent].map(
     (list) => list && [list.method, list.path, list.body, list.records, list.pagination],
   );
@@ -157,12 +163,16 @@ const readWindow = async (
   request: CaptureRequest,
   repeats: RepeatedKeys,
 ): Promise<Captured> => {
-  const { pipeline, cadence, window, signal } = request;
+  const { pipeline, cadence, window, knownColumns, signal } = request;
   const { source } = pipeline;
   if (source.kind === 'stream') throw new Error(`the events of stream ${source.name} are already in bronze`);
   const requests = requestsOf(pipeline, cadence, window);
   const since = sinceOf(source, request);
-  const reading = await openReading(deps, request, planHash(source, requests, { env: deps.env, since }));
+  const reading = await openReading(
+    deps,
+    request,
+    planHash(source, requests, { env: deps.env, since, knownColumns }),
+  );
   if (reading.resumed) await repeats.resume(() => deps.storedPages(reading.setId));
   const steps = stepsOf(
     pipeline,
@@ -195,6 +205,7 @@ const readWindow = async (
         last: steps.add(range.to, -1),
         zone: pipeline.zone,
         watermark: request.watermark,
+        knownColumns,
         isParent,
         keyPaths: keyPathsOf(pipeline, isParent),
         isFullList: 'full' in pipeline.windows,

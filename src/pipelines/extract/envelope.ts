@@ -28,3 +28,22 @@ export const counter = (
 /** Names that can only mean the number of records in the whole list. A plain `total` may be a sum of money. */
 export const totalNames =
   /^((quantidade)?total(de)?(count|elements|elementos|entries|items|itens|records|registros|results|resultados|rows)|odatacount|numfound)$/;
+
+/** `totalNames`, and the other ways to join "total" or "count" with a word for records. */
+export const recordCountNames =
+  /^((quantidade|qtde?|numero|num)?total(de|of)?(count|elements?|elementos?|entries|items?|itens|records?|registros?|results?|resultados?|rows?|hits|size)(count)?|(records?|items?|results?|rows?)(total|count)|odatacount|numfound)$/;
+
+export const pageCountNames =
+  /^((total|num|numberof)?pages|(total)?pagecount|lastpage|(quantidade|qtde?|numero)?total(de)?paginas?|(quantidade|qtde?|numero)(de)?paginas)$/;
+
+export const sizeNames =
+  /^(limite?|size|top|rows|(items)?perpage|pagesize|maxresults|tamanho(da)?(pagina)?|itens|(itens|registros)?porpagina)$/;
+
+export const hasMoreNames = /^(hasmore|hasnext(page)?|temmais|temproximapagina)$/;
+
+/** Whether a member says that another page follows. Unlike `hasMoreNames`, such a flag may be absent from the last page. */
+export const isMoreFlag = ({ name, value }: Member): boolean =>
+  value === true
+    ? isNamed(name, hasMoreNames) ||
+      isNamed(name, /^(exceededtransferlimit|(is)?truncated|(has)?more(results|records|items|data)?)$/)
+    : value === false && isNamed(name, /^(is)?last(page)?$/);

@@ -52,6 +52,8 @@ export const nextStep = (
     latest: cursor?.latest,
     partial: at.partial ?? read.partial,
     notice: at.notice ?? read.notice,
+    shortfall: at.shortfall ?? read.shortfall,
+    columns: at.columns ?? read.columns,
     isEveryRow: at.isEveryRow ?? read.isEveryRow,
   };
   const go = (page: PageState | null | undefined, rest?: Progress['children']): Progress =>

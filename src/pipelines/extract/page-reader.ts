@@ -28,6 +28,7 @@ import {
 } from './pagination.ts';
 import { countRecords, textOf } from './records.ts';
 import { type ParsedResponse, parseResponse } from './response.ts';
+import { shortfallOf, statedCounts } from './shortfall.ts';
 
 /**
  * The record of one request and its response, and whether the response was accepted or why it was rejected.
@@ -146,7 +147,9 @@ export type PageRead = {
   /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
   readonly notice?: string | undefined;
+  readonly shortfall?: string | undefined;
   readonly isEveryRow?: boolean | undefined;
+  readonly columns?: readonly string[] | undefined;
 };
 
 /** The parameters of a page request, including the template values shared by all pages. */
@@ -154,6 +157,7 @@ export type PageRequest = RangeRequest &
   Pick<TemplateValues, 'last' | 'zone' | 'since'> &
   Pick<PagingFacts, 'knownSize' | 'isFullList' | 'keyPaths'> & {
     readonly watermark: string | null;
+    readonly knownColumns?: readonly string[] | undefined;
     /**
      * True to request the parent list (such as orders) instead of the source's own records (such as each
      * order's items).
@@ -278,8 +282,19 @@ const acceptPage = (
       requireOnlyPage(response, isFullList);
     const after = pageAfter(pagination, state, response, { canCount, knownSize, isFullList, keyPaths });
     const partial = isFullList ? whyPartial(pagination, response, { canCount }) : undefined;
-    const notice = endNotice(source.pagination, state, response);
-    return { response, after, partial, notice, records: newRecords(pagination, state, response) };
+    const records = newRecords(pagination, state, response);
+    const stated = statedCounts(state.stated, response);
+    if (after) return { response, records, after: { ...after, stated }, partial };
+
+    const read = {
+      stated,
+      records: state.offset + records,
+      pages: state.page + Math.sign(records),
+      lastPage: response,
+    };
+    const shortfall = partial ? undefined : shortfallOf(source.pagination, read);
+    const notice = shortfall ? undefined : endNotice(source.pagination, state, response);
+    return { response, records, partial, shortfall, notice };
   } catch (error) {
     throw error instanceof PaginationLostError ? new Refusal('incomplete', error.message) : error;
   }
@@ -352,8 +367,8 @@ const readHttp = async (
     detail: refusal?.message ?? null,
     watermark: null,
   };
-  const { after, response, partial, notice } = accepted ?? {};
-  return { capture, after, response, partial, notice };
+  const { after, response, partial, shortfall, notice } = accepted ?? {};
+  return { capture, after, response, partial, shortfall, notice };
 };
 
 const readCustom = async (
@@ -363,7 +378,7 @@ const readCustom = async (
   state: PageState,
   signal: AbortSignal,
 ): Promise<PageRead> => {
-  const { from, to, slice, watermark } = request;
+  const { from, to, slice, watermark, knownColumns } = request;
   const { page, offset, next } = state;
   const begun = performance.now();
   const place = `${source.name} ${from.toISOString()} ${JSON.stringify(slice)} ${next ?? ''}`;
@@ -388,7 +403,7 @@ const readCustom = async (
   try {
     // A cancelled run must not wait for a custom source that may never return.
     const given = await unlessAborted(
-      source.read({ from, to, slice, next, watermark, env: deps.env, signal }),
+      source.read({ from, to, slice, next, watermark, knownColumns, env: deps.env, signal }),
       signal,
     );
     const records = countRecords(textOf(given.body), source.records);
@@ -400,7 +415,7 @@ const readCustom = async (
     });
     const after =
       given.next === null ? undefined : { page: page + 1, offset: offset + records, next: given.next };
-    return { capture, after, isEveryRow: given.isEveryRow };
+    return { capture, after, isEveryRow: given.isEveryRow, columns: given.columns, notice: given.notice };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;

@@ -12,6 +12,7 @@ import {
   unreachedTotal,
 } from './more-pages.ts';
 import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
+import type { StatedCounts } from './shortfall.ts';
 
 /**
  * The position of a request's next page. It is stored as JSON with the progress of the window's extraction,
@@ -35,6 +36,7 @@ export type PageState = {
    */
   readonly readAgain?: boolean | undefined;
   readonly before?: PagesBefore | undefined;
+  readonly stated?: StatedCounts | undefined;
 };
 
 /** Summary of the earlier pages of a request. */

@@ -4,7 +4,12 @@ import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Check } from '../definition/declaration.ts';
 
 /** The relation that a check reads (anything valid after FROM), with its columns as the engine names them. */
-export type CheckTarget = { readonly relation: string; readonly columns: readonly Column[] };
+export type CheckTarget = {
+  readonly relation: string;
+  readonly columns: readonly Column[];
+  /** For a `source` check: the relation of the rows that differ from the source, or why it could not be read. */
+  readonly source?: string | Error | undefined;
+};
 
 /**
  * A check compiled to SQL that runs on both DuckDB and Trino. `rows` selects the failing rows; `figure`
@@ -176,6 +181,9 @@ export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck =
         judge: (newest, now) => isFresh(newest, check.hours, now),
       };
     }
+    case 'source':
+      if (target.source instanceof Error) throw new CheckError(target.source.message);
+      return { expected: 'no row that differs from the source', rows: `SELECT * FROM ${target.source}` };
     case 'sql':
       return { expected: 'no rows', rows: check.sql.trim().replace(/;$/, '') };
   }

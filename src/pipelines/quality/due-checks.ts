@@ -1,24 +1,43 @@
 import { commit, findTable } from '../../lake/lake.ts';
 import { runLease, runLeaseTtlMs } from '../../platform/jobs/runs.ts';
 import { holderName } from '../../platform/ledger/leases.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
+import { type CompareDeps, compareWithSource, differencesTable } from '../database/compare.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { whenFree } from '../gold/gold.ts';
 import { checkCommitted, qualityNotices } from '../transform/checks.ts';
 import type { LazySession } from '../transform/session.ts';
 import { silverTable } from '../transform/silver-tables.ts';
+import { clearWorkspace } from '../transform/workspace.ts';
 import type { PipelineDeps } from '../types.ts';
 import { dueChecks, recordOutcomes } from './outcomes.ts';
 import { qualityChanges, stageQuality } from './quality-tables.ts';
 
+/** The rows that differ from the source and that the next run will not correct, or why they are unknown. */
+const differences = async (
+  deps: CompareDeps,
+  pipeline: Pipeline,
+  signal: AbortSignal,
+): Promise<string | Error> => {
+  try {
+    await compareWithSource(deps, pipeline, signal);
+    return `(SELECT * FROM ${differencesTable} WHERE _difference <> 'pending')`;
+  } catch (error) {
+    signal.throwIfAborted();
+    return new Error(messageOf(error));
+  }
+};
+
 /**
- * Runs the checks that no merge has covered: those on gold, and those added since silver last changed. Returns a
- * message for each one that failed.
+ * Runs the checks that no merge has covered: those on gold or the source, and those added since silver last changed.
+ * Returns a message for each one that failed.
  */
 export const runDueChecks = async (
   deps: PipelineDeps,
   session: LazySession,
   pipeline: Pipeline,
+  signal: AbortSignal,
 ): Promise<string[]> => {
   const checks = await dueChecks(deps.pool, pipeline);
   if (checks.length === 0 || !(await findTable(deps.lake, silverTable(pipeline.name)))) return [];
@@ -26,7 +45,12 @@ export const runDueChecks = async (
   const tools = { ...deps, session: await session() };
   const lease = { pool: deps.pool, name: runLease('checks', pipeline.name), holder: holderName('checks') };
   return whenFree({ ...lease, ttlMs: runLeaseTtlMs }, async ({ fence }) => {
-    const report = await checkCommitted(tools, pipeline, checks);
+    const source = checks.some(({ kind }) => kind === 'source')
+      ? await differences(tools, pipeline, signal)
+      : undefined;
+    const report = await checkCommitted(tools, pipeline, checks, source);
+    if (source) await clearWorkspace(tools.session);
+
     const staged = await stageQuality(
       tools,
       { runId: newId('run', deps.clock()), pipeline: pipeline.name },
@@ -34,6 +58,11 @@ export const runDueChecks = async (
     );
 
     await commit(deps, { fence }, qualityChanges(staged), (tx) => recordOutcomes(tx, pipeline, [report]));
-    return qualityNotices(report);
+
+    const differs = report.results.some(({ kind, outcome }) => kind === 'source' && outcome === 'fail');
+    return [
+      ...qualityNotices(report),
+      ...(differs ? [`for the rows: lastro pipeline compare ${pipeline.name}`] : []),
+    ];
   });
 };

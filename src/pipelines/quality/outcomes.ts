@@ -49,15 +49,32 @@ export const clearBlockingOutcomes = async (db: Db, { name, checks = [] }: Pipel
   await db.query('DELETE FROM pipeline_checks WHERE pipeline = $1 AND check_hash = ANY ($2)', [name, hashes]);
 };
 
-/** The warning checks that are new or changed, or that read gold and are older than the latest build. */
+/** Makes the comparisons with the source due, after a backfill that may have removed the differences. */
+export const forgetSourceChecks = async (db: Db, { name, checks = [] }: Pipeline): Promise<void> => {
+  const hashes = checks.filter(({ kind }) => kind === 'source').map(checkHash);
+  await db.query('DELETE FROM pipeline_checks WHERE pipeline = $1 AND check_hash = ANY ($2)', [name, hashes]);
+};
+
+/**
+ * Hours after which a comparison with the source is repeated. It is a little less than the declared period, so that
+ * a daily run which ends earlier than the day before does not skip it.
+ */
+const repeatHours = (check: Check): number | null =>
+  check.kind === 'source' ? 0.95 * (check.hours ?? 24) : null;
+
+/**
+ * The warning checks that are new or changed, that read gold and are older than the latest build, or that compare with
+ * the source and are older than their period or could not run.
+ */
 export const dueChecks = async (db: Db, pipeline: Pipeline): Promise<Check[]> => {
   const due: Check[] = [];
   for (const check of (pipeline.checks ?? []).filter(warns)) {
     const current = await db.query(
       `SELECT FROM pipeline_checks WHERE pipeline = $1 AND check_hash = $2 AND NOT EXISTS (
          SELECT FROM sql_models m, pipeline_silver s
-         WHERE m.table_name = ANY ($3) AND s.pipeline = $1 AND greatest(m.built_at, s.built_at) > checked_at)`,
-      [pipeline.name, checkHash(check), goldInputs(pipeline, check)],
+         WHERE m.table_name = ANY ($3) AND s.pipeline = $1 AND greatest(m.built_at, s.built_at) > checked_at)
+         AND ($4::float8 IS NULL OR (outcome <> 'error' AND checked_at > clock_timestamp() - $4 * interval '1 hour'))`,
+      [pipeline.name, checkHash(check), goldInputs(pipeline, check), repeatHours(check)],
     );
     if (current.rowCount === 0) due.push(check);
   }

@@ -2,7 +2,14 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { type Batch, type Column, QueryError, type SqlValue } from '../../lake/lake.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { Check } from '../definition/declaration.ts';
-import { CheckError, type CompiledCheck, checkName, compileCheck, shownPlaces } from './check-sql.ts';
+import {
+  CheckError,
+  type CheckTarget,
+  type CompiledCheck,
+  checkName,
+  compileCheck,
+  shownPlaces,
+} from './check-sql.ts';
 
 /** Runs one SELECT: `query` of a LakeEngine, or `sessionQuery` for rows that are not committed yet. */
 export type Query = (sql: string) => AsyncIterable<Batch>;
@@ -30,7 +37,7 @@ export type QualityReport = {
   readonly failing: { readonly file: string; readonly lines: number; readonly longestLine: number };
 };
 
-export type ChecksRequest = {
+export type ChecksRequest = Pick<CheckTarget, 'source'> & {
   /** The checked table's name in quality reports and stored check results, such as `silver.bcb_sgs`. */
   readonly table: string;
   /**
@@ -54,10 +61,10 @@ export type ChecksRequest = {
  */
 export const runChecks = async (
   { query, clock }: { query: Query; clock: () => Date },
-  { table, relation = table, pointer, checks, file }: ChecksRequest,
+  { table, relation = table, pointer, checks, file, source }: ChecksRequest,
 ): Promise<QualityReport> => {
   const checkedAt = clock();
-  const target = { relation, columns: await columnsOf(query, relation) };
+  const target = { relation, source, columns: await columnsOf(query, relation) };
   const checkedRows = Number(await figureOf(query, `SELECT count(*) AS figure FROM ${relation}`));
   const results: CheckResult[] = [];
   const handle = await open(file, 'w');
@@ -89,7 +96,7 @@ type Out = { readonly handle: FileHandle; lines: number; longestLine: number };
 
 type CheckRun = {
   query: Query;
-  target: { relation: string; columns: readonly Column[] };
+  target: CheckTarget;
   pointer: readonly string[];
   now: Date;
   out: Out;

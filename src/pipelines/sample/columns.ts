@@ -33,12 +33,12 @@ const fieldsOf = (
 
 const namesTime = (name: string): boolean => hasWord(name.split('_').at(-1) ?? '', 'date', 'instant');
 
-const decimalFor = (texts: readonly string[]): SilverColumn => {
+const decimalFor = (texts: readonly string[], isRate = false): SilverColumn => {
   const parts = texts.map((text) => text.replace('-', '').split('.'));
   const widest = (at: number): number =>
     parts.reduce((most, each) => Math.max(most, each[at]?.length ?? 0), 0);
   // JSON numbers omit trailing zeros, so a sample may show fewer decimal places than later records have.
-  const scale = widest(1) <= 2 ? 2 : Math.max(6, widest(1));
+  const scale = widest(1) <= 2 && !isRate ? 2 : Math.max(6, widest(1));
   const digits = widest(0) + scale;
   if (digits > 38 || texts.some((text) => /e/i.test(text))) return { type: 'string' };
   return { type: `decimal(${digits <= 16 ? 18 : 38},${scale})` };
@@ -51,7 +51,7 @@ const numberColumn = (name: string, texts: readonly string[]): SilverColumn => {
 
   // Unlike a loaded table, silver does not widen, so fees and rates need room for fractions from the start.
   if (hasWord(name, 'money', 'measure', 'rate') && !hasWord(name, 'code', 'quantity'))
-    return decimalFor(texts);
+    return decimalFor(texts, hasWord(name, 'rate'));
   if (all(/^-?\d{1,18}$/)) return { type: 'long' };
   return all(/^-?\d{1,38}$/) ? { type: 'decimal(38,0)' } : decimalFor(texts);
 };
@@ -78,15 +78,26 @@ const typeOf = (name: string, values: readonly unknown[]): SilverColumn => {
   return kind === 'string' ? textColumn(texts) : { type: 'string' };
 };
 
-/** A column for each field of the records, with a type that holds every value of the sample unchanged. */
-export const sampleColumns = (records: readonly unknown[]): SampleColumn[] => {
-  const fields = fieldsOf(records, []);
-  const wanted = fields.map(({ path }) =>
-    columnName(path)
+/**
+ * Where a word starts in `dataDeVencimento` or `valorIOFTotal`. `columnName` misses words of two letters, and stays so
+ * because existing tables have its names.
+ */
+const wordStart = /(?<=\p{L}\p{Ll})(?=\p{Lu})|(?<=\p{Lu}{2})(?=\p{Lu}\p{Ll}{2})/gu;
+
+/** Distinct names for the silver columns of these fields. */
+export const proposedNames = (fields: readonly string[]): string[] => {
+  const wanted = fields.map((field) =>
+    columnName(field.replace(wordStart, ' '))
       .replaceAll(/[^a-z0-9_]/g, '')
       .replace(/^(?![a-z])/, 'c'),
   );
-  const names = distinctNames([...reservedColumns, ...wanted]).slice(reservedColumns.length);
+  return distinctNames([...reservedColumns, ...wanted]).slice(reservedColumns.length);
+};
+
+/** A column for each field of the records, with a type that holds every value of the sample unchanged. */
+export const sampleColumns = (records: readonly unknown[]): SampleColumn[] => {
+  const fields = fieldsOf(records, []);
+  const names = proposedNames(fields.map(({ path }) => path));
   return fields.map(({ path, values }, at) => {
     const name = names[at] ?? path;
     const column = { ...typeOf(name, values), ...(name === path ? {} : { from: path }) };

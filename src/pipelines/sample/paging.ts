@@ -1,6 +1,16 @@
 /** The ways in which an API may paginate, judged from one response and the names of its request's parameters. */
 import type { Pagination } from '../definition/declaration.ts';
-import { counter, isNamed, type Member, totalNames } from '../extract/envelope.ts';
+import {
+  counter,
+  hasMoreNames,
+  isMoreFlag,
+  isNamed,
+  type Member,
+  pageCountNames,
+  recordCountNames,
+  sizeNames,
+  totalNames,
+} from '../extract/envelope.ts';
 import { nextLink } from '../extract/link-header.ts';
 import { isObject } from './columns.ts';
 import type { Sample } from './sample.ts';
@@ -12,12 +22,8 @@ export type Paging = {
 };
 
 export const pageNames =
-  /^((current)?page(number|num|no|index)?|(numero|num)?pagina(atual)?|paginacaopaginaatual)$/;
+  /^((current)?page(number|num|no|index)?|(numero|num)?pagina(atual|solicitacao)?|paginacaopaginaatual)$/;
 export const offsetNames = /^(offset|resultoffset|skip|startat|deslocamento)$/;
-export const sizeNames =
-  /^(limite?|size|top|rows|(items)?perpage|pagesize|maxresults|tamanho(da)?(pagina)?|itens|(itens|registros)?porpagina)$/;
-const pageCountNames = /^((total)?pages|pagecount|lastpage|(total|quantidade)(de)?paginas)$/;
-const hasMoreNames = /^(hasmore|hasnext(page)?|temmais|temproximapagina)$/;
 const nextNames =
   /^((odata)?next(page|records)?(url|uri|link|cursor|token)?|(end)?cursor|after|continuation(token)?|proxim[ao](pagina|cursor)?|paginaseguinte)$/;
 
@@ -27,7 +33,9 @@ const unique = (...names: (string | undefined)[]): string[] => [
 
 /** `total` and `count` may also count one page, so they are trusted only if they exceed it. */
 const totalOf = ({ envelope, rows }: Sample) =>
-  counter(envelope, totalNames, rows.length) ?? counter(envelope, /^(total|count)$/, rows.length + 1);
+  counter(envelope, totalNames, rows.length) ??
+  counter(envelope, recordCountNames, rows.length + 1) ??
+  counter(envelope, /^(total|count)$/, rows.length + 1);
 
 const hasMoreOf = ({ envelope }: Sample): Member | undefined =>
   envelope.find(({ name, value }) => isNamed(name, hasMoreNames) && typeof value === 'boolean');
@@ -106,7 +114,12 @@ const pageOf = (sample: Sample) =>
 const byPage = (sample: Sample, given: string | undefined): Paging[] => {
   const stated = pageOf(sample);
   const isPortuguese = sample.envelope.some(({ name }) => /pagina(?!t)|registros|dados/i.test(name));
-  const names = given ? [given] : unique(isPortuguese ? 'pagina' : 'page', stated?.name, 'page', 'pagina');
+  // Pix takes `paginacao.paginaAtual`, as its response nests it. Banco do Brasil answers in another name than it takes.
+  const nested = stated?.path.split('.').slice(-2).join('.');
+  const requested = stated?.name.startsWith('numeroPagina') ? 'numeroPaginaSolicitacao' : undefined;
+  const names = given
+    ? [given]
+    : unique(isPortuguese ? 'pagina' : 'page', stated?.name, 'page', 'pagina', nested, requested);
   // A request for page 1 may have skipped a page 0.
   const firsts = given || stated?.value === 0 ? [{ first: 0 }, {}] : [{}, { first: 0 }];
 
@@ -136,7 +149,10 @@ export const pagingCandidates = (sample: Sample, parameters: readonly string[]):
     : (given(offsetNames) ?? counter(sample.envelope, offsetNames)?.name);
 
   const pages = byPage(sample, given(pageNames));
-  const offsets = byOffset(sample, offset ? [offset] : ['offset', 'skip', 'start', '$offset']);
+  const offsets = byOffset(
+    sample,
+    offset ? [offset] : ['offset', 'skip', 'start', '$offset', 'resultOffset'],
+  );
   const counted = offset && !pageOf(sample) ? [...offsets, ...pages] : [...pages, ...offsets];
   return [...byLink(sample), ...byQuery(sample), ...byCursor(sample), ...counted, ...byLastKey(sample)];
 };
@@ -163,6 +179,22 @@ export const likelyPaging = (sample: Sample): Paging | undefined => {
     : paging;
 };
 
+/** The parameters that request the middle and the last page, if the list is counted and has more than two. */
+export const laterPages = (sample: Sample, { query, pagination }: Paging): Record<string, string>[] => {
+  if (pagination.kind !== 'page' && pagination.kind !== 'offset') return [];
+  const total = totalOf(sample)?.value;
+  const pages = total
+    ? Math.ceil(total / pagination.size)
+    : (counter(sample.envelope, pageCountNames)?.value ?? 0);
+
+  return [...new Set([Math.floor(pages / 2), pages - 1])]
+    .filter((index) => index > 1)
+    .map((index) => {
+      const position = pagination.kind === 'page' ? index + (pagination.first ?? 1) : index * pagination.size;
+      return Object.fromEntries(Object.keys(query).map((name) => [name, String(position)]));
+    });
+};
+
 /** Sets the page size of a pagination that has one. */
 export const withSize = ({ query, pagination }: Paging, size: number): Paging => ({
   query,
@@ -181,6 +213,7 @@ export const signOfMore = (sample: Sample): string | undefined => {
 
   const isNextLink = (link: unknown): boolean => isObject(link) && link['rel'] === 'next';
   const field =
+    envelope.find(isMoreFlag) ??
     counter(envelope, pageCountNames, 2) ??
     nextFields(sample).find(({ value }) => value) ??
     envelope.find(({ value }) => Array.isArray(value) && value.some(isNextLink));

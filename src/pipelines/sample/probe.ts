@@ -2,12 +2,12 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { HttpSource } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
-import { counter, isNamed } from '../extract/envelope.ts';
+import { counter, isNamed, sizeNames } from '../extract/envelope.ts';
 import type { HttpResponse, Transport } from '../extract/http.ts';
 import { type Capture, openPageReader, type PageRead } from '../extract/page-reader.ts';
 import { firstPage, type PageState } from '../extract/pagination.ts';
 import { valueAt } from '../extract/response.ts';
-import { type Paging, pagingCandidates, signOfMore, sizeNames, withSize } from './paging.ts';
+import { laterPages, type Paging, pagingCandidates, signOfMore, withSize } from './paging.ts';
 import { parametersOf, type SampleRequest, withQuery } from './request.ts';
 import { exactRows, parseSample, type Sample } from './sample.ts';
 
@@ -58,7 +58,16 @@ const openRead = (
   };
 };
 
-type Found = { readonly paging: Paging; readonly rows: readonly unknown[] };
+type Found = {
+  readonly paging: Paging;
+  readonly rows: readonly unknown[];
+  /** The position of the third page, if there may be one. */
+  readonly after?: PageState | undefined;
+};
+
+const distinctRows = (rows: readonly unknown[]): unknown[] => [
+  ...new Map(rows.map((row) => [JSON.stringify(row), row])).values(),
+];
 
 /** Returns the records of the first two pages, if this pagination covers the sample and leads to other records. */
 const tryPaging = async (
@@ -91,7 +100,7 @@ const tryPaging = async (
   const covered = new Set((wasGiven ? rows : one).map(identity));
   if (!covered.has(identity(sample.rows[0]))) return undefined;
 
-  return { paging, rows: [...new Map(rows.map((row) => [JSON.stringify(row), row])).values()] };
+  return { paging, rows: distinctRows(rows), after: second.after };
 };
 
 const findPaging = async (read: Read, path: string, sample: Sample): Promise<Found | undefined> => {
@@ -104,6 +113,37 @@ const findPaging = async (read: Read, path: string, sample: Sample): Promise<Fou
     if (found) return found;
   }
   return undefined;
+};
+
+/** Pages to sample after the second, from a list whose end cannot be requested directly. */
+const furtherPages = 8;
+
+/**
+ * Adds older records to the sample, because the newest often lack values that come later, such as a date of payment.
+ * The proposal does not depend on them, so a failure only ends the sampling.
+ */
+const sampleFurther = async (read: Read, path: string, sample: Sample, found: Found): Promise<unknown[]> => {
+  const { records } = sample;
+  const { query, pagination } = found.paging;
+  const rows = [...found.rows];
+  const add = ({ capture }: PageRead): void => {
+    if (capture.records) rows.push(...exactRows(capture.body, records).slice(-capture.records));
+  };
+
+  try {
+    const jumps = laterPages(sample, found.paging);
+    for (const jump of jumps) add(await read({ path: withQuery(path, jump), records }));
+
+    let state = jumps.length > 0 ? undefined : found.after;
+    for (let pages = 0; state && pages < furtherPages; pages++) {
+      const page = await read({ path: withQuery(path, query), records, pagination }, state);
+      add(page);
+      state = page.after;
+    }
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+  }
+  return distinctRows(rows);
 };
 
 /** A list that fits one page today may not tomorrow, so its pagination is tried with smaller pages. */
@@ -151,10 +191,11 @@ export const probeApi = async (
 
   const more = signOfMore(sample);
   const maySplit = more === undefined && rows.length > 1;
-  const found =
-    (await findPaging(read, path, sample)) ??
-    (maySplit ? await findWithSmallerPages(read, path, sample) : undefined);
-  if (found || more === undefined) return { records, rows, paging: undefined, ...found };
+  const found = await findPaging(read, path, sample);
+  if (found) return { records, paging: found.paging, rows: await sampleFurther(read, path, sample, found) };
+
+  const split = maySplit ? await findWithSmallerPages(read, path, sample) : undefined;
+  if (more === undefined) return { records, rows: split?.rows ?? rows, paging: split?.paging };
 
   throw new ExpectedError(
     `--from: ${address} returned ${rows.length} records and ${more}, but no usual parameter led to a second page; nothing was written. ` +

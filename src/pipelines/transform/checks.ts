@@ -82,8 +82,9 @@ export const checkCommitted = async (
   deps: CheckDeps,
   pipeline: Pipeline,
   checks: readonly Check[],
+  source?: ChecksRequest['source'],
 ): Promise<QualityReport> => {
-  const request = silverRequest(deps, pipeline, checks);
+  const request = { ...silverRequest(deps, pipeline, checks), source };
   using silver = await scan(deps, await loadTable(deps.lake, request.table));
 
   return await withTables(deps, { ...pipeline, checks }, { rows: async () => silver.relation }, () =>
@@ -101,7 +102,7 @@ export const checkSilver = async (
   merged: MergedSilver,
 ): Promise<QualityReport | undefined> => {
   const checks = (pipeline.checks ?? []).filter(
-    (check) => !quarantines(check) && goldInputs(pipeline, check).length === 0,
+    (check) => !quarantines(check) && check.kind !== 'source' && goldInputs(pipeline, check).length === 0,
   );
   if (checks.length === 0 || !merged.changed) return undefined;
   const table = silverTable(pipeline.name);

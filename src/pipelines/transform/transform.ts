@@ -12,7 +12,14 @@ import { silverHash } from '../definition/code-hash.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { readsFullLists, requestsOf, returnsChanges } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
-import { abandonSets, allSets, type CaptureSet, capturesOf, waitingSets } from '../extract/capture-sets.ts';
+import {
+  abandonSets,
+  allSets,
+  type CaptureSet,
+  capturesOf,
+  waitingSets,
+  whyIncomplete,
+} from '../extract/capture-sets.ts';
 import { type GoldNode, goldGraph } from '../gold/gold-graph.ts';
 import { recordOutcomes } from '../quality/outcomes.ts';
 import { qualityChanges, type StagedQuality, stageQuality } from '../quality/quality-tables.ts';
@@ -64,7 +71,7 @@ export const mergeSilver = async (
   const waiting = await waitingSets(deps.pool, pipeline.name);
   let suspects = waiting;
   try {
-    for (const set of waiting) {
+    for (const set of waiting.filter(({ progress }) => !progress.removes)) {
       suspects = [set];
       await requireExpected(deps, pipeline, suspects);
       await requireSlices(deps, pipeline, suspects);
@@ -237,7 +244,8 @@ export const withProposal = async <T>(
     await using merged = await asPipelineError(pipeline, () => mergeLines(deps, pipeline, lines, scope));
     const budget = await budgetNotices(deps, pipeline, merged);
     const ofTables = await checkSilver(deps, pipeline, merged);
-    const { partial, notice } = scope.sets.at(-1)?.progress ?? {};
+    const latest = scope.sets.at(-1);
+    const [partial, notice] = [latest && whyIncomplete(latest), latest?.progress.notice];
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
     return await work({
       merged,
@@ -333,11 +341,11 @@ const saysNothingNew = async (
   state: SilverState | undefined,
 ): Promise<boolean> => {
   if (waiting.length === 0) return true;
-  if (!state || waiting.some(({ progress }) => progress.partial)) return false;
+  if (!state || waiting.some(whyIncomplete)) return false;
   const found = await pool.query(
     `SELECT 1 FROM pipeline_captures c WHERE c.set_id = ANY ($1) AND c.refused IS NULL AND NOT EXISTS (
        SELECT 1 FROM pipeline_captures p JOIN pipeline_sets s USING (set_id)
-       WHERE s.state = 'merged' AND s.progress ->> 'partial' IS NULL AND p.pipeline = c.pipeline AND p.request_hash = c.request_hash AND p.body_hash = c.body_hash
+       WHERE s.state = 'merged' AND NOT s.progress ?| '{partial,shortfall}' AND p.pipeline = c.pipeline AND p.request_hash = c.request_hash AND p.body_hash = c.body_hash
          AND p.refused IS NULL AND ($2::timestamptz IS NULL OR p.fetched_at >= $2))
      LIMIT 1`,
     [waiting.map(({ setId }) => setId), state.changedTo],

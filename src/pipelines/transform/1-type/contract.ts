@@ -126,6 +126,8 @@ export class Contract {
   readonly #deletesSlot: number;
   readonly #checkSchema: ReturnType<typeof openSchemaCheck> | undefined;
   readonly #columnOf: ReturnType<typeof openNames>;
+  /** The source's optional fields, unless silver already has a column for them. */
+  readonly #leftOut: ReadonlySet<string>;
   readonly #readOther: Column['read'];
   readonly #extras = new Map<string, { readonly at: number; readonly field?: string | undefined }>();
   #tooMany = 0;
@@ -137,7 +139,9 @@ export class Contract {
    * them; see `openNames`.
    */
   constructor(pipeline: Pipeline, known: ReadonlyMap<string, string>, report: (fault: Fault) => void) {
-    const { silver } = pipeline;
+    const { silver, source } = pipeline;
+    const optional = (source.kind === 'custom' && source.optionalFields) || [];
+    this.#leftOut = new Set(optional.filter((field) => !known.has(field)));
     const paths = fieldPaths(pipeline);
     this.#pipeline = pipeline;
     this.#report = report;
@@ -260,6 +264,7 @@ export class Contract {
     const mode = this.#modes.columns;
     let left = 0;
     for (const { path, text, kind } of others) {
+      if (this.#leftOut.has(path)) continue;
       if (text !== null && this.#isUnreadable(path, text, kind)) continue;
       if (mode !== 'evolve') {
         this.#breach(path, 'campo_novo', kind === 'string' ? JSON.stringify(text) : String(text), mode);

@@ -18,7 +18,7 @@ import type { Pipeline } from '../../definition/declaration.ts';
 import type { IndexedCapture } from '../../extract/capture-sets.ts';
 import { textOf } from '../../extract/records.ts';
 import type { ReadDeps } from '../../table-files.ts';
-import { bodiesOf } from '../bodies.ts';
+import { type Body, bodiesOf } from '../bodies.ts';
 import { rowHashSql } from '../row-hash.ts';
 import { type ResultColumn, trackColumns } from '../silver-tables.ts';
 import { Contract, type Fault, type ReadingSummary } from './contract.ts';
@@ -60,6 +60,8 @@ export type BatchTarget = {
   /** The table that the rows are meant for, if it exists. */
   readonly table: Pick<Table, 'metadata'> | null;
   readonly folder: string;
+  /** Reads the bodies of responses that are not in bronze. */
+  readonly bodies?: ((captures: readonly IndexedCapture[]) => AsyncIterable<Body>) | undefined;
 };
 
 /**
@@ -154,7 +156,7 @@ export const typeBatch = async (
   deps: ReadDeps,
   pipeline: Pipeline,
   batch: Batch,
-  { known, table, folder }: BatchTarget,
+  { known, table, folder, bodies }: BatchTarget,
 ): Promise<TypedBatch> => {
   const { connection } = deps.session;
   const { silver } = pipeline;
@@ -165,7 +167,7 @@ export const typeBatch = async (
   const contract = new Contract(pipeline, known, faultFile.add);
   const readRecords = openRecordReader(pipeline, contract);
   const indexes = new Map(captures.map(({ captureId }, at) => [captureId, at]));
-  for await (const body of bodiesOf(deps, pipeline, captures)) {
+  for await (const body of bodies?.(captures) ?? bodiesOf(deps, pipeline, captures)) {
     const response = indexes.get(body.captureId) ?? 0;
     contract.beginResponse(body);
     readRecords(textOf(body.body), first + response, (position, outcome) => {

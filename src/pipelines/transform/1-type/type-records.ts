@@ -44,7 +44,7 @@ export const typeRecords = async (
   deps: TypingDeps,
   pipeline: Pipeline,
   captures: readonly IndexedCapture[],
-  { known, table, prefix = '' }: Omit<BatchTarget, 'folder'> & { readonly prefix?: string },
+  { known, table, bodies, prefix = '' }: Omit<BatchTarget, 'folder'> & { readonly prefix?: string },
 ): Promise<Typed> => {
   const { session, assistance, run } = deps;
   const copies = equalCaptures(pipeline, captures);
@@ -57,7 +57,7 @@ export const typeRecords = async (
     },
   );
   const names = new Map(known);
-  const target = { known: names, table, folder: await workFolder(session) };
+  const target = { known: names, table, bodies, folder: await workFolder(session) };
   const shared =
     assistance && run && planned.length > 1
       ? await typeShared({ ...deps, assistance, run }, pipeline, planned, target)

@@ -1,6 +1,6 @@
 import { allRows, type DuckSession, quoteName } from '../../../platform/duckdb/session.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
-import type { CaptureSet } from '../../extract/capture-sets.ts';
+import { type CaptureSet, whyIncomplete } from '../../extract/capture-sets.ts';
 import { count, dropLines, fill, list, type Relation, rejectedSql, type Tables, view } from '../workspace.ts';
 import { newestOf } from './order/rules.ts';
 
@@ -42,7 +42,7 @@ export const findAbsences = async (
   );
   const excluded = new Set(unreadable.map(({ id }) => String(id)));
   const instants = sets
-    .filter(({ setId, progress }) => !excluded.has(setId) && !progress.partial)
+    .filter((set) => !excluded.has(set.setId) && !whyIncomplete(set))
     .map(({ setId, completedAt, openedAt }) => ({ mark: setId, at: completedAt ?? openedAt }));
   return {
     absences: { instants, present },

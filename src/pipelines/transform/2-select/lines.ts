@@ -11,6 +11,7 @@ import { rowHashSql } from '../row-hash.ts';
 import { type ResultColumn, silverTable, trackColumns } from '../silver-tables.ts';
 import { fill, list, quarantineLines, type Relation, type Tables, view } from '../workspace.ts';
 import { stageEmptied } from './absences.ts';
+import { readRemovals } from './removals.ts';
 
 export type SilverDeps = TypingDeps & { readonly signal?: AbortSignal | undefined };
 
@@ -18,7 +19,7 @@ export type SilverDeps = TypingDeps & { readonly signal?: AbortSignal | undefine
 export type Lines = Typed &
   Tables<'selected' | 'lines' | 'dropped'> & {
     readonly emptied?: Relation<'emptied'>;
-    /** The captures that have records. */
+    /** The captures that have records, or keys to remove. */
     readonly responses: readonly IndexedCapture[];
     /** The number of records read. */
     readonly count: number;
@@ -62,7 +63,9 @@ export const readLines = async (
     .map((column) => ({ name: column.name, type: column.type as PrimitiveType, doc: column.doc }));
   const nulls = absent.map(({ name, type }) => `, NULL::${duckType(type)} AS ${quoteName(name)}`);
   const dropped = await fill(session, 'dropped', 'SELECT 0::BIGINT AS _line LIMIT 0');
-  const selected = await view(session, 'selected', `SELECT *${nulls.join('')} FROM (${select})`);
+  const removals = await readRemovals(deps, pipeline, sets, given);
+  const withRemovals = removals ? `(${select}) UNION ALL BY NAME (${removals.select})` : select;
+  const selected = await view(session, 'selected', `SELECT *${nulls.join('')} FROM (${withRemovals})`);
   const lines = await view(session, 'lines', `SELECT * FROM ${selected} ANTI JOIN ${dropped} USING (_line)`);
   const count = captures.reduce((sum, { records }) => sum + records, 0);
   const { key, sql } = pipeline.silver;
@@ -78,7 +81,7 @@ export const readLines = async (
     ...typed,
     notices: [...typed.notices, ...undeclared],
     count,
-    responses: captures,
+    responses: [...captures, ...(removals?.captures ?? [])],
     selected,
     lines,
     dropped,

@@ -65,7 +65,8 @@ export const commitSilver = (
     }
     await writeSilverState(tx, name, seen);
     await mergeSets(tx, waiting, run.runId);
-    for (const set of waiting) await closeWindow(tx, name, run, set, { ...report, inputHash });
+    for (const set of waiting.filter(({ progress }) => !progress.removes))
+      await closeWindow(tx, name, run, set, { ...report, inputHash });
     const snapshots: RunSnapshots | undefined = merge && {
       tables: await snapshotsOf(deps, tx, name),
       seenTo: seen.seenTo?.toISOString() ?? null,

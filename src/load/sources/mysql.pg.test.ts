@@ -1,0 +1,81 @@
+// @module-tag slow
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
+import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/mariadb.ts';
+import {
+  expectedRows,
+  expectedValues,
+  valuesAsText,
+  valuesTableSql,
+} from '../../../test/services/mysql-values.ts';
+
+const missing = mariadbMissing();
+let t: Loading;
+let mysql: MariaDb;
+
+beforeAll(async () => {
+  if (missing) return;
+  [t, mysql] = await Promise.all([startLoading(), startMariaDb(['--max-allowed-packet=1M'])]);
+  await mysql.run('SET GLOBAL sql_select_limit = 1');
+}, 120_000);
+beforeEach(({ skip }) => skip(missing !== undefined, missing));
+afterAll(() => Promise.all([t?.close(), mysql?.close()]));
+
+it('loads a MySQL table with its exact values and types', async () => {
+  await mysql.run(valuesTableSql);
+  const summary = await t.load(mysql.url, 'loja.valores', '--source-table', 'valores');
+
+  expect(typesOf(summary)).toEqual(Object.entries(expectedValues).map(([name, [type]]) => `${name} ${type}`));
+  expect(await t.rows(`SELECT ${valuesAsText} FROM loja.valores ORDER BY id`)).toEqual(expectedRows);
+  expect(JSON.stringify(summary)).toContain('0000-00-00 is null, in 1 of the rows');
+  expect(JSON.stringify(summary)).not.toContain('secreta');
+});
+
+it('streams a query, keeps bytes, and quarantines a date that does not exist', async () => {
+  await mysql.run(
+    `CREATE TABLE muitos (id int PRIMARY KEY, chave varbinary(4), dia date);
+     INSERT INTO muitos SELECT seq, IF(seq = 1, '', x'00ff'), IF(seq = 7, '2024-00-15', '2024-01-15') FROM seq_1_to_30000`,
+  );
+  const summary = await t.load(mysql.url, 'loja.muitos', '--query', 'SELECT * FROM muitos WHERE id <> 2;');
+
+  expect(summary).toMatchObject({ rows: 29_998, quarantined: 1 });
+  expect(await t.rows('SELECT hex(chave), count(*)::INT FROM loja.muitos GROUP BY 1 ORDER BY 1')).toEqual([
+    ['', 1],
+    ['00FF', 29_997],
+  ]);
+});
+
+it('fails instead of losing a value that the server cannot send', async () => {
+  await mysql.run("CREATE TABLE grande (anexo longblob); INSERT INTO grande VALUES (repeat('x', 700000))");
+  await expect(t.load(mysql.url, 'loja.grande', '--source-table', 'grande')).rejects.toThrow(
+    'max_allowed_packet',
+  );
+});
+
+it('loads nothing if the connection is lost among the rows', async () => {
+  const loading = t.load(
+    mysql.url,
+    'loja.cortada',
+    '--query',
+    'SELECT seq, IF(seq = 50000, sleep(30), 0) AS s FROM seq_1_to_60000',
+  );
+  const failure = expect(loading).rejects.toThrow('cannot read mysql://');
+
+  const sleeping = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'";
+  await expect.poll(() => mysql.run(sleeping), { timeout: 20_000 }).toHaveLength(1);
+  await mysql.run(`KILL ${(await mysql.run(sleeping))[0]?.id}`);
+  await failure;
+});
+
+it.each([
+  [
+    'a missing table',
+    (url: string) => url,
+    /cannot read mysql:\/\/127.0.0.1:\d+\/loja nada: Table 'loja.nada' doesn't exist/,
+  ],
+  ['a wrong password', (url: string) => url.replace('secreta', 'errada'), /^(?!.*errada).*Access denied/],
+  ['a server without TLS', (url: string) => `${url}?ssl-mode=required`, /does not support secure conn/],
+  ['a misspelled parameter', (url: string) => `${url}?sslmode=verify-full`, /unknown parameter sslmode/],
+])('explains %s', async (_, address, message) => {
+  await expect(t.load(address(mysql.url), 'loja.nada', '--source-table', 'nada')).rejects.toThrow(message);
+});

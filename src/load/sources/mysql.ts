@@ -1,0 +1,49 @@
+import { type Scratch, spool } from '../../files/files.ts';
+import { type MysqlColumn, mysqlColumn, mysqlName, mysqlTable } from '../../platform/mysql/columns.ts';
+import { describeMysqlTable } from '../../platform/mysql/describe.ts';
+import { connectMysql } from '../../platform/mysql/connection.ts';
+import { type DatabaseFile, type DatabaseSource, databaseName } from './database.ts';
+
+const cellSql = ({ name, type, exactSql }: MysqlColumn): string => {
+  const quoted = (text: string): string => `CONCAT('"', ${text}, '"')`;
+  let cell = exactSql;
+  if (type === 'binary') cell = quoted(`HEX(${exactSql})`);
+  if (type === 'string') cell = quoted(`REPLACE(CONVERT(${exactSql} USING utf8mb4), '"', '""')`);
+
+  // IFNULL would also hide the null that stands for a value above max_allowed_packet.
+  return `IF(${mysqlName(name)} IS NULL, '', ${cell})`;
+};
+
+/**
+ * Copies a table or a query's result with one statement, so from one snapshot. The server formats each row as a line
+ * of CSV, because decoding every value in the driver takes several times as long.
+ */
+export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): Promise<DatabaseFile> => {
+  using session = await connectMysql(source.url, { env: process.env, signal: scratch.signal });
+  const rows = 'table' in source ? mysqlTable(source.table) : `(${source.query.replace(/[;\s]+$/, '')}\n) q`;
+  const columns = (await session.query(`SELECT * FROM ${rows} LIMIT 0`)).fields.map(mysqlColumn);
+  const lines = `SELECT CONCAT(${columns.map((column) => `',', ${cellSql(column)}`).join(', ')}) FROM ${rows}`;
+
+  let mayHaveZeroDates = false;
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    let number = 0;
+    for await (const batch of session.stream(lines)) {
+      let text = '';
+      for (const line of batch) {
+        number++;
+        if (line === null) throw new Error(`row ${number} is larger than the server's max_allowed_packet`);
+        text += `${number}${line}\n`;
+      }
+      mayHaveZeroDates ||= text.includes(',0000-00-00');
+      yield Buffer.from(text);
+    }
+  }
+
+  const file = await spool(scratch, databaseName(source), chunks());
+  const described = 'table' in source ? await describeMysqlTable(session, source.table) : undefined;
+  const comments = {
+    table: described?.comment ?? null,
+    fields: columns.map(({ name }) => described?.columns.find((column) => column.name === name)?.comment ?? null),
+  };
+  return { ...file, fields: columns.map(({ name, type }) => ({ title: name, type })), comments, mayHaveZeroDates };
+};

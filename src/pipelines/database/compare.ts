@@ -1,0 +1,224 @@
+/**
+ * Compares a silver table with its database table. The source keeps changing meanwhile, so a row that differs is
+ * `pending` if the next run will read it, or if a run has changed it since the comparison began.
+ */
+import { currentSchema, findTable, loadTable, scan } from '../../lake/lake.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import {
+  allRows,
+  type DuckSession,
+  quoteName,
+  quoteText,
+  type RowObject,
+} from '../../platform/duckdb/session.ts';
+import { runLease, runLeaseTtlMs } from '../../platform/jobs/runs.ts';
+import { holderName } from '../../platform/ledger/leases.ts';
+import { messageOf } from '../../shared/errors.ts';
+import type { CustomSource, Pipeline, SourcePage } from '../definition/declaration.ts';
+import { type IndexedCapture, latestWatermarked } from '../extract/capture-sets.ts';
+import { whenFree } from '../gold/gold.ts';
+import { isModelChanged, pipelineKind, readSilverState } from '../runs.ts';
+import { fieldDoc } from '../transform/1-type/new-columns.ts';
+import { historyTable, type ResultColumn, silverTable } from '../transform/silver-tables.ts';
+import { count, countEach, fill, list } from '../transform/workspace.ts';
+import type { PipelineDeps } from '../types.ts';
+import { type SourceRows, savePages, typePages } from './source-rows.ts';
+
+export type CompareDeps = PipelineDeps & { readonly session: DuckSession };
+
+/**
+ * - `missing`: only the source has the row.
+ * - `extra`: only silver has it.
+ * - `changed`: a value differs.
+ * - `rejected`: the source's row does not fit the definition.
+ * - `pending`: it differs, but has changed since the last run.
+ */
+export const differenceKinds = ['missing', 'extra', 'changed', 'rejected', 'pending'] as const;
+export type DifferenceKind = (typeof differenceKinds)[number];
+
+type Sides<Value> = { readonly source: Value; readonly silver: Value };
+
+export type Comparison = {
+  readonly pipeline: string;
+  readonly isEqual: boolean;
+  readonly rows: Sides<number>;
+  /** Of the integer and decimal columns outside the key. */
+  readonly sums: readonly (Sides<string | null> & { readonly column: string })[];
+  /** The number of rows of each kind, and their first few keys. */
+  readonly differences: Readonly<Record<DifferenceKind, { count: number; keys: RowObject[] }>>;
+  /** The columns in which `changed` rows differ. */
+  readonly changedColumns: readonly string[];
+};
+
+/** The session table that a comparison leaves: the key columns, `_difference` and `_columns`. */
+export const differencesTable = 'source_differences';
+
+const shownKeys = 10;
+
+/** The fields of a replication record that are not part of its row. */
+const logFields = ['_op', '_lsn', '_seq', '_xid', '_commit', '_looked_up', '_unavailable'];
+
+/** The columns that hold values of the source's rows, rather than of the request or the log. */
+const valueColumns = ({ silver }: Pipeline, columns: readonly ResultColumn[]): ResultColumn[] =>
+  columns.filter(({ name, doc }) => {
+    const { from = name } = silver.columns[name] ?? {};
+    const isOfLog = logFields.some((field) => from === field || doc === fieldDoc(field));
+    return typeof from === 'string' && !isOfLog && !silver.key.includes(name);
+  });
+
+/** Reads what the next run would. */
+const pendingPages = async (
+  deps: CompareDeps,
+  name: string,
+  source: CustomSource,
+  signal: AbortSignal,
+): Promise<IndexedCapture[]> => {
+  const watermark = source.changesOnly ? (await latestWatermarked(deps.pool, name))?.watermark : undefined;
+  if (!watermark) return [];
+  const request = { from: deps.clock(), to: deps.clock(), slice: {}, watermark, env: deps.env, signal };
+  return savePages(deps, 'pending', (next) => fromSource(name, source.read({ ...request, next })));
+};
+
+const fromSource = (pipeline: string, page: Promise<SourcePage>): Promise<SourcePage> =>
+  page.catch((cause: unknown) => {
+    const reason = messageOf(cause instanceof AggregateError ? cause.errors[0] : cause);
+    throw new ExpectedError(`${pipeline}: cannot read the source: ${reason}`, 1, { cause });
+  });
+
+const sumsOf = async (
+  { connection }: DuckSession,
+  columns: readonly ResultColumn[],
+  relations: Sides<string>,
+): Promise<Comparison['sums']> => {
+  const sums: Comparison['sums'][number][] = [];
+  for (const { name } of columns.filter(({ type }) => /^(int|long|decimal)/.test(type))) {
+    const sum = (relation: string): string => `(SELECT sum(${quoteName(name)})::VARCHAR FROM ${relation})`;
+    const rows = await allRows(
+      connection,
+      `SELECT ${sum(relations.source)} AS source, ${sum(relations.silver)} AS silver`,
+    ).catch((error: unknown) => {
+      // A sum of more than 38 digits is left out. The rows are still compared.
+      if (/overflow/i.test(messageOf(error))) return [];
+      throw error;
+    });
+    for (const row of rows) sums.push({ column: name, ...(row as Sides<string | null>) });
+  }
+  return sums;
+};
+
+const differencesSql = (
+  { silver: { key, columns: declared } }: Pipeline,
+  source: SourceRows,
+  { silver, pending, columns }: { silver: string; pending: string; columns: readonly ResultColumn[] },
+): string => {
+  const keys = list(key);
+  const changes = columns.map(
+    ({ name }) =>
+      `CASE WHEN s.${quoteName(name)} IS DISTINCT FROM t.${quoteName(name)} THEN ${quoteText(name)} END`,
+  );
+  // If `silver.sql` computes the key, a rejected record has none.
+  const rejectedKey = key.map((name) => `${name in declared ? '' : 'NULL AS '}${quoteName(name)}`);
+  const rejected = `(SELECT ${rejectedKey.join(', ')} FROM ${source.typed} WHERE _outcome = 'rejected')`;
+
+  return `SELECT ${keys}, CASE WHEN p._has THEN 'pending' ELSE _difference END AS _difference, _columns FROM (
+      SELECT ${keys}, CASE WHEN t._has IS NULL THEN 'missing' WHEN s._has IS NULL THEN 'extra' ELSE 'changed' END AS _difference,
+        CASE WHEN s._has AND t._has THEN concat_ws(', ', ${['NULL', ...changes].join(', ')}) END AS _columns
+      FROM (SELECT *, true AS _has FROM ${source.rows}) s FULL JOIN (SELECT *, true AS _has FROM ${silver}) t USING (${keys})
+    ) d ANTI JOIN ${rejected} r USING (${keys}) LEFT JOIN (SELECT DISTINCT ${keys}, true AS _has FROM (${pending})) p USING (${keys})
+    WHERE _columns IS DISTINCT FROM ''
+    UNION ALL SELECT *, 'rejected', NULL FROM ${rejected}`;
+};
+
+const summarise = async (
+  session: DuckSession,
+  { silver: { key } }: Pipeline,
+): Promise<Pick<Comparison, 'isEqual' | 'differences' | 'changedColumns'>> => {
+  const isKind = (kind: string): string => `_difference = '${kind}'`;
+  const counts = await countEach(
+    session,
+    differencesTable,
+    Object.fromEntries(differenceKinds.map((kind) => [kind, isKind(kind)])),
+  );
+
+  const differences = {} as Record<DifferenceKind, { count: number; keys: RowObject[] }>;
+  for (const kind of differenceKinds) {
+    const firstKeys = `SELECT ${list(key)} FROM ${differencesTable} WHERE ${isKind(kind)} ORDER BY ALL LIMIT ${shownKeys}`;
+    differences[kind] = { count: counts[kind] ?? 0, keys: await allRows(session.connection, firstKeys) };
+  }
+
+  const changed = await allRows(
+    session.connection,
+    `SELECT DISTINCT unnest(string_split(_columns, ', ')) AS name FROM ${differencesTable} WHERE ${isKind('changed')} ORDER BY 1`,
+  );
+  return {
+    isEqual: Object.values(counts).every((rows) => rows === 0),
+    differences,
+    changedColumns: changed.map(({ name }) => String(name)),
+  };
+};
+
+/**
+ * Reads the whole source table, converts it as a run would, and compares it with silver row by row. It changes nothing.
+ * @throws ExpectedError if the source is no database table or cannot be read, or silver is not built from this definition
+ */
+export const compareWithSource = async (
+  deps: CompareDeps,
+  pipeline: Pipeline,
+  signal: AbortSignal,
+): Promise<Comparison> => {
+  const { session, pool, lake, env } = deps;
+  const { name, source } = pipeline;
+  const readTable = source.kind === 'custom' && source.readTable;
+  if (!readTable)
+    throw new ExpectedError(
+      `${name} does not read a database table; to find the rows that an API has lost, use backfill`,
+    );
+  const state = await readSilverState(pool, name);
+  if (!state || (await isModelChanged(pool, pipeline)) || !(await findTable(lake, silverTable(name))))
+    throw new ExpectedError(
+      `${silverTable(name)} is not built from this definition yet; run: lastro pipeline run ${name}`,
+      1,
+    );
+
+  const pages = await savePages(deps, 'source', (next) => fromSource(name, readTable({ next, env, signal })));
+
+  // Runs are held off only while silver and the changes after its watermark are taken.
+  const lease = {
+    pool,
+    name: runLease(pipelineKind, name),
+    holder: holderName('compare'),
+    ttlMs: runLeaseTtlMs,
+    signal,
+  };
+  const { table, history, changes } = await whenFree(lease, async () => ({
+    table: await loadTable(lake, silverTable(name)),
+    history: await loadTable(lake, historyTable(name)),
+    changes: await pendingPages(deps, name, source, signal),
+  }));
+  using current = await scan(deps, table);
+  using past = await scan(deps, history);
+
+  const keys = list(pipeline.silver.key);
+  const began = `TIMESTAMPTZ '${(state.seenTo ?? new Date(0)).toISOString()}'`;
+  const pending = `SELECT ${keys} FROM ${(await typePages(deps, pipeline, 'pending', changes)).rows}
+    UNION ALL SELECT ${keys} FROM ${current.relation} WHERE valido_desde > ${began}
+    UNION ALL SELECT ${keys} FROM ${past.relation} WHERE valido_ate > ${began}`;
+
+  const sourceRows = await typePages(deps, pipeline, 'source', pages);
+  const columns = valueColumns(pipeline, sourceRows.columns);
+  const stored = new Set(currentSchema(table.metadata).fields.map((field) => field.name));
+  const newColumns = columns
+    .filter((column) => !stored.has(column.name))
+    .map((column) => `, NULL AS ${quoteName(column.name)}`);
+  const silver = `(SELECT *${newColumns.join('')} FROM ${current.relation})`;
+  await fill(session, differencesTable, differencesSql(pipeline, sourceRows, { silver, pending, columns }));
+
+  const summary = await summarise(session, pipeline);
+  const sourceCount = (await count(session, sourceRows.rows)) + summary.differences.rejected.count;
+  return {
+    pipeline: name,
+    ...summary,
+    rows: { source: sourceCount, silver: await count(session, silver) },
+    sums: await sumsOf(session, columns, { source: sourceRows.rows, silver }),
+  };
+};

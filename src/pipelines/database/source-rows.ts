@@ -1,0 +1,77 @@
+/** Reads a source without storing anything in bronze, and converts its records as a run would. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Pipeline, SourcePage } from '../definition/declaration.ts';
+import type { IndexedCapture } from '../extract/capture-sets.ts';
+import { countRecords, textOf } from '../extract/records.ts';
+import { modesOf } from '../transform/1-type/contract.ts';
+import { type Typed, typeRecords } from '../transform/1-type/type-records.ts';
+import { type SilverDeps, selectRows, storedColumns } from '../transform/2-select/lines.ts';
+import type { Body } from '../transform/bodies.ts';
+import type { ResultColumn } from '../transform/silver-tables.ts';
+import { view, workFolder } from '../transform/workspace.ts';
+
+export type SourceRows = Pick<Typed, 'typed'> & {
+  /** A relation of the rows as silver would get them, with `_deletes`. */
+  readonly rows: string;
+  readonly columns: readonly ResultColumn[];
+};
+
+/** Saves every page in the session's folder, so that only one is in memory. */
+export const savePages = async (
+  { session }: SilverDeps,
+  name: string,
+  read: (next: string | null) => Promise<SourcePage>,
+): Promise<IndexedCapture[]> => {
+  const folder = await workFolder(session);
+  const at = new Date(0);
+  const shared = { setId: name, request: 0, slice: {}, rangeFrom: at, rangeTo: at, fetchedAt: at };
+  const pages: IndexedCapture[] = [];
+
+  let next: string | null = null;
+  do {
+    const page: SourcePage = await read(next);
+    const id = `${name}_${pages.length}`;
+    const file = join(folder, `${id}.json`);
+    await writeFile(file, page.body, { mode: 0o600 });
+
+    const records = countRecords(textOf(page.body), undefined);
+    pages.push({
+      ...shared,
+      captureId: id,
+      bodyOf: id,
+      bodyHash: id,
+      file,
+      bytes: page.body.length,
+      records,
+    });
+    next = page.next;
+  } while (next !== null);
+  return pages.filter(({ records }) => records > 0);
+};
+
+async function* savedBodies(pages: readonly IndexedCapture[]): AsyncGenerator<Body> {
+  for (const page of pages) yield { ...page, body: await readFile(page.file) };
+}
+
+/** Converts saved pages to rows. A record that would stop a run is only rejected, so that it can be reported. */
+export const typePages = async (
+  deps: SilverDeps,
+  pipeline: Pipeline,
+  name: string,
+  pages: readonly IndexedCapture[],
+): Promise<SourceRows> => {
+  const { columns, types } = modesOf(pipeline);
+  const contract = {
+    columns: columns === 'freeze' ? 'evolve' : columns,
+    types: types === 'freeze' ? 'quarantine_row' : types,
+  } as const;
+  const lenient = { ...pipeline, silver: { ...pipeline.silver, contract } };
+
+  const { known, table } = await storedColumns(deps, pipeline);
+  const target = { known, table, bodies: savedBodies, prefix: `${name}_` };
+  const typed = await typeRecords({ ...deps, assistance: undefined }, lenient, pages, target);
+  const selected = await selectRows(deps.session, pipeline, typed);
+  const rows = await view(deps.session, `${name}_rows`, selected.select);
+  return { typed: typed.typed, rows, columns: selected.columns };
+};

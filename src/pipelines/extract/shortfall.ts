@@ -1,0 +1,87 @@
+/**
+ * Compares what a list's responses say about its size with what arrived, in the fields that the definition does not
+ * declare. A shortfall does not fail the run, but no deletions are derived from that list.
+ */
+import { counted } from '../../shared/wording/counted.ts';
+import type { Pagination } from '../definition/declaration.ts';
+import { isMoreFlag, isNamed, membersOf, pageCountNames, recordCountNames, sizeNames } from './envelope.ts';
+import type { ParsedResponse } from './response.ts';
+
+/** The counts that a list's pages have stated, by path. Null for one that changed between pages, and so proves nothing. */
+export type StatedCounts = Readonly<Record<string, number | null>>;
+
+const envelopeOf = ({ json, records }: ParsedResponse) =>
+  records.length === 0 || records[0] === json ? [] : membersOf(json);
+
+const wholeNumber = (value: unknown): number | undefined =>
+  typeof value !== 'object' && /^\d+$/.test(String(value)) ? Number(value) : undefined;
+
+/** Adds a page's counts to those of the earlier pages. */
+export const statedCounts = (earlier: StatedCounts | undefined, page: ParsedResponse): StatedCounts => {
+  const counts = { ...earlier };
+  for (const { path, name, value } of envelopeOf(page)) {
+    const count = wholeNumber(value);
+    if (count === undefined || !(isNamed(name, recordCountNames) || isNamed(name, pageCountNames))) continue;
+    counts[path] = path in counts && counts[path] !== count ? null : count;
+  }
+  return counts;
+};
+
+/** A plain `total` may be an amount. It counts records if it stands beside a page size that the only page has filled. */
+const plainTotal = (page: ParsedResponse): [string, number][] => {
+  const members = envelopeOf(page);
+  const isFull = members.some(
+    ({ name, value }) => isNamed(name, sizeNames) && wholeNumber(value) === page.records.length,
+  );
+  return members.flatMap(({ path, name, value }): [string, number][] =>
+    isFull && isNamed(name, /^(total|count)$/) ? [[path, wholeNumber(value) ?? 0]] : [],
+  );
+};
+
+export type ListRead = {
+  readonly stated: StatedCounts;
+  readonly records: number;
+  /** Pages that had new records. */
+  readonly pages: number;
+  readonly lastPage: ParsedResponse;
+};
+
+/** At the end of a list, returns what shows that it is incomplete and which setting to add, if anything does. */
+export const shortfallOf = (
+  pagination: Pagination | undefined,
+  { stated, records, pages, lastPage }: ListRead,
+): string | undefined => {
+  const paged = pagination?.kind === 'none' ? undefined : pagination;
+  const declaresCount =
+    paged?.total !== undefined && !isNamed(paged.total.split('.').at(-1) ?? '', pageCountNames);
+  if (declaresCount || paged?.ignoreCounts) return undefined;
+
+  const counts = Object.entries(stated).flatMap(([path, count]): [string, number][] =>
+    count === null ? [] : [[path, count]],
+  );
+  const isOfPages = ([path]: [string, number]): boolean =>
+    isNamed(path.split('.').at(-1) ?? '', pageCountNames);
+  const remedy = (setting: string): string =>
+    paged ? `check the pagination, and add ${setting} to it` : `declare the pagination, with ${setting}`;
+
+  // `kind: 'none'` is the declared way to say that a higher total is not this list's.
+  const totals = [
+    ...counts.filter((count) => !isOfPages(count)),
+    ...(pages === 1 ? plainTotal(lastPage) : []),
+  ];
+  const [totalPath, total] =
+    (pagination?.kind !== 'none' && totals.find(([, count]) => count > records)) || [];
+  if (totalPath)
+    return `${counted(records, 'record')} arrived, but "${totalPath}" is ${total}: ${remedy(`total: '${totalPath}'`)}`;
+  if (totals.some(([, count]) => count === records)) return undefined;
+
+  const [pagesPath, pageCount] = counts.filter(isOfPages).find(([, count]) => count > pages) ?? [];
+  if (pagesPath)
+    return `${counted(pages, 'page')} arrived, but "${pagesPath}" is ${pageCount}: ${remedy("kind: 'page' and {page} in the request")}`;
+
+  const flag = paged?.hasMore === undefined ? envelopeOf(lastPage).find(isMoreFlag) : undefined;
+  return (
+    flag &&
+    `"${flag.path}" is ${flag.value} on the last page: ${remedy("kind: 'page', 'offset' or 'cursor' and its parameter")}`
+  );
+};

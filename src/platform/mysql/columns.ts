@@ -1,0 +1,107 @@
+/** How the columns of MySQL and MariaDB become exact text and lake types. */
+import type { FieldPacket } from 'mysql2';
+import { type DatabaseType, decimalType } from '../columns/database-type.ts';
+
+export type MysqlColumn = {
+  readonly name: string;
+  readonly type: DatabaseType;
+  /** SQL for a value that converts to text without loss. For a `binary` column it is the bytes. */
+  readonly exactSql: string;
+};
+
+export const mysqlName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+
+/** Quotes `pedidos` or `vendas.pedidos`. The default database is that of the URL. */
+export const mysqlTable = (name: string): string => name.split('.').map(mysqlName).join('.');
+
+/** MySQL's way to say "no date" in a column that cannot be null. */
+export const zeroDate = /^0000-00-00( 00:00:00(\.0+)?)?$/;
+
+// The protocol's `enum_field_types`.
+const typeCodes = {
+  tiny: 1,
+  short: 2,
+  long: 3,
+  float: 4,
+  double: 5,
+  null: 6,
+  timestamp: 7,
+  longLong: 8,
+  int24: 9,
+  date: 10,
+  time: 11,
+  dateTime: 12,
+  year: 13,
+  bit: 16,
+  json: 245,
+  decimal: 246,
+  geometry: 255,
+} as const;
+
+const unsignedFlag = 32;
+const binaryCharacterSet = 63;
+
+const typeOf = ({
+  columnType,
+  columnLength = 0,
+  decimals,
+  characterSet,
+  flags,
+}: FieldPacket): DatabaseType => {
+  const isUnsigned = (Number(flags) & unsignedFlag) !== 0;
+  switch (columnType) {
+    // BOOLEAN is TINYINT(1), which also holds 2 to 127, so it stays a number.
+    case typeCodes.tiny:
+    case typeCodes.short:
+    case typeCodes.int24:
+    case typeCodes.year:
+      return 'int';
+    case typeCodes.long:
+      return isUnsigned ? 'long' : 'int';
+    case typeCodes.longLong:
+      return isUnsigned ? 'decimal(20,0)' : 'long';
+    case typeCodes.bit:
+      return columnLength < 64 ? 'long' : 'decimal(20,0)';
+    case typeCodes.decimal:
+      // The length includes the point and the sign.
+      return decimalType(columnLength - (decimals > 0 ? 1 : 0) - (isUnsigned ? 0 : 1), decimals);
+    case typeCodes.float:
+      return 'float';
+    case typeCodes.double:
+      return 'double';
+    case typeCodes.date:
+      return 'date';
+    case typeCodes.dateTime:
+      return 'timestamp';
+    case typeCodes.timestamp:
+      return 'timestamptz';
+    // TIME is a duration, from -838 to 838 hours.
+    case typeCodes.time:
+    case typeCodes.json:
+    case typeCodes.geometry:
+    case typeCodes.null:
+      return 'string';
+    default:
+      return characterSet === binaryCharacterSet ? 'binary' : 'string';
+  }
+};
+
+const zeroFillFlag = 64;
+
+const exactSql = ({ name, columnType, flags }: FieldPacket): string => {
+  const column = mysqlName(name);
+  // The server prints a FLOAT with only six digits.
+  if (columnType === typeCodes.float) return `${column} + 0e0`;
+  if (columnType === typeCodes.geometry) return `ST_AsText(${column})`;
+
+  // MariaDB also sets the flag on TIMESTAMP columns.
+  const isPadded = (Number(flags) & zeroFillFlag) !== 0 && columnType !== typeCodes.timestamp;
+  return isPadded || columnType === typeCodes.bit ? `${column} + 0` : column;
+};
+
+/** Describes a column of a result. */
+export const mysqlColumn = (field: FieldPacket): MysqlColumn => ({
+  name: field.name,
+  type: typeOf(field),
+  exactSql: exactSql(field),
+});

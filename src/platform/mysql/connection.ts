@@ -1,0 +1,140 @@
+/** Read-only connections to MySQL and MariaDB. The driver is imported on first use. */
+import { readFile } from 'node:fs/promises';
+import { connect as connectSocket } from 'node:net';
+import { Readable } from 'node:stream';
+import type { Connection, ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
+import { codeOf } from '../../shared/errors.ts';
+
+export type MysqlResult = { readonly rows: (string | Buffer | null)[][]; readonly fields: FieldPacket[] };
+
+export type MysqlSession = Disposable & {
+  readonly query: (sql: string) => Promise<MysqlResult>;
+  /** Streams the values of a query's only column, in batches. */
+  readonly stream: (sql: string) => AsyncIterable<(string | null)[]>;
+};
+
+const sslModes = ['DISABLED', 'PREFERRED', 'REQUIRED', 'VERIFY_CA', 'VERIFY_IDENTITY'];
+
+/** Reads `ssl-mode` and `ssl-ca`, which mean what they do for the `mysql` client. */
+const tlsOptions = async ({ searchParams, hostname }: URL): Promise<{ mode: string; ssl?: SslOptions }> => {
+  // A misspelled parameter could leave the connection unverified.
+  const unknown = [...searchParams.keys()].find((name) => name !== 'ssl-mode' && name !== 'ssl-ca');
+  if (unknown !== undefined)
+    throw new Error(`unknown parameter ${unknown} in the URL; the parameters are ssl-mode and ssl-ca`);
+
+  const authorityFile = searchParams.get('ssl-ca');
+  const usualMode = authorityFile === null ? 'PREFERRED' : 'VERIFY_CA';
+  const mode = searchParams.get('ssl-mode')?.toUpperCase() ?? usualMode;
+  if (!sslModes.includes(mode)) throw new Error(`ssl-mode: expected ${sslModes.join(', ')}, found ${mode}`);
+  if (mode === 'DISABLED') return { mode };
+  if (!mode.startsWith('VERIFY')) return { mode, ssl: { rejectUnauthorized: false } };
+
+  const ssl: SslOptions = { rejectUnauthorized: true, verifyIdentity: mode === 'VERIFY_IDENTITY' };
+  if (authorityFile !== null) ssl.ca = await readFile(authorityFile, 'utf8');
+  else if (hostname.endsWith('.rds.amazonaws.com')) ssl.ca = (await import('aws-ssl-profiles')).default.ca;
+  return { mode, ssl };
+};
+
+/** Rows in one batch of a stream. A batch of long values ends earlier. */
+const batchLimits = { rows: 2_000, characters: 1 << 20 };
+
+const streamColumn = (connection: Connection, sql: string, lost: Promise<never>): Readable => {
+  const batches = new Readable({ objectMode: true, highWaterMark: 2, read: () => connection.resume() });
+  let batch: (string | null)[] = [];
+  let characters = 0;
+
+  const add = ([value = null]: (string | null)[]): void => {
+    batch.push(value);
+    characters += value?.length ?? 0;
+    if (batch.length < batchLimits.rows && characters < batchLimits.characters) return;
+    if (!batches.push(batch)) connection.pause();
+    [batch, characters] = [[], 0];
+  };
+  const end = (): void => {
+    batches.push(batch);
+    batches.push(null);
+  };
+
+  lost.catch((error: Error) => batches.destroy(error));
+  connection
+    .query(sql)
+    .on('result', (row) => add(row as unknown as (string | null)[]))
+    .on('error', (error) => batches.destroy(error))
+    .on('end', end);
+  return batches;
+};
+
+const openSession = async (
+  options: ConnectionOptions & { host: string; port: number },
+  signal: AbortSignal | undefined,
+): Promise<MysqlSession> => {
+  const { default: mysql } = await import('mysql2');
+  // The driver can only close gracefully, which would first read the rest of a large result.
+  const { host, port } = options;
+  const socket = connectSocket({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 });
+  const connection = mysql.createConnection({ ...options, stream: socket });
+
+  const { promise: lost, reject } = Promise.withResolvers<never>();
+  lost.catch(() => {});
+  const stop = (): void => reject(signal?.reason);
+  connection.on('error', reject);
+  signal?.addEventListener('abort', stop);
+
+  const query = (sql: string): Promise<MysqlResult> =>
+    new Promise((resolve, fail) => {
+      lost.catch(fail);
+      connection.query(sql, (error, rows, fields) =>
+        error ? fail(error) : resolve({ rows: rows as MysqlResult['rows'], fields }),
+      );
+    });
+  const close = (): void => {
+    signal?.removeEventListener('abort', stop);
+    // Without a goodbye, the server logs an aborted connection.
+    connection.end(() => {});
+    socket.destroySoon();
+  };
+
+  try {
+    signal?.throwIfAborted();
+    // TIMESTAMP values are shown in the session's zone, and a server-wide sql_select_limit would cut results silently.
+    await query(
+      "SET NAMES utf8mb4, time_zone = '+00:00', sql_select_limit = 18446744073709551615, net_write_timeout = 600",
+    );
+    await query('START TRANSACTION READ ONLY');
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return { query, stream: (sql) => streamColumn(connection, sql, lost), [Symbol.dispose]: close };
+};
+
+/**
+ * Opens a read-only transaction on `mysql://user:password@host:3306/database`. Without a password in the URL, it uses
+ * `MYSQL_PWD`.
+ */
+export const connectMysql = async (
+  address: string,
+  { env, signal }: { env: NodeJS.ProcessEnv; signal?: AbortSignal | undefined },
+): Promise<MysqlSession> => {
+  const url = URL.parse(address);
+  if (!url?.hostname) throw new Error('expected a URL such as mysql://reader@host:3306/database');
+
+  const { mode, ssl } = await tlsOptions(url);
+  const options = {
+    host: url.hostname.replace(/^\[|\]$/g, ''),
+    port: Number(url.port || 3306),
+    user: decodeURIComponent(url.username),
+    password: decodeURIComponent(url.password) || env['MYSQL_PWD'],
+    database: decodeURIComponent(url.pathname.slice(1)) || undefined,
+    connectTimeout: 10_000,
+    rowsAsArray: true,
+    flags: ['-LOCAL_FILES'],
+  };
+
+  try {
+    return await openSession({ ...options, ssl }, signal);
+  } catch (error) {
+    if (mode !== 'PREFERRED' || codeOf(error) !== 'HANDSHAKE_NO_SSL_SUPPORT') throw error;
+    return openSession(options, signal);
+  }
+};
