@@ -125,7 +125,9 @@ it('a removal keeps release 0.5.0 from starting, since its rebuild would restore
   const guard = await database.pool.query('SELECT compatible FROM lastro_migrations WHERE number = 74');
   expect(guard.rows).toEqual([{ compatible: false }]);
   const config = parseConfig({ LASTRO_HOME: fixture.folder });
-  await expect(prepareRollback(config, database.pool, '0.5.0')).rejects.toThrow(/--remove-missing` removed: returning\./);
+  await expect(prepareRollback(config, database.pool, '0.5.0')).rejects.toThrow(
+    /--remove-missing` removed: returning\./,
+  );
 });
 
 it('rows of a wider request are not removed, and the backfill names the range that would check them', async () => {

@@ -1,7 +1,7 @@
 import { type Scratch, spool } from '../../files/files.ts';
 import { type MysqlColumn, mysqlColumn, mysqlName, mysqlTable } from '../../platform/mysql/columns.ts';
-import { describeMysqlTable } from '../../platform/mysql/describe.ts';
 import { connectMysql } from '../../platform/mysql/connection.ts';
+import { describeMysqlTable } from '../../platform/mysql/describe.ts';
 import { type DatabaseFile, type DatabaseSource, databaseName } from './database.ts';
 
 const cellSql = ({ name, type, exactSql }: MysqlColumn): string => {
@@ -43,7 +43,14 @@ export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): P
   const described = 'table' in source ? await describeMysqlTable(session, source.table) : undefined;
   const comments = {
     table: described?.comment ?? null,
-    fields: columns.map(({ name }) => described?.columns.find((column) => column.name === name)?.comment ?? null),
+    fields: columns.map(
+      ({ name }) => described?.columns.find((column) => column.name === name)?.comment ?? null,
+    ),
   };
-  return { ...file, fields: columns.map(({ name, type }) => ({ title: name, type })), comments, mayHaveZeroDates };
+  return {
+    ...file,
+    fields: columns.map(({ name, type }) => ({ title: name, type })),
+    comments,
+    mayHaveZeroDates,
+  };
 };

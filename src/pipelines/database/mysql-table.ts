@@ -5,8 +5,8 @@ import {
   mysqlTable,
   zeroDate,
 } from '../../platform/mysql/columns.ts';
-import { describeMysqlTable, type MysqlTable } from '../../platform/mysql/describe.ts';
 import type { MysqlSession } from '../../platform/mysql/connection.ts';
+import { describeMysqlTable, type MysqlTable } from '../../platform/mysql/describe.ts';
 import { databaseAddress } from '../../shared/database-url.ts';
 import { isNumeric, type SourceColumn, type TableReader } from './table-reader.ts';
 
@@ -86,7 +86,9 @@ export const openMysqlTable = async (
 
   const described = await describeMysqlTable(session, name);
   const columns: SourceColumn[] = [];
-  const { fields } = await session.query(`SELECT ${described.columns.map((column) => mysqlName(column.name)).join(', ')} FROM ${table} LIMIT 0`);
+  const { fields } = await session.query(
+    `SELECT ${described.columns.map((column) => mysqlName(column.name)).join(', ')} FROM ${table} LIMIT 0`,
+  );
   for (const [at, field] of fields.entries()) {
     const declared = described.columns[at];
     if (declared) columns.push(sourceColumn({ ...declared, ...mysqlColumn(field) }));

@@ -18,7 +18,9 @@ export type MysqlTable = {
 export const describeMysqlTable = async (session: MysqlSession, name: string): Promise<MysqlTable> => {
   const show = async (sql: string): Promise<Record<string, string>[]> => {
     const { rows, fields } = await session.query(sql);
-    return rows.map((row) => Object.fromEntries(fields.map((field, at) => [field.name, String(row[at] ?? '')])));
+    return rows.map((row) =>
+      Object.fromEntries(fields.map((field, at) => [field.name, String(row[at] ?? '')])),
+    );
   };
 
   const columns = await show(`SHOW FULL COLUMNS FROM ${mysqlTable(name)}`);
