@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { chromiumMissing } from '../test/services/chromium.ts';
 import { npmStart } from '../test/services/lastro-process.ts';
+import { mariadbMissing } from '../test/services/mariadb.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
 
 // Runs every benchmark at a tiny size, so that none decays. The figures are not checked.
@@ -18,6 +19,7 @@ const tinyRuns: Record<string, string> = {
   'erase.ts': '--sizes 1000',
   'insights.ts': '--orders 1000',
   'load/load.ts': '--sizes 1',
+  'load/load-mysql.ts': '--rows 2000 --runs 1',
   'mandates/mandates.ts': '--companies 200 --orders 20 --rounds 1 --requests 3',
   'migrate/migrate.ts': '--rows 2000 --runs 1',
   'migrate/migrate-pgloader.ts': '--rows 2000',
@@ -39,6 +41,7 @@ const tinyRuns: Record<string, string> = {
 
 const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
+  'load/load-mysql.ts': mariadbMissing,
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>
     spawnSync('pgloader', ['--version']).error ? 'pgloader is not installed' : undefined,

@@ -23,6 +23,7 @@ export const mariadbMissing = (): string | undefined =>
 export type MariaDb = {
   /** The database `loja`, for a user who can only read. Its password needs escaping. */
   readonly url: string;
+  readonly pid: number;
   /** Runs statements as the owner of `loja`, and returns the rows of a single query with their values as text. */
   readonly run: (sql: string) => Promise<Record<string, string | null>[]>;
   /** Opens another connection of the owner, as for a transaction that stays open. */
@@ -81,6 +82,7 @@ export const startMariaDb = async (options: readonly string[] = []): Promise<Mar
   );
   return {
     url: `mysql://leitor:${encodeURIComponent('s3nh@/secreta')}@127.0.0.1:${port}/loja`,
+    pid: server.pid ?? 0,
     run: async (sql) => (await connection.query(sql))[0] as Record<string, string | null>[],
     connect: () => open('loja'),
     close: async () => {
