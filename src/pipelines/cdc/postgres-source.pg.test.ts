@@ -339,7 +339,7 @@ describe('pgCursorSource', () => {
 
   it('the PostgreSQL source that polls by a cursor column fails if any row has null in that column', async () => {
     await source.run(`INSERT INTO ${table} VALUES (1, 'n', 0, NULL)`);
-    await expect(readWindow(cursor(), null)).rejects.toThrow('em is null in 1 rows');
+    await expect(readWindow(cursor(), null)).rejects.toThrow('em is null in 1 row,');
   });
 
   it('the polling source can track new rows by a numeric column, such as an id, instead of a timestamp', async () => {
